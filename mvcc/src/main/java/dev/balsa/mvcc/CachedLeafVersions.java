@@ -1,9 +1,9 @@
 package dev.balsa.mvcc;
 
 /**
- * A cache entry with the current versions of all keys of one leaf of the key index, framed for a
- * list and in key order. A published leaf never changes, so the entry is never stale; a change of
- * one of its keys creates a new leaf without a cache entry. Immutable except for one flag.
+ * A cache entry with the versions of all keys of one leaf of the key index, framed for a list and
+ * in key order. It is valid as long as its revision is the leaf's newest. Immutable except for one
+ * flag.
  *
  * <pre>
  *   12 LEN stored bytes | 12 LEN stored bytes |               | 12 LEN stored bytes
@@ -14,7 +14,8 @@ package dev.balsa.mvcc;
 final class CachedLeafVersions {
 
   /** Marks a leaf whose versions are too large to be cached. */
-  static final CachedLeafVersions TOO_LARGE = new CachedLeafVersions(new byte[0], new int[1]);
+  static final CachedLeafVersions TOO_LARGE =
+      new CachedLeafVersions(null, 0, new byte[0], new int[1]);
 
   /**
    * Memory of two array headers and this object, and of the replaced leaf that the cache keeps from
@@ -22,6 +23,8 @@ final class CachedLeafVersions {
    */
   private static final int OBJECT_BYTES = 350;
 
+  private final IndexNode leaf;
+  private final long revision;
   private final byte[] bytes;
   private final int[] offsets;
 
@@ -31,27 +34,29 @@ final class CachedLeafVersions {
    */
   private volatile boolean used;
 
-  private CachedLeafVersions(byte[] bytes, int[] offsets) {
+  private CachedLeafVersions(IndexNode leaf, long revision, byte[] bytes, int[] offsets) {
+    this.leaf = leaf;
+    this.revision = revision;
     this.bytes = bytes;
     this.offsets = offsets;
   }
 
   /**
-   * Reads all versions of a published leaf.
+   * Reads all versions of a published leaf at a revision.
    *
    * @param bytesMax the maximum size; if it is exceeded, the result is {@link #TOO_LARGE}
    * @throws MissingVersionException if a compaction has removed a version; the newest index then
    *     has another leaf
    */
-  static CachedLeafVersions of(IndexNode leaf, ValueSource values, int bytesMax) {
+  static CachedLeafVersions of(IndexNode leaf, long revision, ValueSource values, int bytesMax) {
     KeyValue[] kvs = new KeyValue[leaf.count];
     int[] offsets = new int[leaf.count + 1];
     long size = 0;
     for (int i = 0; i < leaf.count; i++) {
       KeyHistory history = leaf.history(i);
-      if (history.isLive()) {
-        int last = history.last();
-        kvs[i] = values.value(leaf.key(i), history, last);
+      int position = history.visible(revision);
+      if (position >= 0) {
+        kvs[i] = values.value(leaf.key(i), history, position);
         size += ListParts.framedSize(kvs[i].wire().length);
         if (size > bytesMax) {
           return TOO_LARGE;
@@ -63,7 +68,19 @@ final class CachedLeafVersions {
     for (int i = 0, at = 0; i < kvs.length; i++) {
       at = kvs[i] == null ? at : ListParts.putFramed(bytes, at, kvs[i].wire());
     }
-    return new CachedLeafVersions(bytes, offsets);
+    return new CachedLeafVersions(leaf, revision, bytes, offsets);
+  }
+
+  /** The revision of the versions. */
+  long revision() {
+    return revision;
+  }
+
+  /** Removes this entry from its leaf, unless a newer one has replaced it. */
+  void detach() {
+    if (leaf.records == this) {
+      leaf.records = null;
+    }
   }
 
   /** The number of existing keys at positions {@code from} to {@code to}. */

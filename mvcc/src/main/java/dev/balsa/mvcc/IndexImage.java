@@ -41,7 +41,7 @@ final class IndexImage {
         KeyRange.from(new byte[0]),
         (key, history) -> {
           try {
-            image.add(key, history);
+            image.add(key, history, history.find(revision) + 1);
             return true;
           } catch (IOException e) {
             failure[0] = e;
@@ -96,9 +96,9 @@ final class IndexImage {
     begin(nextKind);
   }
 
-  private void add(byte[] key, KeyHistory history) throws IOException {
+  private void add(byte[] key, KeyHistory history, int size) throws IOException {
     name(key);
-    history(history);
+    history(history, size);
     keys++;
     closeIfFull();
   }
@@ -131,9 +131,9 @@ final class IndexImage {
     lastKey = key;
   }
 
-  private void history(KeyHistory history) {
-    int size = history.size();
-    boolean subs = hasSubs(history);
+  /** The first {@code size} entries of a history; later ones are newer than the image. */
+  private void history(KeyHistory history, int size) {
+    boolean subs = hasSubs(history, size);
     boolean deleted = history.isTombstone(0);
     boolean elders = deleted || history.version(0) != 1 || beganEarlier(history);
     long flags = (subs ? ImageFormat.HAS_SUBS : 0) | (elders ? ImageFormat.HAS_ELDERS : 0);
@@ -157,8 +157,8 @@ final class IndexImage {
     return history.createRevision(0) != history.main(0);
   }
 
-  private static boolean hasSubs(KeyHistory history) {
-    for (int i = 0; i < history.size(); i++) {
+  private static boolean hasSubs(KeyHistory history, int size) {
+    for (int i = 0; i < size; i++) {
       if (history.sub(i) != 0) {
         return true;
       }

@@ -8,7 +8,8 @@ import java.util.Arrays;
  * 0) and an upper bound of the one before.
  *
  * <p>Only the apply thread may change a node, and only while its {@code owner} is the current edit;
- * publishing the edit makes the node immutable.
+ * publishing the edit freezes its keys, items and counts. Only {@link #newest} still rises, when a
+ * history below it grows.
  */
 final class IndexNode {
 
@@ -19,8 +20,8 @@ final class IndexNode {
   static final int CHILDREN_MAX = 48;
 
   /**
-   * The maximum number of keys of a leaf. Each scattered change in a batch replaces a leaf that the
-   * garbage collector has already moved to the old generation: small leaves keep that garbage
+   * The maximum number of keys of a leaf. Each scattered insertion or deletion replaces a leaf that
+   * the garbage collector has already moved to the old generation: small leaves keep that garbage
    * small.
    */
   static final int KEYS_MAX = 24;
@@ -45,15 +46,18 @@ final class IndexNode {
   /** Number of keys in this subtree of which a compaction could remove something. */
   int unsettled;
 
-  /** The greatest main revision in this subtree. */
-  long newest;
+  /**
+   * The greatest main revision in this subtree, which may be beyond a reader's. It stays as it is
+   * once the node has been replaced by a copy. Any thread.
+   */
+  volatile long newest;
 
   /**
    * In a published leaf: its versions, cached for lists; null if they are not cached. Any thread.
    */
   volatile CachedLeafVersions records;
 
-  /** In a published leaf: whether a list has read it. Any thread. */
+  /** In a published leaf: whether a list has read it since its last change. Any thread. */
   volatile boolean listed;
 
   IndexNode(boolean leaf, long owner) {
@@ -68,9 +72,8 @@ final class IndexNode {
   }
 
   /**
-   * A copy for changes, without the versions cached for lists, which would soon be stale. Most
-   * changes are new versions of existing keys, so the keys stay shared until one is added or
-   * removed.
+   * A copy for changes, without the versions cached for lists, which would soon be stale. The keys
+   * stay shared until one is added or removed.
    */
   IndexNode copyFor(long newOwner) {
     IndexNode copy = new IndexNode(leaf, newOwner, keys);
@@ -206,26 +209,33 @@ final class IndexNode {
   void account(int liveMore, int unsettledMore, long changedAt) {
     live += liveMore;
     unsettled += unsettledMore;
-    newest = Math.max(newest, changedAt);
+    if (changedAt > newest) {
+      newest = changedAt;
+    }
+    if (listed) {
+      listed = false;
+      records = null;
+    }
   }
 
   /** Computes the subtree's sums from the items. */
   void sum() {
     live = 0;
     unsettled = 0;
-    newest = 0;
+    long latest = 0;
     for (int i = 0; i < count; i++) {
       if (leaf) {
         KeyHistory history = history(i);
         live += history.isLive() ? 1 : 0;
         unsettled += history.isSettled() ? 0 : 1;
-        newest = Math.max(newest, history.main(history.last()));
+        latest = Math.max(latest, history.main(history.last()));
       } else {
         IndexNode child = child(i);
         live += child.live;
         unsettled += child.unsettled;
-        newest = Math.max(newest, child.newest);
+        latest = Math.max(latest, child.newest);
       }
     }
+    newest = latest;
   }
 }

@@ -154,18 +154,18 @@ final class IndexRebuilder {
         throw contradiction(key, main, sub, "its predecessors are missing");
       }
       after = KeyHistory.of(main, (int) sub, tombstone, kv.createRevision(), kv.version());
+      index.add(key, after);
     } else if (tombstone) {
       if (!before.isLive()) {
         throw contradiction(key, main, sub, "it deletes what does not exist");
       }
-      after = before.tombstone(main, (int) sub);
+      after = index.tombstone(key, main, (int) sub);
     } else {
-      after = before.put(main, (int) sub);
+      after = index.put(key, main, (int) sub);
     }
     if (!tombstone) {
       check(kv, after, main, sub);
     }
-    index.set(key, before, after);
     leases.attach(key, tombstone ? 0 : kv.lease());
   }
 

@@ -3,8 +3,8 @@ package dev.balsa.mvcc;
 import java.util.Arrays;
 
 /**
- * A snapshot of the key index. Immutable once published; all reads are lock-free and allocate
- * nothing.
+ * A snapshot of the key index. Once it is published, its keys stay the same, but their histories
+ * may get later entries. All reads are lock-free and allocate nothing.
  */
 final class IndexSnapshot {
 

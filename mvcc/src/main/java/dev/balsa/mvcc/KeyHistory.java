@@ -1,10 +1,9 @@
 package dev.balsa.mvcc;
 
 /**
- * The revisions of one key, oldest first: puts, and tombstones that end a generation. Immutable for
- * readers: {@link #put} and {@link #tombstone} return a new history, which may share the arrays of
- * the old one and append after the old one's end. So only the apply thread may extend a history,
- * and only the newest one of a key.
+ * The revisions of one key, oldest first: puts, and tombstones that end a generation. Append-only:
+ * the apply thread may add entries while other threads read. Those must therefore {@link #find}
+ * their entry by a published revision; {@link #last} and {@link #isLive} may be ahead of it.
  *
  * <p>Entries are addressed by position, 0 to {@code size() - 1}, so that lookups allocate nothing.
  * Three subclasses keep the memory per key small:
@@ -17,11 +16,27 @@ package dev.balsa.mvcc;
  */
 abstract sealed class KeyHistory permits KeyHistory.Single, KeyVersions {
 
-  /**
-   * Location of the last version in the {@link ValueRing}, which manages this field; the only
-   * mutable part. 0 if the version has not been read. Any thread.
-   */
-  volatile long valueLocation;
+  /** Location of the last version in the {@link ValueRing}; 0 if the version has not been read. */
+  private volatile long location;
+
+  /** The location of a version in the {@link ValueRing}; 0 if it has none. Any thread. */
+  final long location(int position) {
+    long ofLast = location; // read first: an append clears it before it adds its entry
+    return position == last() ? ofLast : 0;
+  }
+
+  /** Records the location of a version, unless a newer one has replaced it. Any thread. */
+  final synchronized void setLocation(int position, long newLocation) {
+    if (position == last()) {
+      location = newLocation;
+    }
+  }
+
+  final void clearLocation() {
+    if (location != 0) {
+      location = 0;
+    }
+  }
 
   /** The number of entries, at least 1. */
   abstract int size();
@@ -40,22 +55,22 @@ abstract sealed class KeyHistory permits KeyHistory.Single, KeyVersions {
   /** The number of puts in the generation up to this entry; undefined for a tombstone. */
   abstract long version(int position);
 
-  /** Returns the history with one more put. */
+  /** Adds a put and returns the history with it: this one, or its replacement. */
   abstract KeyHistory put(long main, int sub);
 
-  /** Returns the history with one more tombstone. The key must exist. */
+  /** Adds a tombstone like {@link #put}. The key must exist. */
   abstract KeyHistory tombstone(long main, int sub);
 
   /** Returns the history without its {@code count} oldest entries; null if none are left. */
   final KeyHistory compacted(int count) {
     KeyHistory rest = withoutOldest(count);
     if (rest != null && rest != this) {
-      rest.valueLocation = valueLocation;
+      rest.location = location;
     }
     return rest;
   }
 
-  /** As {@link #compacted}, but without copying {@link #valueLocation}. */
+  /** As {@link #compacted}, but without copying {@link #location}. */
   abstract KeyHistory withoutOldest(int count);
 
   /** The position of the newest entry at or below a main revision; -1 if there is none. */

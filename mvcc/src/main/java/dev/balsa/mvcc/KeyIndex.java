@@ -6,7 +6,10 @@ import java.util.Arrays;
  * The key index: a copy-on-write B-tree from key to {@link KeyHistory}, changed only by the apply
  * thread. {@link #publish()} freezes the current state and returns it to readers; the next change
  * of a frozen node copies it, and the path to it, once. So a batch copies every changed node once,
- * and readers traverse an immutable tree without locks.
+ * and readers traverse the tree without locks.
+ *
+ * <p>The most common change copies nothing: another put of a key that has several versions only
+ * appends to its history, where readers of earlier revisions ignore it.
  *
  * <p>Keys stay in the tree after their deletion until a compaction removes their last entry.
  */
@@ -15,9 +18,7 @@ final class KeyIndex {
   private IndexNode root;
   private long edit;
 
-  /**
-   * The inner nodes from the root to the leaf being changed. No tree of 64 levels fits into memory.
-   */
+  /** The nodes from the root to the leaf being changed. No tree of 64 levels fits into memory. */
   private final IndexNode[] path = new IndexNode[64];
 
   private int depth;
@@ -56,37 +57,57 @@ final class KeyIndex {
     return IndexSnapshot.get(root, key);
   }
 
-  /** Adds a put and returns the key's new history, which ends with the put. */
+  /** Adds a put and returns the key's history, which ends with the put. */
   KeyHistory put(byte[] key, long main, int sub) {
+    if (find(key) instanceof KeyVersions versions && versions.isLive()) {
+      entries++;
+      account(0, 0, main);
+      return versions.put(main, sub);
+    }
     return change(key, main, sub, false);
   }
 
-  /**
-   * Adds a tombstone to an existing key and returns the key's new history, which ends with the
-   * tombstone.
-   */
+  /** Adds a tombstone to an existing key and returns the key's history, which ends with it. */
   KeyHistory tombstone(byte[] key, long main, int sub) {
     return change(key, main, sub, true);
+  }
+
+  /** Adds a key that is not in the index, with the one entry that is known of it. */
+  void add(byte[] key, KeyHistory history) {
+    IndexNode leaf = ownedLeaf(key);
+    leaf.insert(-leaf.search(key) - 1, key, history);
+    entries++;
+    account(history.isLive() ? 1 : 0, history.isSettled() ? 0 : 1, history.main(0));
   }
 
   private KeyHistory change(byte[] key, long main, int sub, boolean tombstone) {
     IndexNode leaf = ownedLeaf(key);
     int at = leaf.search(key);
-    KeyHistory before = at < 0 ? null : leaf.history(at);
-    KeyHistory after;
-    if (before == null) {
-      after = new KeyHistory.Fresh(main, sub);
-    } else {
-      after = tombstone ? before.tombstone(main, sub) : before.put(main, sub);
+    entries++;
+    if (at < 0) {
+      KeyHistory fresh = new KeyHistory.Fresh(main, sub);
+      leaf.insert(-at - 1, key, fresh);
+      account(1, 0, main);
+      return fresh;
     }
-    place(leaf, at, key, before, after);
+    KeyHistory before = leaf.history(at);
+    account((tombstone ? 0 : 1) - (before.isLive() ? 1 : 0), before.isSettled() ? 1 : 0, main);
+    KeyHistory after = tombstone ? before.tombstone(main, sub) : before.put(main, sub);
+    leaf.items[at] = after;
     return after;
   }
 
-  /** Replaces the history {@code before} (null: the key is new). */
-  void set(byte[] key, KeyHistory before, KeyHistory after) {
-    IndexNode leaf = ownedLeaf(key);
-    place(leaf, leaf.search(key), key, before, after);
+  /** The history of a key, or null. {@link #path} then leads to its leaf. */
+  private KeyHistory find(byte[] key) {
+    depth = 0;
+    IndexNode node = root;
+    while (!node.leaf) {
+      path[depth++] = node;
+      node = node.child(node.childFor(key));
+    }
+    path[depth++] = node;
+    int at = node.search(key);
+    return at < 0 ? null : node.history(at);
   }
 
   /**
@@ -104,22 +125,14 @@ final class KeyIndex {
       path[depth++] = node;
       node = descend(node, key);
     }
+    path[depth++] = node;
     return node;
   }
 
-  private void place(IndexNode leaf, int at, byte[] key, KeyHistory before, KeyHistory after) {
-    if (at >= 0) {
-      leaf.items[at] = after;
-    } else {
-      leaf.insert(-at - 1, key, after);
-    }
-    entries += after.size() - (before == null ? 0 : before.size());
-    int live = (after.isLive() ? 1 : 0) - (before != null && before.isLive() ? 1 : 0);
-    int unsettled = (after.isSettled() ? 0 : 1) - (before == null || before.isSettled() ? 0 : 1);
-    long newest = after.main(after.last());
-    leaf.account(live, unsettled, newest);
+  /** Adds one change to the sums of the nodes on the {@link #path}. */
+  private void account(int live, int unsettled, long main) {
     for (int i = 0; i < depth; i++) {
-      path[i].account(live, unsettled, newest);
+      path[i].account(live, unsettled, main);
     }
   }
 

@@ -3,9 +3,13 @@ package dev.balsa.mvcc;
 import java.util.Arrays;
 
 /**
- * A {@link KeyHistory} with more than one entry. It shares its arrays with the histories it was
- * extended from and those extended from it; its own entries are those in {@code [from, to)}. They
- * are never written again, so readers of older histories are safe while the newest one is extended.
+ * A {@link KeyHistory} with more than one entry. The apply thread appends in place, because a new
+ * object for each put would outlive the young generation and cause full garbage collections.
+ *
+ * <p>Its entries are those in {@code [from, to)} and are never written again. An append raises
+ * {@link #to} last, and a larger array replaces one only after it has all entries, so readers need
+ * no lock. A compacted history shares its arrays with the one that it replaces, which gets no more
+ * entries.
  */
 final class KeyVersions extends KeyHistory {
 
@@ -13,20 +17,20 @@ final class KeyVersions extends KeyHistory {
   private static final int INITIAL_CAPACITY = 3;
 
   /** Main revisions in ascending order; the sign bit marks a tombstone. */
-  private final long[] mains;
+  private volatile long[] mains;
 
   /** Sub revisions, parallel to mains; null while all are 0. */
-  private final int[] subs;
+  private volatile int[] subs;
 
   /**
    * Start positions of the generations after the first, ascending; null while there is only one
    * generation.
    */
-  private final int[] starts;
+  private volatile int[] starts;
 
-  private final int startCount;
+  private volatile int startCount;
   private final int from;
-  private final int to;
+  private volatile int to;
 
   /**
    * Create revision and version of the entry at {@code from}, whose predecessors may be compacted.
@@ -63,9 +67,8 @@ final class KeyVersions extends KeyHistory {
       subs = new int[INITIAL_CAPACITY];
       subs[0] = first.sub(0);
     }
-    KeyVersions alone =
-        new KeyVersions(mains, subs, null, 0, 0, 1, first.createRevision(0), first.version(0));
-    return alone.with(main, sub, tombstone);
+    return new KeyVersions(mains, subs, null, 0, 0, 1, first.createRevision(0), first.version(0))
+        .append(main, sub, tombstone);
   }
 
   /** See {@link KeyHistory#restored}. */
@@ -104,7 +107,8 @@ final class KeyVersions extends KeyHistory {
 
   @Override
   int sub(int position) {
-    return subs == null ? 0 : subs[from + position];
+    int[] all = subs;
+    return all == null ? 0 : all[from + position];
   }
 
   @Override
@@ -126,54 +130,69 @@ final class KeyVersions extends KeyHistory {
 
   /** The last generation start at or before an absolute position; -1 for the first generation. */
   private int generationStart(int absolute) {
-    if (startCount == 0 || starts[0] > absolute) {
+    int count = startCount; // before the array, which is replaced before the count is raised
+    int[] all = starts;
+    if (count == 0 || all[0] > absolute) {
       return -1;
     }
-    if (starts[startCount - 1] <= absolute) {
-      return starts[startCount - 1];
+    if (all[count - 1] <= absolute) {
+      return all[count - 1];
     }
-    int found = Arrays.binarySearch(starts, 0, startCount, absolute);
-    return starts[found >= 0 ? found : -found - 2];
+    int found = Arrays.binarySearch(all, 0, count, absolute);
+    return all[found >= 0 ? found : -found - 2];
   }
 
   @Override
   KeyHistory put(long main, int sub) {
-    return with(main, sub, false);
+    return append(main, sub, false);
   }
 
   @Override
   KeyHistory tombstone(long main, int sub) {
-    return with(main, sub, true);
+    return append(main, sub, true);
   }
 
-  private KeyVersions with(long main, int sub, boolean tombstone) {
-    if (to == mains.length) {
-      return regrown(size() + size() / 2 + 1).with(main, sub, tombstone);
+  /** Synchronized against {@link #setLocation}, which must not record a replaced version. */
+  private synchronized KeyVersions append(long main, int sub, boolean tombstone) {
+    int at = to;
+    if (at == mains.length) {
+      grow(at + size() / 2 + 1);
     }
-    int[] nextSubs = subs;
-    if (sub != 0 && nextSubs == null) {
-      nextSubs = new int[mains.length];
+    if (sub != 0 && subs == null) {
+      subs = new int[mains.length];
     }
-    if (nextSubs != null) {
-      nextSubs[to] = sub;
+    if (subs != null) {
+      subs[at] = sub;
     }
-    int[] nextStarts = starts;
-    int nextStartCount = startCount;
-    if (mains[to - 1] < 0) {
-      if (nextStarts == null) {
-        nextStarts = new int[2];
-      } else if (startCount == nextStarts.length) {
-        nextStarts = Arrays.copyOf(nextStarts, startCount * 2);
-      }
-      nextStarts[nextStartCount++] = to;
+    if (mains[at - 1] < 0) {
+      startGeneration(at);
     }
-    mains[to] = tombstone ? main | TOMBSTONE : main;
-    return new KeyVersions(
-        mains, nextSubs, nextStarts, nextStartCount, from, to + 1, firstCreate, firstVersion);
+    mains[at] = tombstone ? main | TOMBSTONE : main;
+    clearLocation();
+    to = at + 1;
+    return this;
+  }
+
+  private void grow(int capacity) {
+    mains = Arrays.copyOf(mains, capacity);
+    if (subs != null) {
+      subs = Arrays.copyOf(subs, capacity);
+    }
+  }
+
+  private void startGeneration(int at) {
+    int count = startCount;
+    if (starts == null) {
+      starts = new int[2];
+    } else if (count == starts.length) {
+      starts = Arrays.copyOf(starts, count * 2);
+    }
+    starts[count] = at;
+    startCount = count + 1;
   }
 
   /** The same entries in new arrays, moved to the front. */
-  private KeyVersions regrown(int capacity) {
+  private KeyVersions copy(int capacity) {
     int size = size();
     long[] movedMains = new long[capacity];
     System.arraycopy(mains, from, movedMains, 0, size);
@@ -219,19 +238,20 @@ final class KeyVersions extends KeyHistory {
             createRevision(count),
             version(count));
     // Freeing the removed entries costs a copy, so wait until they take half of the array.
-    return rest <= mains.length / 2 ? cut.regrown(rest + 1) : cut;
+    return rest <= mains.length / 2 ? cut.copy(rest + 1) : cut;
   }
 
   @Override
   int find(long revision) {
-    if ((mains[to - 1] & ~TOMBSTONE) <= revision) {
-      return to - 1 - from;
+    int high = to - 1; // before the array, which is replaced before the end is raised
+    long[] all = mains;
+    if ((all[high] & ~TOMBSTONE) <= revision) {
+      return high - from;
     }
     int low = from;
-    int high = to - 1;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if ((mains[middle] & ~TOMBSTONE) <= revision) {
+      if ((all[middle] & ~TOMBSTONE) <= revision) {
         low = middle + 1;
       } else {
         high = middle;

@@ -14,7 +14,7 @@ final class LeafVersionCache {
   private final int leafBytesMax;
 
   /** In order of insertion; entries used again move to the end. Guarded by itself. */
-  private final ArrayDeque<IndexNode> leaves = new ArrayDeque<>();
+  private final ArrayDeque<CachedLeafVersions> leaves = new ArrayDeque<>();
 
   /** [INVARIANT] the total size of the entries of {@link #leaves}. Guarded by {@link #leaves}. */
   private long bytes;
@@ -37,27 +37,35 @@ final class LeafVersionCache {
   /** Called when a list has found that a leaf's versions are too large for the cache. */
   void tooLarge(IndexNode leaf) {
     if (leaf.records == null) {
-      keep(leaf, CachedLeafVersions.TOO_LARGE);
+      leaf.listed = true;
+      leaf.records = CachedLeafVersions.TOO_LARGE;
     }
   }
 
   /**
-   * The cached versions of a published leaf; null if they are not cached and should not be yet.
+   * The cached versions of a published leaf; null if they are not cached and should not be yet, or
+   * if the leaf has changed since the revision.
    *
+   * @param at a published revision
    * @throws MissingVersionException as {@link CachedLeafVersions#of}
    */
-  CachedLeafVersions of(IndexNode leaf, ValueSource values) {
+  CachedLeafVersions of(IndexNode leaf, long at, ValueSource values) {
+    long revision = leaf.newest;
     CachedLeafVersions ready = leaf.records;
-    if (ready == null) {
+    if (revision > at || ready == CachedLeafVersions.TOO_LARGE) {
+      return null;
+    }
+    if (ready == null || ready.revision() != revision) {
       if (!leaf.listed) {
         leaf.listed = true;
         return null;
       }
-      ready = CachedLeafVersions.of(leaf, values, leafBytesMax);
-      keep(leaf, ready.sizeBytes() <= bytesMax ? ready : CachedLeafVersions.TOO_LARGE);
-    }
-    if (ready == CachedLeafVersions.TOO_LARGE) {
-      return null;
+      ready = CachedLeafVersions.of(leaf, revision, values, leafBytesMax);
+      if (ready == CachedLeafVersions.TOO_LARGE || ready.sizeBytes() > bytesMax) {
+        leaf.records = CachedLeafVersions.TOO_LARGE;
+        return null;
+      }
+      keep(leaf, ready);
     }
     ready.use();
     return ready;
@@ -65,14 +73,12 @@ final class LeafVersionCache {
 
   private void keep(IndexNode leaf, CachedLeafVersions ready) {
     synchronized (leaves) {
-      if (leaf.records != null) {
+      CachedLeafVersions other = leaf.records;
+      if (other != null && other.revision() >= ready.revision()) {
         return; // another list has already cached it
       }
       leaf.records = ready;
-      if (ready == CachedLeafVersions.TOO_LARGE) {
-        return;
-      }
-      leaves.add(leaf);
+      leaves.add(ready);
       bytes += ready.sizeBytes();
       while (bytes > bytesMax) {
         evictOne();
@@ -85,12 +91,12 @@ final class LeafVersionCache {
    * resets the flag.
    */
   private void evictOne() {
-    IndexNode oldest = leaves.remove();
-    if (oldest.records.wasUsed()) {
+    CachedLeafVersions oldest = leaves.remove();
+    if (oldest.wasUsed()) {
       leaves.add(oldest);
     } else {
-      bytes -= oldest.records.sizeBytes();
-      oldest.records = null;
+      bytes -= oldest.sizeBytes();
+      oldest.detach();
     }
   }
 

@@ -22,7 +22,7 @@ final class LeafVersions {
 
   private final byte[][] keys = new byte[IndexNode.KEYS_MAX][];
   private final KeyHistory[] histories = new KeyHistory[IndexNode.KEYS_MAX];
-  private final boolean[] areLast = new boolean[IndexNode.KEYS_MAX];
+  private final int[] positions = new int[IndexNode.KEYS_MAX];
 
   /** Location of a version in the ring; 0 if it was read from the backend. */
   private final long[] places = new long[IndexNode.KEYS_MAX];
@@ -43,8 +43,7 @@ final class LeafVersions {
 
   /** Adds a version of the next key. */
   void add(byte[] key, KeyHistory history, int position) {
-    boolean isLast = position == history.last();
-    long place = isLast ? ring.locationOf(history) : 0;
+    long place = ring.locationOf(history, position);
     KeyValue kv =
         place == 0 ? values.value(key, history.main(position), history.sub(position)) : null;
     int length = kv == null ? ValueRing.lengthAt(place) : kv.wire().length;
@@ -58,7 +57,7 @@ final class LeafVersions {
     }
     keys[count] = key;
     histories[count] = history;
-    areLast[count] = isLast;
+    positions[count] = position;
     places[count] = place;
     read[count] = kv;
     lengths[count] = length;
@@ -107,8 +106,7 @@ final class LeafVersions {
     if (!ring.readFramed(places, from, to, framed, begin(from))) {
       for (int i = from; i < to; i++) {
         KeyHistory history = histories[i];
-        int last = history.last();
-        read[i] = values.value(keys[i], history.main(last), history.sub(last));
+        read[i] = values.value(keys[i], history.main(positions[i]), history.sub(positions[i]));
         ListParts.putFramed(framed, begin(i), read[i].wire());
       }
     }
@@ -120,13 +118,13 @@ final class LeafVersions {
     int from = 0;
     for (int i = 0; i <= count; i++) {
       if (i == count || !isToBeKept(i, isScattered)) {
-        ring.cache(histories, lengths, ends, from, i, framed);
+        ring.cache(histories, positions, lengths, ends, from, i, framed);
         from = i + 1;
       }
     }
   }
 
   private boolean isToBeKept(int i, boolean isScattered) {
-    return read[i] == null ? isScattered : areLast[i] && ring.shouldCache(histories[i], lengths[i]);
+    return read[i] == null ? isScattered : ring.shouldCache(histories[i], positions[i], lengths[i]);
   }
 }

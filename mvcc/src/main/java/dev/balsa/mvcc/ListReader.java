@@ -44,7 +44,7 @@ final class ListReader {
   }
 
   private boolean visit(IndexNode leaf, int from, int to) {
-    CachedLeafVersions ready = leaf.newest <= at ? leaves.of(leaf, values) : null;
+    CachedLeafVersions ready = leaves.of(leaf, at, values);
     if (ready != null) {
       return take(ready, leaf, from, to);
     }

@@ -179,9 +179,7 @@ final class RangeReader {
   /** The current version of a key; null if it does not exist. */
   KeyValue current(byte[] key) {
     KeyHistory history = index.get(key);
-    if (history == null || !history.isLive()) {
-      return null;
-    }
-    return values.value(key, history, history.last());
+    int position = history == null ? -1 : history.visible(revision);
+    return position < 0 ? null : values.value(key, history, position);
   }
 }

@@ -34,8 +34,8 @@ public final class Store implements AutoCloseable {
   private MvccException failure;
 
   /**
-   * The state that readers see: the only field that threads share. Everything reachable from it is
-   * immutable, except the backend, which is closed some time after {@link #install} replaced it.
+   * The state that readers see: the only field that threads share. What it shows never changes, but
+   * its backend is closed some time after {@link #install} replaced it.
    */
   private volatile View view;
 

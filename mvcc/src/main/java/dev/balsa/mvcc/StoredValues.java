@@ -48,16 +48,13 @@ final class StoredValues implements ValueSource {
 
   @Override
   public KeyValue value(byte[] key, KeyHistory history, int position) {
-    if (position != history.last()) {
-      return value(key, history.main(position), history.sub(position));
-    }
-    KeyValue kept = ring.read(history);
+    KeyValue kept = ring.read(history, position);
     if (kept != null) {
       return kept;
     }
     KeyValue kv = value(key, history.main(position), history.sub(position));
-    if (ring.shouldCache(history, kv.wire().length)) {
-      ring.cache(history, kv.wire());
+    if (ring.shouldCache(history, position, kv.wire().length)) {
+      ring.cache(history, position, kv.wire());
     }
     return kv;
   }

@@ -72,7 +72,7 @@ final class TxnCheck {
     }
     KeyHistory history = before.index().get(put.key());
     if (history == null
-        || !history.isLive()
+        || history.visible(before.revision()) < 0
         || deleted.stream().anyMatch(range -> range.contains(put.key()))) {
       throw keyNotFound(put.key());
     }

@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
  * A ring buffer that caches the current versions of keys that were read more than once. They are
  * stored in key order, so that one read returns many versions of a list; the backend stores them by
  * revision, scattered. A key's history holds the location of its last version ({@link
- * KeyHistory#place}); a changed key gets a new history, so no cached version is ever stale. New
+ * KeyHistory#location}) and clears it when the key changes, so no cached version is ever stale. New
  * versions overwrite the oldest.
  *
  * <pre>
@@ -68,9 +68,9 @@ final class ValueRing {
     this.scratch = scratch;
   }
 
-  /** The location of a history's last version; 0 if it is not in the ring. */
-  long locationOf(KeyHistory history) {
-    long place = history.valueLocation;
+  /** The location of a version; 0 if it is not in the ring. */
+  long locationOf(KeyHistory history, int entry) {
+    long place = history.location(entry);
     return place > ONCE && isThere(positionOf(place)) ? place : 0;
   }
 
@@ -96,9 +96,9 @@ final class ValueRing {
     return positionOf(next) == positionOf(place) + pieceBytes(lengthAt(place));
   }
 
-  /** The last version of a key; null if it is not in the ring. */
-  KeyValue read(KeyHistory history) {
-    long place = locationOf(history);
+  /** A version of a key; null if it is not in the ring. */
+  KeyValue read(KeyHistory history, int entry) {
+    long place = locationOf(history, entry);
     if (place == 0) {
       return null;
     }
@@ -157,31 +157,40 @@ final class ValueRing {
   }
 
   /**
-   * Called when a last version was read from the backend: whether to cache it. Only the second read
-   * counts, so that a single scan of all keys does not write all of them.
+   * Called when a version was read from the backend: whether to cache it. Only the second read of a
+   * last version counts, so that a single scan of all keys does not write all of them.
    */
-  boolean shouldCache(KeyHistory history, int length) {
-    if (length < scratch.minValueBytes() || length > LENGTH_MAX) {
+  boolean shouldCache(KeyHistory history, int entry, int length) {
+    if (length < scratch.minValueBytes() || length > LENGTH_MAX || entry != history.last()) {
       return false;
     }
-    if (history.valueLocation == 0) {
-      history.valueLocation = ONCE;
+    if (history.location(entry) == 0) {
+      history.setLocation(entry, ONCE);
       return false;
     }
     return true;
   }
 
-  /** Caches the last version of a history. */
-  void cache(KeyHistory history, byte[] wire) {
-    cache(new KeyHistory[] {history}, new int[] {wire.length}, new int[] {wire.length}, 0, 1, wire);
+  /** Caches a version. */
+  void cache(KeyHistory history, int entry, byte[] wire) {
+    int[] length = {wire.length};
+    cache(new KeyHistory[] {history}, new int[] {entry}, length, length, 0, 1, wire);
   }
 
   /**
-   * Caches the last versions of several histories one after the other.
+   * Caches versions of several keys one after the other.
    *
+   * @param entries the position of each version in its history
    * @param ends where each version ends in {@code bytes}
    */
-  void cache(KeyHistory[] histories, int[] lengths, int[] ends, int from, int to, byte[] bytes) {
+  void cache(
+      KeyHistory[] histories,
+      int[] entries,
+      int[] lengths,
+      int[] ends,
+      int from,
+      int to,
+      byte[] bytes) {
     for (int next = from; next < to; ) {
       int first = next;
       ByteBuffer buffer = buffers.get().clear();
@@ -199,23 +208,21 @@ final class ValueRing {
         buffer.position(at).putInt(checksum).put(bytes, offset, lengths[i]);
         at += pieceBytes(lengths[i]);
       }
-      write(buffer.position(0).limit(size), position, histories, lengths, first, next);
+      if (write(buffer.position(0).limit(size), position)) {
+        for (int i = first; i < next; i++) {
+          histories[i].setLocation(
+              entries[i], position >>> POSITION_SHIFT << LENGTH_BITS | lengths[i]);
+          position += pieceBytes(lengths[i]);
+        }
+      }
     }
   }
 
-  private void write(
-      ByteBuffer pieces, long position, KeyHistory[] histories, int[] lengths, int from, int to) {
+  private boolean write(ByteBuffer pieces, long position) {
     Extent now = extent;
-    if (now == null
-        || position < now.base
-        || !scratch.write(pieces, (position - now.base) % now.bytes, position)) {
-      return;
-    }
-    long at = position;
-    for (int i = from; i < to; i++) {
-      histories[i].valueLocation = at >>> POSITION_SHIFT << LENGTH_BITS | lengths[i];
-      at += pieceBytes(lengths[i]);
-    }
+    return now != null
+        && position >= now.base
+        && scratch.write(pieces, (position - now.base) % now.bytes, position);
   }
 
   /** Reserves contiguous space after the last record; -1 if there is none. */

@@ -236,13 +236,13 @@ final class Writer implements ValueSource {
   private void delete(byte[] key, KeyHistory history, KeyValue before) {
     long main = revision + 1;
     int sub = changes++;
-    index.tombstone(key, main, sub);
+    Revision replaced = history.revision(history.last());
     liveSum -= history.entryHash(history.last());
+    index.tombstone(key, main, sub);
     RevisionKey.write(tombstoneKey, main, sub);
     batch.put(Space.KEY, tombstoneKey, tombstoneRecord(key));
     hash.change(main, sub, key);
     leases.attach(key, 0);
-    Revision replaced = history.revision(history.last());
     events.add(new Event(Event.Type.DELETE, Event.deleted(key, main), replaced, before));
   }
 

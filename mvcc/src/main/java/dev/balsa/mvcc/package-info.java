@@ -38,7 +38,7 @@
  *     that were read
  *   LeafVersionCache: small versions of leaves of the
  *     index that lists read repeatedly, framed         scratch file, deleted on exit
- *   KeyHistory.place: location of the last             ValueRing: current versions that were read
+ *   KeyHistory.location: place of the last             ValueRing: current versions that were read
  *     version in the ring                                more than once, in key order
  *
  *   a history key                                      its value
@@ -56,15 +56,15 @@
  *
  * <p>A plain list ({@link dev.balsa.mvcc.View#list}) is encoded leaf by leaf, directly in wire
  * format. The second list that reads an unchanged leaf of the index caches the versions of all its
- * keys in one array, framed as field 2 of a message; later lists copy slices of that array. A
- * changed leaf becomes a new node, so a cached array is never stale.
+ * keys in one array, framed as field 2 of a message; later lists copy slices of that array. The
+ * array is used only as long as none of these keys has a newer revision.
  *
  * <p>Versions of half a KiB and more stay off the heap. The backend stores them by revision, so
  * each read costs a search, a block read and a copy. A version that is read a second time is copied
  * into a ring buffer in an unlinked file, in key order, where one read returns all versions of a
  * leaf. The operating system caches that file while memory is available, and the process stays
- * small. A changed key gets a new history without a location in the ring, so its next read goes to
- * the backend, for that key alone.
+ * small. A changed key loses its location in the ring, so its next read goes to the backend, for
+ * that key alone.
  *
  * <h2>Generations and compaction</h2>
  *
@@ -106,6 +106,8 @@
  *   <li>The writer edits an index node in place only if it created the node since the last
  *       publication; it copies all others first (copy on write). Publishing ends its ownership of
  *       every node.
+ *   <li>A key's history only grows at its end, with revisions that are not published yet. Readers
+ *       look entries up by a published revision, so the writer appends without a copy.
  *   <li>A {@link dev.balsa.mvcc.View} holds one root, one revision and one compaction revision.
  *       Readers reach it through one volatile field, which is written after the backend has stored
  *       the batch.

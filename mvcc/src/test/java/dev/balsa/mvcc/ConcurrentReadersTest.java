@@ -1,5 +1,6 @@
 package dev.balsa.mvcc;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -156,6 +157,7 @@ class ConcurrentReadersTest {
         // An old view answers reads of the current revision from a newer view if necessary.
         check(held.range(Op.Range.of(ALL, 0)), 0);
         checkAt(view, Math.max(2, view.revision() - random.nextInt(60)));
+        checkList(view);
         checkHistory(view, Math.max(2, view.revision() - random.nextInt(60)));
         if (random.nextInt(20) == 0) {
           held = view;
@@ -170,6 +172,16 @@ class ConcurrentReadersTest {
   private static void checkAt(View view, long revision) {
     try {
       check(view.range(Op.Range.of(ALL, revision)), revision);
+    } catch (MvccException e) {
+      assertEquals(MvccException.Kind.COMPACTED, e.kind(), e::getMessage);
+    }
+  }
+
+  /** Lists come from caches, which readers fill while the writer changes the keys. */
+  private static void checkList(View view) {
+    Op.Range all = Op.Range.of(ALL, view.revision());
+    try {
+      assertArrayEquals(ListTest.framed(view.range(all).kvs()), ListTest.bytesOf(view.list(all)));
     } catch (MvccException e) {
       assertEquals(MvccException.Kind.COMPACTED, e.kind(), e::getMessage);
     }

@@ -1,6 +1,7 @@
 package dev.balsa.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Test;
 
 class KeyHistoryTest {
 
@@ -36,6 +38,19 @@ class KeyHistoryTest {
       entries.add(next);
       check(entries, history, revision);
     }
+  }
+
+  @Test
+  void theLocationOfAReplacedVersionIsNeverTakenForTheNewOne() {
+    KeyHistory history = new KeyHistory.Fresh(2, 0).put(3, 0);
+    history.setLocation(1, 77);
+    assertEquals(77, history.location(1));
+    assertSame(history, history.put(4, 0));
+    assertEquals(0, history.location(2));
+    history.setLocation(1, 77); // as by a reader that began before the put
+    assertEquals(0, history.location(2));
+    history.setLocation(2, 88);
+    assertEquals(0, history.location(1));
   }
 
   private static Entry next(Entry last, long main, Random random) {

@@ -189,10 +189,10 @@ class KeyIndexTest {
   }
 
   @Property(tries = 12, shrinking = ShrinkingMode.OFF)
-  void aPublishedSnapshotNeverChanges(@ForAll long seed) {
+  void aPublishedSnapshotNeverChangesUpToItsRevision(@ForAll long seed) {
     Model model = new Model(seed);
-    List<IndexSnapshot> snapshots = new ArrayList<>();
-    List<List<String>> contents = new ArrayList<>();
+    Map<Long, IndexSnapshot> snapshots = new TreeMap<>();
+    Map<Long, List<String>> contents = new TreeMap<>();
     for (int round = 0; round < 20; round++) {
       for (int i = 0; i < 100; i++) {
         model.write(model.key(500, false));
@@ -200,13 +200,25 @@ class KeyIndexTest {
       if (round % 3 == 2) {
         model.compact(model.revision - 50, 200);
       }
-      snapshots.add(model.index.publish());
-      contents.add(texts(model.map));
+      snapshots.put(model.revision, model.index.publish());
+      contents.put(model.revision, entriesUpTo(model.revision, snapshots.get(model.revision)));
     }
-    for (int i = 0; i < snapshots.size(); i++) {
-      assertEquals(
-          contents.get(i), walk(snapshots.get(i), KeyRange.from(new byte[0]), false), "at " + i);
-    }
+    snapshots.forEach(
+        (at, snapshot) -> assertEquals(contents.get(at), entriesUpTo(at, snapshot), "at " + at));
     assertTrue(snapshots.size() > 1);
+  }
+
+  private static List<String> entriesUpTo(long revision, IndexSnapshot snapshot) {
+    KeyRange all = KeyRange.from(new byte[0]);
+    List<String> entries = new ArrayList<>(List.of("count " + snapshot.count(all, revision)));
+    snapshot.ascend(
+        all,
+        (key, history) -> {
+          for (int i = 0; i <= history.find(revision); i++) {
+            entries.add(PrintableBytes.of(key) + history.main(i) + history.isTombstone(i));
+          }
+          return true;
+        });
+    return entries;
   }
 }

@@ -44,12 +44,12 @@ class LeafVersionCacheTest {
     put(0, 10);
     LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
     IndexNode leaf = leaves().get(0);
-    assertNull(listed.of(leaf, values));
+    assertNull(listed.of(leaf, revision, values));
     assertEquals(0, reads);
-    CachedLeafVersions ready = listed.of(leaf, values);
+    CachedLeafVersions ready = listed.of(leaf, revision, values);
     assertEquals(10, reads);
     assertEquals(10, ready.live(0, 10));
-    assertSame(ready, listed.of(leaf, values));
+    assertSame(ready, listed.of(leaf, revision, values));
     assertEquals(10, reads);
     assertEquals(ready.sizeBytes(), listed.bytes());
   }
@@ -59,12 +59,28 @@ class LeafVersionCacheTest {
     put(0, 10);
     LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
     IndexNode before = leaves().get(0);
-    assertNull(listed.of(before, values));
-    assertNotNull(listed.of(before, values));
+    assertNull(listed.of(before, revision, values));
+    assertNotNull(listed.of(before, revision, values));
     put(3, 4);
     IndexNode after = leaves().get(0);
     assertNotSame(before, after);
-    assertNull(listed.of(after, values));
+    assertNull(listed.of(after, revision, values));
+  }
+
+  @Test
+  void anotherPutOfAKeyWithSeveralVersionsKeepsItsLeafButNotWhatWasCached() {
+    put(0, 10);
+    put(0, 10);
+    LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
+    IndexNode leaf = leaves().get(0);
+    assertNull(listed.of(leaf, revision, values));
+    CachedLeafVersions before = listed.of(leaf, revision, values);
+    put(3, 4);
+    assertSame(leaf, leaves().get(0));
+    assertNull(listed.of(leaf, revision, values));
+    leaf.records = before; // as by a list that began before the put
+    assertEquals(revision, listed.of(leaf, revision, values).revision());
+    assertNull(listed.of(leaf, revision - 1, values));
   }
 
   @Test
@@ -74,12 +90,12 @@ class LeafVersionCacheTest {
     List<IndexNode> leaves = leaves();
     assertTrue(leaves.size() > 50);
     IndexNode favourite = leaves.get(0);
-    assertNull(listed.of(favourite, values));
-    CachedLeafVersions ready = listed.of(favourite, values);
+    assertNull(listed.of(favourite, revision, values));
+    CachedLeafVersions ready = listed.of(favourite, revision, values);
     for (IndexNode leaf : leaves.subList(1, leaves.size())) {
-      assertNull(listed.of(leaf, values));
-      assertNotNull(listed.of(leaf, values));
-      assertSame(ready, listed.of(favourite, values));
+      assertNull(listed.of(leaf, revision, values));
+      assertNotNull(listed.of(leaf, revision, values));
+      assertSame(ready, listed.of(favourite, revision, values));
       assertTrue(listed.bytes() <= 20_000, () -> listed.bytes() + " bytes");
     }
     assertTrue(listed.bytes() > 10_000, () -> listed.bytes() + " bytes");
@@ -92,10 +108,10 @@ class LeafVersionCacheTest {
     valueBytes = LEAF_BYTES_MAX;
     LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
     IndexNode leaf = leaves().get(0);
-    assertNull(listed.of(leaf, values));
-    assertNull(listed.of(leaf, values));
+    assertNull(listed.of(leaf, revision, values));
+    assertNull(listed.of(leaf, revision, values));
     int readOnce = reads;
-    assertNull(listed.of(leaf, values));
+    assertNull(listed.of(leaf, revision, values));
     assertEquals(readOnce, reads);
     assertEquals(0, listed.bytes());
   }

@@ -94,7 +94,7 @@ class ListTest {
    * The bytes of the list, after comparing them with the range; null if both fail with the same
    * error.
    */
-  private static byte[] checked(View view, Op.Range op) {
+  static byte[] checked(View view, Op.Range op) {
     OpResult.RangeResult range;
     try {
       range = view.range(op);
@@ -114,7 +114,7 @@ class ListTest {
     return bytes;
   }
 
-  private static byte[] bytesOf(EncodedRange list) {
+  static byte[] bytesOf(EncodedRange list) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (EncodedRange.Part part : list.parts()) {
       out.write(part.bytes(), part.offset(), part.length());
@@ -122,7 +122,7 @@ class ListTest {
     return out.toByteArray();
   }
 
-  private static byte[] framed(List<KeyValue> kvs) {
+  static byte[] framed(List<KeyValue> kvs) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (KeyValue kv : kvs) {
       byte[] frame = new byte[ListParts.framedSize(kv.wire().length)];
