@@ -96,6 +96,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
   /** Closes the connection; open calls are not notified. */
   public void close() {
     closing = true;
+    streams.values().forEach(Stream::releasePartial);
     streams.clear();
     var unused = context.close();
   }

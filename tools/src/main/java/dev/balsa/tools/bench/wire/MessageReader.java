@@ -1,7 +1,7 @@
 package dev.balsa.tools.bench.wire;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 
 /**
  * Splits the DATA of a call into messages. Each has a byte for compression (always 0, because the
@@ -16,7 +16,9 @@ final class MessageReader {
     if (stream.partial == null) {
       int taken = messages(stream, in, offset, length);
       if (taken < length) {
-        stream.partial = Unpooled.buffer(wanted(in, offset + taken, length - taken));
+        // Not on the heap: collecting large responses would pause the other loads of this JVM.
+        stream.partial =
+            ByteBufAllocator.DEFAULT.directBuffer(wanted(in, offset + taken, length - taken));
         stream.partial.writeBytes(in, offset + taken, length - taken);
       }
       return;
