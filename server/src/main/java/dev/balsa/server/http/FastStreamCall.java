@@ -176,9 +176,18 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   }
 
   private void send(List<ByteBuf> pieces) {
-    int bytes = pieces.stream().mapToInt(ByteBuf::readableBytes).sum();
+    int bytes = sizeOf(pieces);
     unsent.addAndGet(bytes);
     inOrder(pieces, () -> answers.write(stream, pieces, () -> left(bytes)));
+  }
+
+  /** A loop, because a stream pipeline is a measurable part of a lease renewal or an event. */
+  private static int sizeOf(List<ByteBuf> pieces) {
+    int bytes = 0;
+    for (ByteBuf piece : pieces) {
+      bytes += piece.readableBytes();
+    }
+    return bytes;
   }
 
   private void left(int bytes) {
