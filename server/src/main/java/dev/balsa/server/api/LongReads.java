@@ -17,7 +17,9 @@ import java.util.function.Predicate;
  * earlier responses, its next reads wait, so that few large responses are in memory. Thread-safe.
  *
  * <p>Connections with several reads at a time have threads of their own. These give way to all
- * others: a short request would otherwise wait for a core behind one list after another.
+ * others, and are one fewer than the cores: a short request would otherwise wait for a core behind
+ * one list after another. A low priority alone does not prevent that, because the kernel lets a
+ * running thread finish its time slice.
  */
 final class LongReads {
 
@@ -40,10 +42,12 @@ final class LongReads {
     final Predicate<Runnable> threads;
     final PriorityQueue<Queue> ready =
         new PriorityQueue<>(Comparator.comparingLong(queue -> queue.usedNanos));
+    final int maxWorkers;
     int workers;
 
-    Crew(Predicate<Runnable> threads) {
+    Crew(Predicate<Runnable> threads, int maxWorkers) {
       this.threads = threads;
+      this.maxWorkers = maxWorkers;
     }
   }
 
@@ -71,7 +75,6 @@ final class LongReads {
   }
 
   private final LongSupplier nanoTime;
-  private final int maxWorkers;
 
   // Guarded by this.
 
@@ -89,14 +92,13 @@ final class LongReads {
   /**
    * @param single runs a task on another thread; false if it refuses one
    * @param bulk the same for connections with several reads at a time
-   * @param maxWorkers how many reads run on either at a time
+   * @param cores the number of processors
    */
   LongReads(
-      Predicate<Runnable> single, Predicate<Runnable> bulk, LongSupplier nanoTime, int maxWorkers) {
-    this.single = new Crew(single);
-    this.bulk = new Crew(bulk);
+      Predicate<Runnable> single, Predicate<Runnable> bulk, LongSupplier nanoTime, int cores) {
+    this.single = new Crew(single, Math.max(2, cores));
+    this.bulk = new Crew(bulk, Math.max(1, cores - 1));
     this.nanoTime = nanoTime;
-    this.maxWorkers = maxWorkers;
   }
 
   /**
@@ -148,7 +150,7 @@ final class LongReads {
 
   private void startWorker(Crew crew) {
     synchronized (this) {
-      if (crew.workers == maxWorkers || crew.ready.isEmpty()) {
+      if (crew.workers == crew.maxWorkers || crew.ready.isEmpty()) {
         return;
       }
       crew.workers++;

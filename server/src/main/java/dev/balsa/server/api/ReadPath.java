@@ -25,7 +25,7 @@ record ReadPath(ApiContext context, LongReads longReads) {
             context.replica()::executeLongRead,
             context.replica()::executeBulkRead,
             context.clock()::nanoTime,
-            Math.max(2, Runtime.getRuntime().availableProcessors())));
+            Runtime.getRuntime().availableProcessors()));
   }
 
   /** Whether a range reads few keys, whatever the store contains. */

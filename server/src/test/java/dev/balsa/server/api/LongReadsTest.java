@@ -82,6 +82,19 @@ class LongReadsTest {
   }
 
   @Test
+  void clientsWithManyListsLeaveOneCoreToTheOthers() {
+    for (int i = 0; i < 10; i++) {
+      list("busy", 1_000);
+      list("also busy", 1_000);
+    }
+    while (!tasks.isEmpty() || !bulkTasks.isEmpty()) {
+      assertTrue(bulkTasks.size() < THREADS, () -> bulkTasks.size() + " threads");
+      runNext();
+    }
+    assertEquals(20, done.size());
+  }
+
+  @Test
   void clientsShareTheTimeAndNotTheNumberOfLists() {
     for (int i = 0; i < 500; i++) {
       list("large", 9_000);
