@@ -5,6 +5,7 @@ import dev.balsa.server.auth.PeerCertificate;
 import dev.balsa.server.node.RequestSource;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.grpc.ServerCall;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
@@ -74,6 +75,18 @@ public final class ReplyLoop {
   static ReplyLoop of(Attributes connection) {
     ReplyLoop loop = connection.get(ATTRIBUTE);
     return loop == null ? NONE : loop;
+  }
+
+  /** The source of the writes of a call on this loop, without a look-up in its attributes. */
+  RequestSource sourceOf(ServerCall<?, ?> call) {
+    RequestSource known = source;
+    return known != null ? known : sourceOf(call.getAttributes());
+  }
+
+  /** The client of a call on this loop, without a look-up in its attributes. */
+  AuditedClient clientOf(ServerCall<?, ?> call) {
+    AuditedClient known = client;
+    return known != null ? known : clientOf(call.getAttributes());
   }
 
   /** The source of a connection's writes. */

@@ -94,7 +94,7 @@ final class UnaryCall {
     request = message.length <= SlowCalls.MAX_KEPT_BYTES ? message : null;
     MethodAudit audit = meter.audit();
     if (audit != null && (request == null || audit.isNeededOnArrival(message))) {
-      audited = audit.request(message, ReplyLoop.clientOf(call.getAttributes()));
+      audited = audit.request(message, loop.clientOf(call));
     }
     sample = meter.sample(message, startedNanos);
   }
@@ -116,7 +116,7 @@ final class UnaryCall {
     MethodAudit audit = meter.audit();
     return audited != null || audit == null || request == null
         ? audited
-        : audit.endedRequest(request, ReplyLoop.clientOf(call.getAttributes()));
+        : audit.endedRequest(request, loop.clientOf(call));
   }
 
   /** A thread starts working on the call; returns the start time. */
@@ -173,7 +173,7 @@ final class UnaryCall {
 
   /** The connection as the source of writes. */
   RequestSource source() {
-    return ReplyLoop.sourceOf(call.getAttributes());
+    return loop.sourceOf(call);
   }
 
   /** The client's credentials. */

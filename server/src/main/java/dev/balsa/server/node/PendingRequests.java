@@ -29,6 +29,7 @@ final class PendingRequests {
 
   private static final class Waiting {
     final CommandReply reply;
+    final RequestSource source;
     final long deadlineNanos;
     final int sizeBytes;
 
@@ -41,8 +42,9 @@ final class PendingRequests {
     /** Whether it has taken effect and only its answer is held back. Apply agent. */
     volatile boolean settled;
 
-    Waiting(CommandReply reply, long deadlineNanos, int sizeBytes) {
+    Waiting(CommandReply reply, RequestSource source, long deadlineNanos, int sizeBytes) {
       this.reply = reply;
+      this.source = source;
       this.deadlineNanos = deadlineNanos;
       this.sizeBytes = sizeBytes;
     }
@@ -77,7 +79,7 @@ final class PendingRequests {
       released(source, sizeBytes);
       return false;
     }
-    waiting.put(requestId, new Waiting(reply, deadlineNanos, sizeBytes));
+    waiting.put(requestId, new Waiting(reply, source, deadlineNanos, sizeBytes));
     return true;
   }
 
@@ -111,7 +113,7 @@ final class PendingRequests {
   /** The source of a request; the member itself if the request is no longer pending. Node agent. */
   RequestSource sourceOf(long requestId) {
     Waiting entry = waiting.get(requestId);
-    return entry == null ? RequestSource.MEMBER : entry.reply.source();
+    return entry == null ? RequestSource.MEMBER : entry.source;
   }
 
   /**
@@ -155,7 +157,7 @@ final class PendingRequests {
     if (entry == null) {
       return null;
     }
-    released(entry.reply.source(), entry.sizeBytes);
+    released(entry.source, entry.sizeBytes);
     return entry.reply;
   }
 
@@ -194,7 +196,7 @@ final class PendingRequests {
       if (!each.getValue().settled
           && each.getValue().deadlineNanos - nowNanos < 0
           && waiting.remove(each.getKey(), each.getValue())) {
-        released(each.getValue().reply.source(), each.getValue().sizeBytes);
+        released(each.getValue().source, each.getValue().sizeBytes);
         each.getValue().reply.done(new CommandOutcome.Failed(EtcdError.TIMEOUT));
         expired++;
       }
