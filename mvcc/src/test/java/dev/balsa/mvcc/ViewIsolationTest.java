@@ -3,6 +3,7 @@ package dev.balsa.mvcc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.mvcc.backend.ScratchSpace;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -26,7 +27,8 @@ class ViewIsolationTest {
   @Property(tries = 30, shrinking = ShrinkingMode.OFF)
   void aViewGivesTheSameAnswersDuringAndAfterLaterBatches(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
-    try (Store store = Store.open(new MemoryBackend(new HeapScratch(seed)), CONFIG)) {
+    ScratchSpace scratch = random.nextBoolean() ? ScratchSpace.NONE : new HeapScratch(seed);
+    try (Store store = Store.open(new MemoryBackend(scratch), CONFIG)) {
       List<Held> held = new ArrayList<>();
       for (int index = 1; index <= 40; index++) {
         held.add(new Held(store.view(), answers(store.view())));
