@@ -212,6 +212,16 @@ final class ApplyAgent implements Agent {
     return work + context.compactions().step(nowNanos, work == 0);
   }
 
+  /**
+   * Serves the queued watch and lease requests. On a member without peers, they would otherwise
+   * wait until the next batch is written and applied.
+   */
+  int serveRequests(long nowNanos) {
+    int served = drainTasks(nowNanos);
+    context.watchers().flush();
+    return served;
+  }
+
   private int applyCommitted(long nowNanos) throws Exception {
     if (queue.isEmpty()) {
       return installation == null ? 0 : install(nowNanos);

@@ -86,6 +86,7 @@ final class MemberAgents implements Agent {
       split();
       return work + 1;
     }
+    work += apply.serveRequests(nowNanos);
     if (wal.write() > 0) {
       work += 1 + node.doWork(nowNanos);
     }

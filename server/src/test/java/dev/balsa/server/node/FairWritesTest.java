@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.balsa.raft.EntryType;
 import dev.balsa.server.apply.CommandCodec;
 import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.CommandOutcome;
+import dev.balsa.watch.WatchMessage;
+import dev.balsa.watch.WatchRequest;
+import dev.balsa.watch.WatchSink;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -121,6 +125,35 @@ class FairWritesTest {
       int more = answered.size() - queued;
       assertEquals(1, more, () -> more + " were answered with " + own);
     }
+  }
+
+  @Test
+  void aNewWatchIsConfirmedBeforeTheNextBatchIsWritten() throws Exception {
+    SimulatedMember machine = new SimulatedMember(3).start();
+    List<Long> writesAtFlush = new ArrayList<>();
+    WatchSink sink =
+        new WatchSink() {
+          @Override
+          public boolean isReady() {
+            return true;
+          }
+
+          @Override
+          public void send(WatchMessage message) {
+            assertTrue(message.created());
+          }
+
+          @Override
+          public void flush() {
+            writesAtFlush.add(machine.disk.writes());
+          }
+        };
+    IntStream.range(0, 100).forEach(i -> put(machine, "busy", i));
+    long writes = machine.disk.writes();
+    WatchSession session = machine.member.replica().openWatch(sink, () -> fail("overloaded"));
+    assertTrue(session.create(WatchRequest.of(new byte[] {'w'}, new byte[0])));
+    machine.turnUntil(() -> answered.size() == 100, "the writes");
+    assertEquals(List.of(writes), writesAtFlush);
   }
 
   @Test
