@@ -6,9 +6,11 @@ import dev.balsa.jepsen.history.ApiResponseConverter;
 import dev.balsa.jepsen.history.Request;
 import dev.balsa.server.api.ApiServices;
 import dev.balsa.server.api.ApiSettings;
+import dev.balsa.server.api.ReplyLoop;
 import dev.balsa.server.env.Clock;
 import dev.balsa.server.metrics.Metrics;
 import dev.balsa.server.node.Replica;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -19,6 +21,7 @@ import io.grpc.Status;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Gives simulated clients access to a member's gRPC services: from the bytes of a request to the
@@ -28,6 +31,21 @@ class MemberServices {
 
   private final Map<String, ServerMethodDefinition<InputStream, InputStream>> methods =
       new HashMap<>();
+
+  /** Every second call pretends to have an event loop, because its reads take another path. */
+  private final Attributes withLoop =
+      Attributes.newBuilder()
+          .set(
+              ReplyLoop.ATTRIBUTE,
+              new ReplyLoop(
+                  Runnable::run,
+                  () -> true,
+                  (step, afterNanos) -> {
+                    throw new RejectedExecutionException("no thread to wait on");
+                  }))
+          .build();
+
+  private long calls;
 
   @SuppressWarnings("unchecked") // guaranteed by useInputStreamMessages
   MemberServices(Replica replica, Clock clock) {
@@ -56,6 +74,7 @@ class MemberServices {
   /** Starts a call; the returned listener receives the client's messages as bytes. */
   <A> ServerCall.Listener<InputStream> call(MethodDescriptor<?, A> method, Caller<A> caller) {
     var served = methods.get(method.getFullMethodName());
+    Attributes attributes = calls++ % 2 == 0 ? Attributes.EMPTY : withLoop;
     ServerCall<InputStream, InputStream> call =
         new ServerCall<>() {
           @Override
@@ -81,6 +100,11 @@ class MemberServices {
           @Override
           public void sendHeaders(Metadata headers) {
             // headers are not used
+          }
+
+          @Override
+          public Attributes getAttributes() {
+            return attributes;
           }
 
           @Override

@@ -72,15 +72,38 @@ record ReadPath(ApiContext context, LongReads longReads) {
       UnaryCall call,
       Authority.AccessRule question,
       Function<View, WireMessage> read) {
-    view(
-        serializable,
-        view -> {
-          if (!serializable) {
-            call.confirmed();
-          }
-          call.continueOnLoop(() -> read(view, isShort, call, question, read));
-        },
-        call::fail);
+    Consumer<View> ready =
+        view -> call.continueOnLoop(() -> read(view, isShort, call, question, read));
+    if (serializable) {
+      ready.accept(context.replica().view());
+    } else {
+      context.replica().linearize(new Linearizable(call, ready));
+    }
+  }
+
+  /** A call that waits for its view, and continues with it on its connection's loop. */
+  private record Linearizable(UnaryCall call, Consumer<View> next) implements ReadReply {
+
+    @Override
+    public void wake(Runnable consensus) {
+      call.loop().runAfterReading(consensus);
+    }
+
+    @Override
+    public boolean passesViewOn() {
+      return call.loop().hasThread();
+    }
+
+    @Override
+    public void ready(View view) {
+      call.confirmed();
+      next.accept(view);
+    }
+
+    @Override
+    public void failed(EtcdError error) {
+      call.fail(error);
+    }
   }
 
   private void read(

@@ -40,6 +40,7 @@ public final class ReplyLoop {
   private final Executor thread;
   private final BooleanSupplier isHere;
   private final Scheduler alarm;
+  private final boolean hasThread;
 
   /** Created with the first write. */
   private volatile RequestSource source;
@@ -55,6 +56,11 @@ public final class ReplyLoop {
    * @param alarm runs steps on that thread after a delay
    */
   public ReplyLoop(Executor thread, BooleanSupplier isHere, Scheduler alarm) {
+    this(thread, isHere, alarm, true);
+  }
+
+  private ReplyLoop(Executor thread, BooleanSupplier isHere, Scheduler alarm, boolean hasThread) {
+    this.hasThread = hasThread;
     this.thread = thread;
     this.isHere = isHere;
     this.alarm = alarm;
@@ -65,7 +71,7 @@ public final class ReplyLoop {
    * connection can be told from others.
    */
   public static ReplyLoop withoutThread() {
-    return new ReplyLoop(Runnable::run, () -> true, ReplyLoop::refuse);
+    return new ReplyLoop(Runnable::run, () -> true, ReplyLoop::refuse, false);
   }
 
   private static void refuse(Runnable step, long afterNanos) {
@@ -75,6 +81,11 @@ public final class ReplyLoop {
   static ReplyLoop of(Attributes connection) {
     ReplyLoop loop = connection.get(ATTRIBUTE);
     return loop == null ? NONE : loop;
+  }
+
+  /** Whether {@link #run} passes steps to an event loop, instead of running them in the caller. */
+  boolean hasThread() {
+    return hasThread;
   }
 
   /** The source of the writes of a call on this loop, without a look-up in its attributes. */
@@ -145,6 +156,13 @@ public final class ReplyLoop {
       return true;
     } catch (RejectedExecutionException e) {
       return false;
+    }
+  }
+
+  /** Runs a step when the event loop has read all that has arrived; on other threads at once. */
+  void runAfterReading(Runnable step) {
+    if (!runAtEndOfTurn(step)) {
+      step.run();
     }
   }
 

@@ -207,6 +207,11 @@ final class UnaryCall {
         });
   }
 
+  /** The loop of the call's connection. */
+  ReplyLoop loop() {
+    return loop;
+  }
+
   /** Runs a long read when it is the connection's turn. */
   void readInBackground(LongReads reads, Runnable read) {
     reads.add(

@@ -126,6 +126,11 @@ final class WriteCall implements CommandReply {
   }
 
   @Override
+  public void wake(Runnable consensus) {
+    call.loop().runAfterReading(consensus);
+  }
+
+  @Override
   public void proposed() {
     call.proposed();
   }

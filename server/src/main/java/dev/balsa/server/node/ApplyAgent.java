@@ -396,6 +396,15 @@ final class ApplyAgent implements Agent {
     reads.add(wait);
   }
 
+  /**
+   * Releases the reads that need not come to the apply thread, and returns the others. Any thread.
+   */
+  WaitingReads.Round releaseIfApplied(WaitingReads.Round round) {
+    return round.index() <= appliedIndex && round.reads().size() <= MAX_READS_PER_TURN
+        ? round.passOn(context.store().view())
+        : round;
+  }
+
   private int expireLeases(long nowNanos) {
     List<Long> expired = context.leases().expired(nowNanos);
     for (long id : expired) {

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /** Receives the outcome of a proposed command. Called exactly once; must not block. */
 @FunctionalInterface
-public interface CommandReply {
+public interface CommandReply extends QueuedRequest {
   void done(CommandOutcome outcome);
 
   /** Where the command comes from, for fair queueing. */
@@ -50,6 +50,11 @@ public interface CommandReply {
       @Override
       public RequestSource source() {
         return stages.source();
+      }
+
+      @Override
+      public void wake(Runnable consensus) {
+        stages.wake(consensus);
       }
 
       @Override

@@ -64,13 +64,13 @@ final class LocalReplica implements Replica {
   private final RequestIds requestIds;
   private final MembershipRequests membership;
   private final QuotaGuard quota;
-  private final MemberAgents.Waker nodeHandle;
+  private final Runnable wakeNode;
   private final MemberAgents.Waker applyHandle;
   private volatile boolean stopped;
 
   LocalReplica(Parts parts, MemberAgents.Waker nodeHandle, MemberAgents.Waker applyHandle) {
     this.parts = parts;
-    this.nodeHandle = nodeHandle;
+    this.wakeNode = nodeHandle::wake;
     this.applyHandle = applyHandle;
     this.requestIds =
         new RequestIds(parts.memberId(), parts.environment().random("request-ids").nextLong());
@@ -198,8 +198,10 @@ final class LocalReplica implements Replica {
       parts.pending().complete(id, new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS));
     } else if (stopped) {
       parts.pending().complete(id, new CommandOutcome.Failed(EtcdError.STOPPED));
+    } else if (parts.consensus().get().readsAlone()) {
+      wakeNode.run(); // without peers, there are no messages to share
     } else {
-      nodeHandle.wake();
+      reply.wake(wakeNode);
     }
   }
 
@@ -233,8 +235,6 @@ final class LocalReplica implements Replica {
       reply.failed(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
     } else if (!parts.inbox().offer(reply)) {
       reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-    } else {
-      nodeHandle.wake();
     }
   }
 

@@ -113,7 +113,7 @@ final class Node implements Agent {
             inbox,
             config.requestTimeoutNanos(),
             environment.random("reads").nextLong(),
-            this::whenApplied);
+            this::confirmed);
     this.nextTickNanos = environment.clock().nanoTime() + config.tickNanos();
     this.lost = new LostRequestDetector(pending, config.electionTicks(), this::whenApplied);
     this.firstElection = new FirstElection(core, peers, config);
@@ -372,6 +372,13 @@ final class Node implements Agent {
     peers.send(snapshots.deliver(ready.sendNow()));
     log.accept(ready, core, peers);
     ready.readStates().forEach(reads::answered);
+  }
+
+  private void confirmed(WaitingReads.Round round) {
+    WaitingReads.Round rest = apply.releaseIfApplied(round);
+    if (!rest.reads().isEmpty()) {
+      whenApplied(rest);
+    }
   }
 
   private void whenApplied(WaitingReads.Round wait) {

@@ -63,9 +63,13 @@ final class NodeInbox {
   private final MpscAtomicArrayQueue<Event> events = new MpscAtomicArrayQueue<>(MAX_EVENTS);
 
   private final Runnable wakeNode;
+  private final Runnable wakeForReads = this::wakeForReads;
 
   /** See {@link #awaitApplied}. */
   private volatile long awaitedIndex = Long.MAX_VALUE;
+
+  /** See {@link #deferReads}. */
+  private volatile boolean readsDeferred;
 
   /** Whether the node agent has stopped and answers no more reads. */
   private volatile boolean closed;
@@ -91,8 +95,26 @@ final class NodeInbox {
     boolean taken = (read.isHealthCheck() ? healthChecks : reads).offer(read);
     if (taken && closed) {
       refuseReads();
+    } else if (taken && !readsDeferred) {
+      read.wake(wakeForReads);
     }
     return taken;
+  }
+
+  private void wakeForReads() {
+    if (!readsDeferred && (!reads.isEmpty() || !healthChecks.isEmpty())) {
+      wakeNode.run();
+    }
+  }
+
+  /**
+   * Sets whether new reads leave the node agent asleep, because it cannot take them yet and has a
+   * turn when it can. After it has turned this off, it must look for reads. Node agent.
+   */
+  void deferReads(boolean defer) {
+    if (readsDeferred != defer) {
+      readsDeferred = defer;
+    }
   }
 
   /** Refuses the queued reads and all later ones, because the node agent stops. */
@@ -144,10 +166,6 @@ final class NodeInbox {
 
   Proposal pollProposal() {
     return nextOf(proposals);
-  }
-
-  boolean hasReads() {
-    return !reads.isEmpty() || !healthChecks.isEmpty();
   }
 
   /** The next read; health checks come first. */

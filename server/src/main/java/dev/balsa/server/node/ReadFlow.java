@@ -67,6 +67,9 @@ final class ReadFlow {
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
   private long nextContext;
 
+  /** Whether new reads wait for the end of a round, or for the deadline. */
+  private boolean deferred;
+
   /**
    * @param firstContext a random number
    * @param confirmed gets the reads whose index is known
@@ -87,7 +90,8 @@ final class ReadFlow {
   /** Puts all waiting reads into one round, if it is time for one. Returns how many. */
   int start(long nowNanos) {
     boolean led = core.leaderId() != 0;
-    if (led && !mayStartRound(nowNanos)) {
+    defer(led && !mayStartRound(nowNanos));
+    if (deferred) {
       return 0;
     }
     ReadReply first = inbox.pollRead();
@@ -107,7 +111,13 @@ final class ReadFlow {
     } else if (rounds.peekLast() != round) {
       rounds.add(round);
     }
+    defer(led && !mayStartRound(nowNanos));
     return count;
+  }
+
+  private void defer(boolean defer) {
+    deferred = defer;
+    inbox.deferReads(defer);
   }
 
   private boolean mayStartRound(long nowNanos) {
@@ -118,7 +128,7 @@ final class ReadFlow {
 
   /** When {@link #start} must be called again at the latest. */
   long deadlineNanos() {
-    return rounds.isEmpty() || rounds.size() >= MAX_ROUNDS || !inbox.hasReads()
+    return !deferred || rounds.isEmpty() || rounds.size() >= MAX_ROUNDS
         ? Long.MAX_VALUE
         : rounds.peekLast().askedNanos + PATIENCE_NANOS;
   }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * Receives the answer to {@link Replica#linearize}. Exactly one method is called, once; neither may
  * block.
  */
-public interface ReadReply {
+public interface ReadReply extends QueuedRequest {
 
   /** A reply made of two functions. */
   static ReadReply of(Consumer<View> ready, Consumer<EtcdError> failed) {
@@ -45,6 +45,14 @@ public interface ReadReply {
    * their number: a supervisor would restart a member that is only busy.
    */
   default boolean isHealthCheck() {
+    return false;
+  }
+
+  /**
+   * Whether {@link #ready} only passes the view on to another thread. If the member has applied
+   * enough already, it is then called by the thread that runs consensus, which saves a wake-up.
+   */
+  default boolean passesViewOn() {
     return false;
   }
 

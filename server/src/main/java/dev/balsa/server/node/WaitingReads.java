@@ -3,6 +3,7 @@ package dev.balsa.server.node;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.errors.EtcdError;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -17,7 +18,21 @@ final class WaitingReads {
    *
    * @param index the leader's commit index when it confirmed its leadership
    */
-  record Round(long index, List<ReadReply> reads) {}
+  record Round(long index, List<ReadReply> reads) {
+
+    /** Gives the view to the reads that only pass it on, and returns the others. Any thread. */
+    Round passOn(View view) {
+      List<ReadReply> others = new ArrayList<>();
+      for (ReadReply read : reads) {
+        if (read.passesViewOn()) {
+          read.ready(view);
+        } else {
+          others.add(read);
+        }
+      }
+      return new Round(index, others);
+    }
+  }
 
   /**
    * No further read starts in a turn after this time, because committed entries and watchers wait

@@ -55,6 +55,21 @@ class ReplyLoopTest {
   }
 
   @Test
+  void consensusIsWokenWhenTheLoopHasReadAllRequestsOfItsTurn() {
+    new ReplyLoop(handedOver::add, () -> true, alarm).runAfterReading(() -> done.add("woken"));
+    assertEquals(List.of(), done);
+    handedOver.forEach(Runnable::run);
+    assertEquals(List.of("woken"), done);
+  }
+
+  @Test
+  void consensusIsWokenAtOnceFromOtherThreadsAndAfterTheLoopHasEnded() {
+    new ReplyLoop(handedOver::add, () -> false, alarm).runAfterReading(() -> done.add("other"));
+    new ReplyLoop(step -> ended(), () -> true, alarm).runAfterReading(() -> done.add("ended"));
+    assertEquals(List.of("other", "ended"), done);
+  }
+
+  @Test
   void aStepForLaterWaitsForItsTime() {
     ReplyLoop loop = new ReplyLoop(Runnable::run, () -> true, alarm);
     assertTrue(loop.runLater(() -> done.add("late"), 5));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.mvcc.View;
 import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.CommandOutcome;
 import dev.balsa.server.config.AutoCompaction;
@@ -66,6 +67,32 @@ class ClusterTest {
     }
     for (int i = 0; i < 4; i++) {
       assertInstanceOf(CommandOutcome.Executed.class, put(follower, "k" + i));
+    }
+  }
+
+  @Test
+  void aReadThatSkipsTheApplyThreadSeesEveryAcknowledgedWrite() throws Exception {
+    ReadReply passing =
+        new ReadReply() {
+          @Override
+          public boolean passesViewOn() {
+            return true;
+          }
+
+          @Override
+          public void ready(View view) {
+            answers.add(view.revision());
+          }
+
+          @Override
+          public void failed(EtcdError error) {
+            answers.add(error);
+          }
+        };
+    for (int i = 0; i < 90; i++) {
+      assertInstanceOf(CommandOutcome.Executed.class, put(i % 3, "k" + i));
+      cluster.replica(i / 3 % 3).linearize(passing);
+      assertEquals(i + 2L, answer());
     }
   }
 

@@ -14,7 +14,8 @@ class ReadFlowTest {
   private static final long FIRST_ROUND = 100;
   private static final long INDEX = 1;
 
-  private final NodeInbox inbox = new NodeInbox(1, () -> {});
+  private int wakeUps;
+  private final NodeInbox inbox = new NodeInbox(1, () -> wakeUps++);
   private final List<Integer> served = new ArrayList<>();
   private final ReadFlow reads =
       new ReadFlow(
@@ -53,13 +54,39 @@ class ReadFlowTest {
   void readsDoNotWaitForARoundToDistantMembers() {
     arrive(1);
     assertEquals(1, reads.start(nowNanos));
-    assertEquals(Long.MAX_VALUE, reads.deadlineNanos());
     arrive(2);
     nowNanos = reads.deadlineNanos();
     assertEquals(2, reads.start(nowNanos));
-    assertEquals(Long.MAX_VALUE, reads.deadlineNanos());
     end(1);
     end(0);
     assertEquals(List.of(2, 1), served);
+    assertEquals(0, reads.start(nowNanos));
+    assertEquals(Long.MAX_VALUE, reads.deadlineNanos());
+  }
+
+  @Test
+  void readsWakeTheNodeOnlyIfARoundMayStart() {
+    arrive(1);
+    assertEquals(1, wakeUps);
+    assertEquals(1, reads.start(nowNanos));
+    arrive(2);
+    assertEquals(1, wakeUps);
+    end(0);
+    assertEquals(2, reads.start(nowNanos));
+    end(1);
+    assertEquals(0, reads.start(nowNanos));
+    arrive(1);
+    assertEquals(2, wakeUps);
+  }
+
+  @Test
+  void aRoundThatTakesLongDoesNotHoldUpLaterReads() {
+    arrive(1);
+    assertEquals(1, reads.start(nowNanos));
+    nowNanos = reads.deadlineNanos();
+    assertEquals(0, reads.start(nowNanos));
+    assertEquals(Long.MAX_VALUE, reads.deadlineNanos());
+    arrive(1);
+    assertEquals(2, wakeUps);
   }
 }
