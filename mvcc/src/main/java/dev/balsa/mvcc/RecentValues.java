@@ -15,13 +15,19 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * </pre>
  *
  * <p>A new version replaces its key's old one, so that stale versions take no space; an older
- * version never replaces a newer one. The total size of all versions is limited; above it, slots
- * are cleared in turn. Concurrent writes may lose an entry, which only costs a read from the
- * backend.
+ * version never replaces a newer one. The number and the total size of all versions are limited;
+ * above either limit, slots are cleared in turn. Concurrent writes may lose an entry, which only
+ * costs a read from the backend.
  */
 final class RecentValues {
 
   private static final int SPREAD = 0x9e3779b9;
+
+  /**
+   * With one slot for each version, a fifth of the reads would miss although all keys fit, because
+   * three keys share two slots. Each miss also leaves garbage in the old generation.
+   */
+  private static final int SLOTS_PER_VERSION = 4;
 
   /**
    * A transaction may change a key several times; the sub revision distinguishes these versions.
@@ -35,6 +41,7 @@ final class RecentValues {
   private final AtomicReferenceArray<Place> places;
   private final int shift;
   private final int valueBytesMax;
+  private final int countMax;
   private final long bytesMax;
 
   /**
@@ -42,18 +49,22 @@ final class RecentValues {
    */
   private final AtomicLong bytes = new AtomicLong();
 
+  /** [INVARIANT] the number of versions in the table. */
+  private final AtomicInteger count = new AtomicInteger();
+
   private final AtomicInteger hand = new AtomicInteger();
 
   /**
    * Creates an empty cache.
    *
-   * @param placeCount a power of two, 4 or more
+   * @param countMax the maximum number of versions: a power of two, 4 or more
    * @param valueBytesMax versions larger than this are not cached
    * @param bytesMax the maximum total size of all versions
    */
-  RecentValues(int placeCount, int valueBytesMax, long bytesMax) {
-    this.places = new AtomicReferenceArray<>(placeCount);
-    this.shift = Integer.SIZE + 1 - Integer.numberOfTrailingZeros(placeCount);
+  RecentValues(int countMax, int valueBytesMax, long bytesMax) {
+    this.countMax = countMax;
+    this.places = new AtomicReferenceArray<>(countMax * SLOTS_PER_VERSION);
+    this.shift = Integer.SIZE + 1 - Integer.numberOfTrailingZeros(places.length());
     this.valueBytesMax = valueBytesMax;
     this.bytesMax = bytesMax;
   }
@@ -65,9 +76,12 @@ final class RecentValues {
       replace(at, sub, kv);
     } else if (fits(kv)) {
       int first = first(kv.keyHash());
-      set(first + 1, places.get(first));
+      Place newer = places.get(first);
+      if (newer != null) {
+        set(first + 1, newer);
+      }
       set(first, new Place(kv, sub));
-      keepWithinBytes();
+      keepWithinLimits();
     }
   }
 
@@ -108,19 +122,25 @@ final class RecentValues {
     Place old = places.getAcquire(at);
     if (old != null && old.kv().modRevision() <= kv.modRevision()) {
       set(at, fits(kv) ? new Place(kv, sub) : null);
-      keepWithinBytes();
+      keepWithinLimits();
     }
   }
 
-  private void keepWithinBytes() {
-    while (bytes.get() > bytesMax) {
-      set(hand.getAndIncrement() & (places.length() - 1), null);
+  private void keepWithinLimits() {
+    while (bytes.get() > bytesMax || count.get() > countMax) {
+      int at = hand.getAndIncrement() & (places.length() - 1);
+      if (places.get(at) != null) {
+        set(at, null);
+      }
     }
   }
 
   private void set(int at, Place place) {
     Place old = places.getAndSet(at, place);
     bytes.addAndGet(bytesOf(place) - bytesOf(old));
+    if ((old == null) != (place == null)) {
+      count.addAndGet(old == null ? 1 : -1);
+    }
   }
 
   private static long bytesOf(Place place) {

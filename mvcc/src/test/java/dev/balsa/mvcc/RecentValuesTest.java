@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What the cache of recent versions keeps and evicts, and that it never confuses versions. */
@@ -107,6 +108,25 @@ final class RecentValuesTest {
       }
     }
     assertTrue(kept > 20, "seed " + seed + ": " + kept);
+  }
+
+  @Test
+  void nearlyAllKeysStayCachedIfTheyFit() {
+    int kept = cachedOf(12_000, new RecentValues(1 << 14, 500, Long.MAX_VALUE));
+    assertTrue(kept > 11_600, kept + " of 12,000");
+  }
+
+  @Test
+  void noMoreVersionsAreCachedThanTheLimitAllows() {
+    assertEquals(1 << 10, cachedOf(12_000, new RecentValues(1 << 10, 500, Long.MAX_VALUE)));
+  }
+
+  /** Reads each of so many keys once; returns how many of them are cached afterwards. */
+  private static int cachedOf(int keys, RecentValues recent) {
+    for (int key = 0; key < keys; key++) {
+      recent.put(0, version(key, 7, 10));
+    }
+    return (int) IntStream.range(0, keys).filter(key -> recent.get(key(key), 7, 0) != null).count();
   }
 
   @Test
