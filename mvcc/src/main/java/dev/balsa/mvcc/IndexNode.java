@@ -40,6 +40,14 @@ final class IndexNode {
   /** [INVARIANT] shared keys are copied before they change. */
   private boolean keysAreShared;
 
+  /**
+   * The common prefix of the keys in use, and their {@link AbbreviatedKeys} by position. Shared and
+   * owned together with {@link #keys}.
+   */
+  private byte[] prefix;
+
+  private int[] abbreviations;
+
   /** Number of existing keys in this subtree. */
   int live;
 
@@ -61,14 +69,22 @@ final class IndexNode {
   volatile boolean listed;
 
   IndexNode(boolean leaf, long owner) {
-    this(leaf, owner, new byte[leaf ? KEYS_MAX : CHILDREN_MAX][]);
-  }
-
-  private IndexNode(boolean leaf, long owner, byte[][] keys) {
     this.leaf = leaf;
     this.owner = owner;
-    this.keys = keys;
-    this.items = new Object[keys.length];
+    this.items = new Object[leaf ? KEYS_MAX : CHILDREN_MAX];
+    this.keys = new byte[items.length][];
+    this.prefix = new byte[0];
+    this.abbreviations = new int[items.length];
+  }
+
+  private IndexNode(IndexNode original, long owner) {
+    this.leaf = original.leaf;
+    this.owner = owner;
+    this.items = original.items.clone();
+    this.keys = original.keys;
+    this.prefix = original.prefix;
+    this.abbreviations = original.abbreviations;
+    this.keysAreShared = true;
   }
 
   /**
@@ -76,9 +92,7 @@ final class IndexNode {
    * stay shared until one is added or removed.
    */
   IndexNode copyFor(long newOwner) {
-    IndexNode copy = new IndexNode(leaf, newOwner, keys);
-    copy.keysAreShared = true;
-    System.arraycopy(items, 0, copy.items, 0, count);
+    IndexNode copy = new IndexNode(this, newOwner);
     copy.count = count;
     copy.live = live;
     copy.unsettled = unsettled;
@@ -89,6 +103,7 @@ final class IndexNode {
   private void ownKeys() {
     if (keysAreShared) {
       keys = keys.clone();
+      abbreviations = abbreviations.clone();
       keysAreShared = false;
     }
   }
@@ -119,10 +134,22 @@ final class IndexNode {
     return (IndexNode) items[i];
   }
 
-  /** In a leaf: the position of {@code key}, or {@code -(insertion point) - 1}. */
+  /** The position of {@code key} among the keys in use, or {@code -(insertion point) - 1}. */
   int search(byte[] key) {
-    int low = 0;
-    int high = count - 1;
+    int first = firstInUse();
+    int side = AbbreviatedKeys.compareWithPrefix(key, prefix);
+    if (side != 0) {
+      return -(side < 0 ? first : count) - 1;
+    }
+    int wanted = AbbreviatedKeys.of(key, prefix.length);
+    int low = first;
+    while (low < count && abbreviations[low] < wanted) {
+      low++;
+    }
+    int high = low - 1;
+    while (high + 1 < count && abbreviations[high + 1] == wanted) {
+      high++;
+    }
     while (low <= high) {
       int middle = (low + high) >>> 1;
       int order = Arrays.compareUnsigned(keys[middle], key);
@@ -137,19 +164,14 @@ final class IndexNode {
     return -low - 1;
   }
 
+  private int firstInUse() {
+    return leaf ? 0 : 1;
+  }
+
   /** In an inner node: the child whose subtree contains {@code key}. */
   int childFor(byte[] key) {
-    int low = 1;
-    int high = count - 1;
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      if (Arrays.compareUnsigned(keys[middle], key) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return low - 1;
+    int at = search(key);
+    return at >= 0 ? at : -at - 2;
   }
 
   /** Adds an item at the end. */
@@ -161,18 +183,36 @@ final class IndexNode {
     ownKeys();
     System.arraycopy(keys, at, keys, at + 1, count - at);
     System.arraycopy(items, at, items, at + 1, count - at);
+    System.arraycopy(abbreviations, at, abbreviations, at + 1, count - at);
     keys[at] = key;
     items[at] = item;
     count++;
+    if (count > firstInUse() + 1 && AbbreviatedKeys.compareWithPrefix(key, prefix) == 0) {
+      abbreviations[at] = AbbreviatedKeys.of(key, prefix.length);
+    } else {
+      abbreviate();
+    }
   }
 
   void remove(int at) {
     ownKeys();
     System.arraycopy(keys, at + 1, keys, at, count - at - 1);
     System.arraycopy(items, at + 1, items, at, count - at - 1);
+    System.arraycopy(abbreviations, at + 1, abbreviations, at, count - at - 1);
     count--;
     keys[count] = null;
     items[count] = null;
+  }
+
+  /** Abbreviates all keys anew, after the longest prefix that they share. */
+  private void abbreviate() {
+    int first = firstInUse();
+    if (first < count) {
+      prefix = AbbreviatedKeys.commonPrefix(keys[first], keys[count - 1]);
+    }
+    for (int i = first; i < count; i++) {
+      abbreviations[i] = AbbreviatedKeys.of(keys[i], prefix.length);
+    }
   }
 
   /**
@@ -188,6 +228,8 @@ final class IndexNode {
     Arrays.fill(keys, at, count, null);
     Arrays.fill(items, at, count, null);
     count = at;
+    abbreviate();
+    right.abbreviate();
     sum();
     right.sum();
     return right;
@@ -202,6 +244,7 @@ final class IndexNode {
       keys[count] = bound;
     }
     count += right.count;
+    abbreviate();
     sum();
   }
 

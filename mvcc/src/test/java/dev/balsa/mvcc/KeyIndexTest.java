@@ -1,6 +1,7 @@
 package dev.balsa.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -31,6 +32,18 @@ class KeyIndexTest {
       random = new Random(seed);
     }
 
+    /** Keys that share long prefixes, are prefixes of each other and end in zeros. */
+    byte[] similarKey() {
+      byte[] letters = {0, 0, 1, (byte) 0x80, (byte) 0xff};
+      int parts = 1 + random.nextInt(6);
+      ByteBuffer key = ByteBuffer.allocate(parts * 7);
+      for (int i = 0; i < parts; i++) {
+        key.put(letters[random.nextInt(letters.length)]);
+        key.position(key.position() + (random.nextInt(4) == 0 ? 6 : 0));
+      }
+      return Arrays.copyOf(key.array(), key.position());
+    }
+
     byte[] key(int keys, boolean ascending) {
       int number = ascending ? (int) revision : random.nextInt(keys);
       return Arrays.copyOfRange(ByteBuffer.allocate(4).putInt(number).array(), 1, 4);
@@ -42,6 +55,12 @@ class KeyIndexTest {
       boolean delete = before != null && before.isLive() && random.nextInt(3) == 0;
       KeyHistory after = delete ? index.tombstone(key, revision, 0) : index.put(key, revision, 0);
       map.put(key, after);
+    }
+
+    void deleteIf(byte[] key, double chance) {
+      if (map.get(key).isLive() && random.nextDouble() < chance) {
+        map.put(key, index.tombstone(key, ++revision, 0));
+      }
     }
 
     /** Compacts some keys as far as the revision allows. */
@@ -65,6 +84,29 @@ class KeyIndexTest {
           map.put(key, after);
         }
       }
+    }
+  }
+
+  @Property(tries = 12, shrinking = ShrinkingMode.OFF)
+  void keysWithTheSameAbbreviationAreFoundAndKeptInOrder(@ForAll long seed) {
+    Model model = new Model(seed);
+    for (int round = 0; round < 20; round++) {
+      for (int i = 0; i < 500; i++) {
+        model.write(model.similarKey());
+      }
+      if (round % 5 == 4) {
+        List.copyOf(model.map.keySet()).forEach(key -> model.deleteIf(key, 0.9));
+        model.compact(model.revision + 1, Integer.MAX_VALUE);
+      }
+      IndexSnapshot index = model.index.publish();
+      for (int i = 0; i < 500; i++) {
+        byte[] key = model.similarKey();
+        assertSame(model.map.get(key), index.get(key));
+      }
+      List<KeyHistory> inOrder = new ArrayList<>();
+      byte[] from = model.similarKey();
+      index.ascend(KeyRange.from(from), (key, history) -> inOrder.add(history));
+      assertEquals(List.copyOf(model.map.tailMap(from).values()), inOrder);
     }
   }
 
