@@ -6,10 +6,8 @@ import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.Space;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -104,7 +102,9 @@ public final class Store implements AutoCloseable {
     if (batchOpen) {
       throw new IllegalStateException("a batch is open already");
     }
-    writeBatch();
+    if (isWriteDue()) {
+      writeBatch();
+    }
     batchOpen = true;
     batch.clear();
     contents.writer.beginBatch(batch);
@@ -138,8 +138,9 @@ public final class Store implements AutoCloseable {
 
   /**
    * Makes the batch visible. The backend receives it, atomically with the position of its last log
-   * entry, only with {@link #writeBatch} or when a reader needs its records. After a crash before
-   * that, the store is as it was before the batch: the log must contain it.
+   * entry, only with {@link #writeBatch} or when a reader needs it; small batches gather until
+   * then. After a crash before that, the store is as it was before the batch: the log must contain
+   * it.
    */
   public void publishBatch(long appliedIndex, long appliedTerm) {
     checkInBatch();
@@ -157,7 +158,17 @@ public final class Store implements AutoCloseable {
     publish(appliedIndex, appliedTerm);
   }
 
-  /** Writes the batch that {@link #publishBatch} has published. */
+  /** Whether there are published batches that the backend has not received. */
+  public boolean hasUnwritten() {
+    return contents.backend.isWaiting();
+  }
+
+  /** Whether the published batches have to be written before the next one begins. */
+  public boolean isWriteDue() {
+    return contents.backend.isFull();
+  }
+
+  /** Writes the batches that {@link #publishBatch} has published. */
   public void writeBatch() {
     try {
       contents.backend.writeWaiting();
@@ -199,9 +210,7 @@ public final class Store implements AutoCloseable {
    * @throws MvccException LEASE_EXISTS; LEASE_NOT_FOUND for id 0, which means "no lease"
    */
   public void grantLease(long id, long ttlSeconds) {
-    checkInBatch();
-    TxnCheck.checkNewLease(id, contents.leases);
-    putLease(new Lease(id, ttlSeconds, 0));
+    leaseWriter().grant(id, ttlSeconds);
   }
 
   /**
@@ -211,13 +220,7 @@ public final class Store implements AutoCloseable {
    * @throws MvccException LEASE_NOT_FOUND
    */
   public ApplyResult revokeLease(long id) {
-    checkInBatch();
-    requireLease(id);
-    List<byte[]> keys = contents.leases.keysOf(id);
-    contents.leases.remove(id);
-    batch.delete(Space.LEASE, leaseKey(id));
-    contents.hash.leaseRevoked(id);
-    return contents.writer.deleteAll(keys);
+    return contents.writer.deleteAll(leaseWriter().revoke(id));
   }
 
   /**
@@ -226,26 +229,12 @@ public final class Store implements AutoCloseable {
    * @throws MvccException LEASE_NOT_FOUND
    */
   public void checkpointLease(long id, long remainingTtlSeconds) {
+    leaseWriter().checkpoint(id, remainingTtlSeconds);
+  }
+
+  private LeaseWriter leaseWriter() {
     checkInBatch();
-    putLease(new Lease(id, requireLease(id).ttlSeconds(), remainingTtlSeconds));
-  }
-
-  private Lease requireLease(long id) {
-    Lease lease = contents.leases.get(id);
-    if (lease == null) {
-      throw TxnCheck.leaseNotFound(id);
-    }
-    return lease;
-  }
-
-  private void putLease(Lease lease) {
-    contents.leases.set(lease);
-    batch.put(Space.LEASE, leaseKey(lease.id()), lease.wire());
-    contents.hash.lease(lease);
-  }
-
-  private static byte[] leaseKey(long id) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(id).array();
+    return new LeaseWriter(contents.leases, batch, contents.hash);
   }
 
   /** The leases, including the open batch; only for the apply thread. */

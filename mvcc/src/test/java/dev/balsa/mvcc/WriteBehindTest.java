@@ -2,6 +2,7 @@ package dev.balsa.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,8 +12,13 @@ import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.ForwardingBackend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.mvcc.backend.WriteBehindBackend;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
 /** Clients learn of a batch before the engine has it, and notice no difference. */
@@ -53,6 +59,68 @@ class WriteBehindTest {
       store.writeBatch();
       assertArrayEquals(Scenario.bytes("1"), read(store));
       assertEquals(1, written.size());
+    }
+  }
+
+  private static void publishPut(Store store, int number, int valueBytes) {
+    store.beginBatch();
+    store.apply(Op.Put.of(Scenario.bytes("k" + number), new byte[valueBytes]));
+    store.publishBatch(store.appliedIndex() + 1, 1);
+  }
+
+  @Test
+  void smallBatchesShareOneWriteAndAreReadWithoutOne() {
+    try (Store store = withPublishedPut(observed)) {
+      for (int i = 0; i < 20; i++) {
+        publishPut(store, i, 100);
+        assertArrayEquals(Scenario.bytes("1"), read(store));
+      }
+      assertEquals(0, written.size());
+      store.writeBatch();
+      assertEquals(1, written.size());
+      assertFalse(store.hasUnwritten());
+    }
+  }
+
+  @Test
+  void aLargeBatchIsWrittenBeforeTheNextOneBegins() {
+    try (Store store = withPublishedPut(observed)) {
+      assertFalse(store.isWriteDue());
+      publishPut(store, 1, 20_000);
+      assertTrue(store.isWriteDue());
+      store.beginBatch();
+      assertFalse(store.hasUnwritten());
+      store.commitBatch(3, 1);
+    }
+  }
+
+  @Property(tries = 200, shrinking = ShrinkingMode.OFF)
+  void readsGiveTheSameResultsAsIfEveryBatchWereWrittenAtOnce(@ForAll long seed) {
+    Random random = new Random(seed);
+    Backend direct = new MemoryBackend();
+    WriteBehindBackend behind = new WriteBehindBackend(new MemoryBackend());
+    Batch batch = new Batch();
+    for (int step = 0; step < 200; step++) {
+      if (behind.isFull() || random.nextInt(30) == 0) {
+        behind.writeWaiting();
+      }
+      batch.clear();
+      for (int records = random.nextInt(4); records > 0; records--) {
+        Space space = random.nextInt(3) == 0 ? Space.META : Space.KEY;
+        byte[] key = {(byte) (random.nextInt(40) * 6)};
+        if (random.nextInt(4) == 0) {
+          batch.delete(space, key);
+        } else {
+          byte[] value = new byte[random.nextInt(50) == 0 ? 20_000 : 1 + random.nextInt(100)];
+          random.nextBytes(value);
+          batch.put(space, key, value);
+        }
+      }
+      direct.write(batch);
+      behind.writeLater(batch);
+      Space space = random.nextInt(20) == 0 ? Space.META : Space.KEY;
+      byte[] key = {(byte) (random.nextInt(40) * 6)};
+      assertArrayEquals(direct.get(space, key), behind.get(space, key));
     }
   }
 

@@ -1,17 +1,31 @@
 package dev.balsa.mvcc.backend;
 
 import dev.balsa.mvcc.MvccException;
+import java.util.Arrays;
 
 /**
- * Can hold one batch back, so that clients need not wait until the engine has written it. The next
- * call that could tell the difference writes it first, on whichever thread.
+ * Holds batches back, so that clients need not wait until the engine has written them, and so that
+ * small ones share a write. The next call that could tell the difference writes them first, on
+ * whichever thread.
  */
 public final class WriteBehindBackend extends ForwardingBackend {
 
+  /** With this size, the records of a write cost more than the call. */
+  private static final int MAX_GATHERED_BYTES = 16 << 10;
+
   private final Backend engine;
 
-  /** The batch held back; null if there is none. Set by the writer, cleared under {@code this}. */
-  private volatile Batch waiting;
+  /** Copies of small batches, in order. Guarded by {@code this}. */
+  private final Batch gathered = new Batch();
+
+  /** The lowest key of the history in {@link #gathered}; null if it has none. */
+  private volatile byte[] lowestGathered;
+
+  /** The batch that did not fit into {@link #gathered}; null if there is none. */
+  private volatile Batch overflow;
+
+  /** Whether any batch is held back. */
+  private volatile boolean waiting;
 
   /** Why the engine did not take a batch; it must not be used any more. Guarded by {@code this}. */
   private MvccException failure;
@@ -22,16 +36,38 @@ public final class WriteBehindBackend extends ForwardingBackend {
   }
 
   /**
-   * Holds a batch back until {@link #writeWaiting}, or until a call needs its records. The caller
-   * must call {@link #writeWaiting} before it changes this batch or passes another one.
+   * Holds a batch back until {@link #writeWaiting}, or until a call needs its records. If this
+   * backend {@link #isFull} afterwards, the caller must call {@link #writeWaiting} before it
+   * changes the batch or passes another one.
    */
-  public void writeLater(Batch batch) {
-    waiting = batch;
+  public synchronized void writeLater(Batch batch) {
+    waiting = true;
+    if (failure != null || gathered.sizeBytes() + batch.sizeBytes() > MAX_GATHERED_BYTES) {
+      overflow = batch;
+      return;
+    }
+    gathered.addAll(batch);
+    lowestGathered = gathered.lowestHistoryKey();
   }
 
-  /** Writes the batch that was held back, if there is one. */
+  private boolean isBelowGathered(byte[] key) {
+    byte[] lowest = lowestGathered;
+    return lowest == null || Arrays.compareUnsigned(key, lowest) < 0;
+  }
+
+  /** Whether any batch is held back. */
+  public boolean isWaiting() {
+    return waiting;
+  }
+
+  /** Whether no further batch can be held back. */
+  public boolean isFull() {
+    return overflow != null;
+  }
+
+  /** Writes the batches that were held back. */
   public void writeWaiting() {
-    if (waiting != null) {
+    if (waiting) {
       writeFirst();
     }
   }
@@ -40,15 +76,37 @@ public final class WriteBehindBackend extends ForwardingBackend {
     if (failure != null) {
       throw failure;
     }
-    if (waiting != null) {
-      try {
-        engine.write(waiting);
-      } catch (MvccException e) {
-        failure = e;
-        throw e;
+    try {
+      if (!gathered.isEmpty()) {
+        engine.write(gathered);
+        gathered.clear();
+        lowestGathered = null;
       }
-      waiting = null;
+      if (overflow != null) {
+        engine.write(overflow);
+        overflow = null;
+      }
+    } catch (MvccException e) {
+      failure = e;
+      throw e;
     }
+    waiting = false;
+  }
+
+  /** Reading a version does not cause a write, which would take ten times as long. */
+  @Override
+  public byte[] get(Space space, byte[] key) {
+    if (space != Space.KEY || isFull()) {
+      return super.get(space, key);
+    } else if (isBelowGathered(key)) {
+      return engine.get(space, key);
+    }
+    byte[] value = gatheredVersion(key);
+    return value != null ? value : super.get(space, key);
+  }
+
+  private synchronized byte[] gatheredVersion(byte[] key) {
+    return failure == null && overflow == null ? gathered.historyValue(key) : null;
   }
 
   @Override

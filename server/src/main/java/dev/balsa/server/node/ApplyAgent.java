@@ -208,7 +208,7 @@ final class ApplyAgent implements Agent {
     work += reads.release(appliedIndex, MAX_READS_PER_TURN, () -> context.store().view());
     work += context.watchers().doWork();
     work += expireLeases(nowNanos);
-    tickWatchers(nowNanos);
+    tick(nowNanos);
     return work + context.compactions().step(nowNanos, work == 0);
   }
 
@@ -332,12 +332,18 @@ final class ApplyAgent implements Agent {
       announce(batch.get(i), committedNanos[i], tookNanos[i]);
     }
     batch.clear();
-    long startNanos = context.clock().nanoTime();
-    context.store().writeBatch();
-    context.meter().committed(context.clock().nanoTime() - startNanos);
+    if (context.store().isWriteDue()) {
+      writeStore();
+    }
     context.inbox().applied(appliedIndex);
     context.checkpoints().applied(appliedIndex, appliedTerm, batchBytes);
     batchBytes = 0;
+  }
+
+  private void writeStore() {
+    long startNanos = context.clock().nanoTime();
+    context.store().writeBatch();
+    context.meter().committed(context.clock().nanoTime() - startNanos);
   }
 
   /**
@@ -416,12 +422,18 @@ final class ApplyAgent implements Agent {
     return expired.size();
   }
 
-  /** Sends progress notifications to idle watchers and refreshes the watcher statistics. */
-  private void tickWatchers(long nowNanos) {
+  /**
+   * Sends progress notifications to idle watchers, refreshes the watcher statistics, and writes the
+   * small batches that have gathered.
+   */
+  private void tick(long nowNanos) {
     if (nowNanos - nextTickNanos >= 0) {
       nextTickNanos = nowNanos + TICK_NANOS;
       context.watchers().tick(nowNanos / NANOS_PER_MILLI);
       watchStats = context.watchers().stats();
+      if (context.store().hasUnwritten()) {
+        writeStore();
+      }
     }
   }
 
