@@ -105,7 +105,7 @@ final class SimStoreLocation extends MemoryStoreLocation {
     if (isOver()) {
       return null;
     }
-    try (Store again = Store.open(readable(read(bytes(backend()))), StoreConfig.DEFAULT)) {
+    try (Store again = Store.open(readable(read(storedBytes())), StoreConfig.DEFAULT)) {
       View now = store.view();
       View rebuilt = again.view();
       if (now.revision() != rebuilt.revision()) {

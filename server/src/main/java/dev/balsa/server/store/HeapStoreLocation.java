@@ -30,7 +30,7 @@ public final class HeapStoreLocation extends MemoryStoreLocation {
 
   @Override
   public StoreLocation.Outgoing copyRecords() throws IOException {
-    MemoryBackend copy = read(bytes(backend()));
+    MemoryBackend copy = read(storedBytes());
     Disk disk = new FileDisk();
     Path scratch = Files.createTempDirectory("balsa-");
     try {

@@ -100,10 +100,16 @@ public class MemoryStoreLocation implements StoreLocation {
   @Override
   public synchronized StoreLocation.Outgoing copy() throws IOException {
     requireOpen();
-    byte[] bytes = bytes(backend);
+    byte[] bytes = storedBytes();
     MemoryBackend copy = read(bytes);
     byte[] sent = filterSent(copy, bytes);
     return new Copy(SnapshotRecordStream.markOf(readable(copy)), sent);
+  }
+
+  /** Everything that the store has published, as bytes. */
+  protected final synchronized byte[] storedBytes() throws IOException {
+    store.snapshot().close(); // which makes the store write the batches that it holds back
+    return bytes(backend);
   }
 
   /** Everything in a backend, as bytes. */
