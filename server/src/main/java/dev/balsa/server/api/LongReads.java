@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -34,8 +35,9 @@ final class LongReads {
    *
    * @param run answers the call
    * @param refuse answers it with an error if the server has no thread for it
+   * @param isAnswered whether the call has ended
    */
-  record Read(Runnable run, Runnable refuse) {}
+  record Read(Runnable run, Runnable refuse, BooleanSupplier isAnswered) {}
 
   /** Threads, and the connections whose next read may run on them. */
   private static final class Crew {
@@ -56,7 +58,7 @@ final class LongReads {
     final RequestSource source;
     final UnreadResponseLimit unread;
     final ArrayDeque<Read> waiting = new ArrayDeque<>();
-    int running;
+    final List<Read> running = new ArrayList<>();
 
     /** The time that its reads took, counted from where the others were when it came. */
     long usedNanos;
@@ -71,6 +73,15 @@ final class LongReads {
       this.source = source;
       this.unread = unread;
       this.usedNanos = usedNanos;
+    }
+
+    /**
+     * Whether the client waits for more than one read. Its next one may arrive while the thread
+     * that answered the last one still waits for a core to finish.
+     */
+    boolean hasSeveral() {
+      return waiting.size() > 1
+          || running.stream().anyMatch(read -> !read.isAnswered().getAsBoolean());
     }
   }
 
@@ -132,7 +143,7 @@ final class LongReads {
     if (queue.unread == null || queue.unread.isBelow(MAX_UNSENT_BYTES, () -> resume(queue))) {
       queue.usedNanos += queue.correctionNanos;
       queue.correctionNanos = 0;
-      (queue.waiting.size() + queue.running > 1 ? bulk : single).ready.add(queue);
+      (queue.hasSeveral() ? bulk : single).ready.add(queue);
     }
   }
 
@@ -174,7 +185,7 @@ final class LongReads {
   }
 
   private void removeIfIdle(Queue queue) {
-    if (queue.running == 0 && queue.waiting.isEmpty()) {
+    if (queue.running.isEmpty() && queue.waiting.isEmpty()) {
       queues.remove(queue.source);
     }
   }
@@ -208,7 +219,7 @@ final class LongReads {
       }
       reachedNanos = Math.max(reachedNanos, queue.usedNanos);
       read = queue.waiting.remove();
-      queue.running++;
+      queue.running.add(read);
       expected = queue.lastNanos;
       queue.usedNanos += expected;
       if (!queue.waiting.isEmpty()) {
@@ -222,7 +233,7 @@ final class LongReads {
     } finally {
       long took = nanoTime.getAsLong() - began;
       synchronized (this) {
-        queue.running--;
+        queue.running.remove(read);
         queue.lastNanos = took;
         queue.correctionNanos += took - expected;
         removeIfIdle(queue);

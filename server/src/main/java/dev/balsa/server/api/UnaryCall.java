@@ -217,7 +217,7 @@ final class UnaryCall {
     reads.add(
         source(),
         unread,
-        new LongReads.Read(read, () -> fail(EtcdError.REQUEST_TOO_MANY_REQUESTS)));
+        new LongReads.Read(read, () -> fail(EtcdError.REQUEST_TOO_MANY_REQUESTS), this::isEnded));
   }
 
   /** The node has proposed the call's command to the cluster. */

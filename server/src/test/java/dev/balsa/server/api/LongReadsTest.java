@@ -38,7 +38,9 @@ class LongReadsTest {
           done.add(client);
         };
     reads.add(
-        source, unread.get(client), new LongReads.Read(read, () -> done.add("refused " + client)));
+        source,
+        unread.get(client),
+        new LongReads.Read(read, () -> done.add("refused " + client), () -> false));
   }
 
   private void runAll() {
@@ -79,6 +81,19 @@ class LongReadsTest {
     assertEquals(List.of("busy", "calm"), done);
     runAll();
     assertEquals(11, done.size());
+  }
+
+  @Test
+  void aListThatFollowsTheAnswerToTheLastOneDoesNotCountAsOneOfSeveral() {
+    Runnable answerAndGetTheNext = () -> list("calm", 1_000);
+    reads.add(
+        new RequestSource("calm", "calm"),
+        null,
+        new LongReads.Read(answerAndGetTheNext, () -> done.add("refused"), () -> true));
+    runNext();
+    assertEquals(0, bulkTasks.size());
+    runAll();
+    assertEquals(List.of("calm"), done);
   }
 
   @Test
