@@ -325,7 +325,9 @@ final class ApplyAgent implements Agent {
       updateLeaseExpiry(batch.get(i), nowNanos);
     }
     // The batch is durable in the log, and readers see it: no client has to wait for the engine.
+    long publishNanos = context.clock().nanoTime();
     context.store().publishBatch(batchIndex, appliedTerm);
+    long publishedNanos = context.clock().nanoTime();
     appliedIndex = batchIndex;
     publishEvents();
     for (int i = 0; i < batch.size(); i++) {
@@ -334,6 +336,8 @@ final class ApplyAgent implements Agent {
     batch.clear();
     if (context.store().isWriteDue()) {
       writeStore();
+    } else {
+      context.meter().committed(publishedNanos - publishNanos);
     }
     context.inbox().applied(appliedIndex);
     context.checkpoints().applied(appliedIndex, appliedTerm, batchBytes);
