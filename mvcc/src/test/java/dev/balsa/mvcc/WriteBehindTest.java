@@ -154,6 +154,25 @@ class WriteBehindTest {
   }
 
   @Test
+  void afterAFailedWriteNotEvenOlderVersionsAreRead() {
+    MvccException full = new MvccException(MvccException.Kind.STORAGE, "no space left");
+    WriteBehindBackend behind =
+        new WriteBehindBackend(
+            new ForwardingBackend(engine) {
+              @Override
+              public void write(Batch batch) {
+                throw full;
+              }
+            });
+    Batch batch = new Batch();
+    batch.put(Space.KEY, new byte[] {2}, KEY);
+    behind.writeLater(batch);
+    assertEquals(full, assertThrows(MvccException.class, behind::writeWaiting));
+    assertEquals(
+        full, assertThrows(MvccException.class, () -> behind.get(Space.KEY, new byte[] {1})));
+  }
+
+  @Test
   void afterAFailedWriteNothingIsReadThatMayBeOld() {
     MvccException full = new MvccException(MvccException.Kind.STORAGE, "no space left");
     Store store =

@@ -10,7 +10,7 @@ import java.util.Arrays;
  */
 public final class WriteBehindBackend extends ForwardingBackend {
 
-  /** With this size, the records of a write cost more than the call. */
+  /** A larger write would save little: its records cost more than the native call. */
   private static final int MAX_GATHERED_BYTES = 16 << 10;
 
   private final Backend engine;
@@ -27,8 +27,8 @@ public final class WriteBehindBackend extends ForwardingBackend {
   /** Whether any batch is held back. */
   private volatile boolean waiting;
 
-  /** Why the engine did not take a batch; it must not be used any more. Guarded by {@code this}. */
-  private MvccException failure;
+  /** Why the engine did not take a batch; it must not be used any more. */
+  private volatile MvccException failure;
 
   public WriteBehindBackend(Backend engine) {
     super(engine);
@@ -93,10 +93,10 @@ public final class WriteBehindBackend extends ForwardingBackend {
     waiting = false;
   }
 
-  /** Reading a version does not cause a write, which would take ten times as long. */
+  /** Reading a version does not cause a write, which would take much longer. */
   @Override
   public byte[] get(Space space, byte[] key) {
-    if (space != Space.KEY || isFull()) {
+    if (space != Space.KEY || isFull() || failure != null) {
       return super.get(space, key);
     } else if (isBelowGathered(key)) {
       return engine.get(space, key);

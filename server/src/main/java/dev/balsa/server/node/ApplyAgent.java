@@ -337,6 +337,7 @@ final class ApplyAgent implements Agent {
     if (context.store().isWriteDue()) {
       writeStore();
     } else {
+      // Counted now, because the write may be a reader's, which is not measured.
       context.meter().committed(publishedNanos - publishNanos);
     }
     context.inbox().applied(appliedIndex);

@@ -54,9 +54,11 @@ class ReadFlowTest {
   void readsDoNotWaitForARoundToDistantMembers() {
     arrive(1);
     assertEquals(1, reads.start(nowNanos));
+    assertEquals(nowNanos + ReadFlow.PATIENCE_NANOS, reads.deadlineNanos());
     arrive(2);
     nowNanos = reads.deadlineNanos();
     assertEquals(2, reads.start(nowNanos));
+    assertEquals(nowNanos + ReadFlow.PATIENCE_NANOS, reads.deadlineNanos());
     end(1);
     end(0);
     assertEquals(List.of(2, 1), served);
