@@ -30,7 +30,7 @@ final class IndexBuilder {
   KeyIndex build() {
     leaves.add(leaf);
     List<IndexNode> level = leaves;
-    level.forEach(IndexNode::sum);
+    level.forEach(IndexNode::finish);
     while (level.size() > 1) {
       level = parentsOf(level);
     }
@@ -46,7 +46,7 @@ final class IndexBuilder {
         IndexNode child = children.get(i);
         parent.append(parent.count == 0 ? null : lowest(child), child);
       }
-      parent.sum();
+      parent.finish();
       parents.add(parent);
     }
     return parents;

@@ -174,9 +174,16 @@ final class IndexNode {
     return at >= 0 ? at : -at - 2;
   }
 
-  /** Adds an item at the end. */
+  /** Adds an item at the end of a new node, which cannot be searched before {@link #finish}. */
   void append(byte[] key, Object item) {
-    insert(count, key, item);
+    keys[count] = key;
+    items[count++] = item;
+  }
+
+  /** Computes the abbreviations and sums, after items were appended or moved. */
+  void finish() {
+    abbreviate();
+    sum();
   }
 
   void insert(int at, byte[] key, Object item) {
@@ -228,10 +235,8 @@ final class IndexNode {
     Arrays.fill(keys, at, count, null);
     Arrays.fill(items, at, count, null);
     count = at;
-    abbreviate();
-    right.abbreviate();
-    sum();
-    right.sum();
+    finish();
+    right.finish();
     return right;
   }
 
@@ -244,8 +249,7 @@ final class IndexNode {
       keys[count] = bound;
     }
     count += right.count;
-    abbreviate();
-    sum();
+    finish();
   }
 
   /** Adds one change to the subtree's sums. */

@@ -169,7 +169,7 @@ final class KeyIndex {
     IndexNode grown = new IndexNode(false, edit);
     grown.append(null, left);
     grown.append(right.key(0), right);
-    grown.sum();
+    grown.finish();
     root = grown;
   }
 
