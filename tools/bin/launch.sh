@@ -21,7 +21,7 @@ user_options=${BALSA_TOOLS_JAVA_OPTS:-}
 name=tools
 if [ -n "${benchmark:-}" ]; then # a class among the tests, with dependencies of its own
   name=benchmark
-  [ -r "$home/benchmark.classpath" ] || fail "not built: run mvn -q -DskipTests package first"
+  [ -r "$home/benchmark.classpath" ] || fail "not built: run mvn -q -Dmaven.test.skip.exec package first"
   classpath=$home/test-classes:$home/classes:$(cat "$home/benchmark.classpath")
 fi
 
