@@ -19,7 +19,8 @@ record ApiContext(
     Metrics metrics,
     Clock clock,
     CallObservers observers,
-    UsageMeter usage) {
+    UsageMeter usage,
+    ShortRequests shortRequests) {
 
   ApiContext(
       Replica replica,
@@ -35,6 +36,7 @@ record ApiContext(
         metrics,
         clock,
         observers,
-        new UsageMeter(replica.authority(), clock::nanoTime));
+        new UsageMeter(replica.authority(), clock::nanoTime),
+        new ShortRequests(clock::nanoTime));
   }
 }

@@ -39,6 +39,7 @@ final class CallMeter {
   private final MethodAudit audit;
 
   private final UsageMeter usage;
+  private final ShortRequests shortRequests;
   private final String name;
 
   /**
@@ -56,7 +57,9 @@ final class CallMeter {
       Predicate<Runnable> background,
       Tracing tracing,
       MethodAudit audit,
-      UsageMeter usage) {
+      UsageMeter usage,
+      ShortRequests shortRequests) {
+    this.shortRequests = shortRequests;
     this.audit = audit;
     this.usage = usage;
     this.name = descriptor.getBareMethodName();
@@ -99,6 +102,11 @@ final class CallMeter {
   void received(long bytes) {
     method.received();
     receivedBytes.inc((double) bytes);
+  }
+
+  /** Notes a request that is not a long read. */
+  void noteShortRequest() {
+    shortRequests.note();
   }
 
   /** Counts sent messages and their total size. */

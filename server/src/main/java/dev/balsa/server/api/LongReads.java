@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  * <p>Connections with several reads at a time have threads of their own. These give way to all
  * others, and are one fewer than the cores: a short request would otherwise wait for a core behind
  * one list after another. A low priority alone does not prevent that, because the kernel lets a
- * running thread finish its time slice.
+ * running thread finish its time slice. A connection that has the server to itself need not give
+ * way, which would cost it a third of its rate.
  */
 final class LongReads {
 
@@ -85,13 +86,14 @@ final class LongReads {
     }
   }
 
+  private final ShortRequests shortRequests;
   private final LongSupplier nanoTime;
 
   // Guarded by this.
 
   private final Map<RequestSource, Queue> queues = new HashMap<>();
 
-  /** Serves connections with one read at a time. */
+  /** Serves connections with one read at a time, and one that is alone. */
   private final Crew single;
 
   /** Serves connections with several. */
@@ -106,9 +108,14 @@ final class LongReads {
    * @param cores the number of processors
    */
   LongReads(
-      Predicate<Runnable> single, Predicate<Runnable> bulk, LongSupplier nanoTime, int cores) {
+      Predicate<Runnable> single,
+      Predicate<Runnable> bulk,
+      ShortRequests shortRequests,
+      LongSupplier nanoTime,
+      int cores) {
     this.single = new Crew(single, Math.max(2, cores));
     this.bulk = new Crew(bulk, Math.max(1, cores - 1));
+    this.shortRequests = shortRequests;
     this.nanoTime = nanoTime;
   }
 
@@ -143,8 +150,12 @@ final class LongReads {
     if (queue.unread == null || queue.unread.isBelow(MAX_UNSENT_BYTES, () -> resume(queue))) {
       queue.usedNanos += queue.correctionNanos;
       queue.correctionNanos = 0;
-      (queue.hasSeveral() ? bulk : single).ready.add(queue);
+      (queue.hasSeveral() && hasOtherWork() ? bulk : single).ready.add(queue);
     }
+  }
+
+  private boolean hasOtherWork() {
+    return shortRequests.isAnyRecent() || queues.size() > 1;
   }
 
   private void resume(Queue queue) {

@@ -111,7 +111,8 @@ final class MethodBinder {
           context.replica()::execute,
           context.observers().tracing(),
           audit(descriptor),
-          context.usage());
+          context.usage(),
+          context.shortRequests());
     }
   }
 }

@@ -24,6 +24,7 @@ record ReadPath(ApiContext context, LongReads longReads) {
         new LongReads(
             context.replica()::executeLongRead,
             context.replica()::executeBulkRead,
+            context.shortRequests(),
             context.clock()::nanoTime,
             Runtime.getRuntime().availableProcessors()));
   }

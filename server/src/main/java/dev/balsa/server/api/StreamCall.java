@@ -145,6 +145,7 @@ final class StreamCall {
    */
   boolean take(byte[] message) {
     meter.received(message.length);
+    meter.noteShortRequest();
     if (message.length > maxReceiveBytes) {
       end(StatusMapper.tooLargeToReceive(message.length, maxReceiveBytes));
       return false;

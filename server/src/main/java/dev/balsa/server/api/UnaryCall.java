@@ -73,6 +73,9 @@ final class UnaryCall {
   /** Measures the cost of the call; null if it is not sampled. */
   private UsageSample sample;
 
+  /** Written before the read is queued. */
+  private boolean isLongRead;
+
   private final AtomicReference<Runnable> onAbandoned = new AtomicReference<>();
 
   UnaryCall(ServerCall<byte[], WireMessage> call, Metadata headers, CallMeter meter) {
@@ -214,6 +217,7 @@ final class UnaryCall {
 
   /** Runs a long read when it is the connection's turn. */
   void readInBackground(LongReads reads, Runnable read) {
+    isLongRead = true;
     reads.add(
         source(),
         unread,
@@ -358,6 +362,9 @@ final class UnaryCall {
   private boolean end(Status.Code code, String error, WireMessage response, long responseBytes) {
     if (!ended.compareAndSet(false, true)) {
       return false;
+    }
+    if (!isLongRead) {
+      meter.noteShortRequest();
     }
     long nanos = meter.ended(code, startedNanos);
     if (meter.slow().shouldLog(nanos, startedNanos + nanos)) {

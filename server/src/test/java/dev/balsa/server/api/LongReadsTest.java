@@ -23,10 +23,12 @@ class LongReadsTest {
   private long now;
 
   private final ArrayDeque<Runnable> bulkTasks = new ArrayDeque<>();
+  private final ShortRequests shortRequests = new ShortRequests(() -> now);
   private final LongReads reads =
       new LongReads(
           task -> tasks.size() < maxTasks && tasks.add(task),
           task -> tasks.size() < maxTasks && bulkTasks.add(task),
+          shortRequests,
           () -> now,
           THREADS);
 
@@ -107,6 +109,48 @@ class LongReadsTest {
       runNext();
     }
     assertEquals(20, done.size());
+  }
+
+  /** A client with many lists, after which no other request has come for long. */
+  private void listAlone() {
+    for (int i = 0; i < 20; i++) {
+      list("busy", ShortRequests.RECENT_NANOS / 4);
+    }
+    while (done.size() < 8) {
+      runNext();
+    }
+  }
+
+  private void runOnTheThreadsOfOtherClients() {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+  }
+
+  @Test
+  void aClientThatHasTheServerToItselfDoesNotGiveWay() {
+    listAlone();
+    runOnTheThreadsOfOtherClients();
+    assertEquals(20, done.size());
+  }
+
+  @Test
+  void aClientThatWasAloneGivesWayFromItsNextListOnWhenAShortRequestComes() {
+    listAlone();
+    shortRequests.note();
+    runOnTheThreadsOfOtherClients();
+    assertEquals(9, done.size());
+    runAll();
+    assertEquals(20, done.size());
+  }
+
+  @Test
+  void aClientThatWasAloneGivesWayToTheListOfAnother() {
+    listAlone();
+    list("calm", 1_000);
+    tasks.remove().run();
+    tasks.remove().run();
+    assertTrue(done.contains("calm"), done::toString);
   }
 
   @Test
