@@ -77,6 +77,11 @@ public record KeyRange(byte[] key, byte[] end) {
         && (end.length == 0 || Arrays.compareUnsigned(other, end) < 0);
   }
 
+  /** Whether any key is in both ranges. */
+  public boolean overlaps(KeyRange other) {
+    return !isEmpty() && !other.isEmpty() && (contains(other.key) || other.contains(key));
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof KeyRange that

@@ -1,7 +1,9 @@
 package dev.balsa.server.audit;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.mvcc.KeyRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -18,10 +20,16 @@ final class KeyNames implements KeyVisitor {
   /** Longer keys are cut to this length. */
   static final int MAX_BYTES = 512;
 
+  /** The memory of a name without its bytes. */
+  private static final int OBJECT_BYTES = 64;
+
   /** The prefixes of each key of the request; may contain duplicates. */
   final List<List<ByteString>> prefixes = new ArrayList<>(1);
 
   final List<ByteString> keys = new ArrayList<>(1);
+
+  /** The keys and ranges, {@linkplain #cut cut} to the maximum length. */
+  final List<KeyRange> ranges = new ArrayList<>(1);
 
   @Override
   public boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
@@ -46,7 +54,34 @@ final class KeyNames implements KeyVisitor {
       levels.add(whole);
     }
     prefixes.add(levels);
+    ranges.add(
+        cut(
+            KeyRange.of(
+                Arrays.copyOfRange(in, keyAt, keyAt + keyBytes),
+                Arrays.copyOfRange(in, endAt, endAt + endBytes))));
     return true;
+  }
+
+  /** A range with ends of at most {@link #MAX_BYTES} that contains what is left of its keys. */
+  static KeyRange cut(KeyRange range) {
+    boolean hasLongEnd = !range.isSingle() && range.end().length > MAX_BYTES;
+    return new KeyRange(
+        cut(range.key()), hasLongEnd ? KeyRange.prefix(cut(range.end())).end() : range.end());
+  }
+
+  private static byte[] cut(byte[] key) {
+    return key.length > MAX_BYTES ? Arrays.copyOf(key, MAX_BYTES) : key;
+  }
+
+  /** An upper estimate of the memory: no name is longer than its key. */
+  int sizeBytes() {
+    int bytes = 0;
+    for (int i = 0; i < ranges.size(); i++) {
+      KeyRange range = ranges.get(i);
+      bytes += (prefixes.get(i).size() + 2) * (OBJECT_BYTES + range.key().length);
+      bytes += range.isSingle() ? 0 : range.end().length;
+    }
+    return bytes;
   }
 
   /** Length of the common prefix of all keys in a range. */

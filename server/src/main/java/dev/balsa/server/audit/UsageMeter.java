@@ -32,6 +32,7 @@ public final class UsageMeter {
   // Guarded by this.
   private Window before;
   private Window current;
+  private final RecentCalls recent;
 
   /**
    * @param nanoTime a clock for measuring
@@ -42,6 +43,7 @@ public final class UsageMeter {
     this.threads = ThreadLocal.withInitial(() -> new SampledThread(nanoTime.getAsLong()));
     this.before = new Window(nanoTime.getAsLong());
     this.current = before;
+    this.recent = new RecentCalls(before.beganNanos);
   }
 
   /** The cost of the requests in one period of a few seconds. */
@@ -61,6 +63,28 @@ public final class UsageMeter {
 
     private Window(long beganNanos) {
       this.beganNanos = beganNanos;
+    }
+
+    private void add(MeasuredCall call) {
+      int weight = call.weight();
+      long bytes = call.bytes() * weight;
+      long nanos = call.nanos() * weight;
+      total.add(weight, bytes, nanos);
+      methods.add(call.method(), weight, bytes, nanos);
+      clients.add(call.client(), weight, bytes, nanos);
+      if (!call.user().isEmpty()) {
+        users.add(call.user(), weight, bytes, nanos);
+      }
+      int parts = Math.max(1, call.names().prefixes.size());
+      for (ByteString key : call.names().keys) {
+        keys.add(key, weight, bytes / parts, nanos / parts);
+      }
+      Set<ByteString> counted = new HashSet<>();
+      for (List<ByteString> levels : call.names().prefixes) {
+        for (ByteString prefix : levels) {
+          prefixes.add(prefix, counted.add(prefix) ? weight : 0, bytes / parts, nanos / parts);
+        }
+      }
     }
   }
 
@@ -135,28 +159,12 @@ public final class UsageMeter {
       int weight,
       long bytes,
       long nanos) {
-    long allBytes = bytes * weight;
-    long allNanos = nanos * weight;
-    String user = userOf(credentials);
+    MeasuredCall call =
+        new MeasuredCall(
+            method, userOf(credentials), clientOf(address), names, weight, bytes, nanos, now());
     synchronized (this) {
-      Window window = window();
-      window.total.add(weight, allBytes, allNanos);
-      window.methods.add(method, weight, allBytes, allNanos);
-      window.clients.add(clientOf(address), weight, allBytes, allNanos);
-      if (!user.isEmpty()) {
-        window.users.add(user, weight, allBytes, allNanos);
-      }
-      int parts = Math.max(1, names.prefixes.size());
-      for (ByteString key : names.keys) {
-        window.keys.add(key, weight, allBytes / parts, allNanos / parts);
-      }
-      Set<ByteString> counted = new HashSet<>();
-      for (List<ByteString> levels : names.prefixes) {
-        for (ByteString prefix : levels) {
-          window.prefixes.add(
-              prefix, counted.add(prefix) ? weight : 0, allBytes / parts, allNanos / parts);
-        }
-      }
+      window().add(call);
+      recent.add(call);
     }
   }
 
@@ -175,6 +183,26 @@ public final class UsageMeter {
   public synchronized UsageReport report() {
     Window now = window();
     return UsageReport.of(before == now ? List.of(now) : List.of(before, now), now());
+  }
+
+  /** A report of the calls that pass a filter. Under load, it covers fewer seconds. */
+  public UsageReport report(UsageFilter filter) {
+    if (filter.acceptsAll()) {
+      return report();
+    }
+    long now = now();
+    Window window;
+    List<MeasuredCall> calls;
+    synchronized (this) {
+      window = new Window(now - Math.min(2 * WINDOW_NANOS, now - recent.completeSinceNanos()));
+      calls = recent.toList();
+    }
+    for (MeasuredCall call : calls) {
+      if (call.endedNanos() - window.beganNanos >= 0 && filter.accepts(call)) {
+        window.add(call);
+      }
+    }
+    return UsageReport.of(List.of(window), now);
   }
 
   private String userOf(Credentials credentials) {

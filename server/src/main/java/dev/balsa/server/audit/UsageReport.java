@@ -66,7 +66,7 @@ public record UsageReport(
         rows(windows, window -> window.methods, String.class::cast, seconds));
   }
 
-  private static String textOf(Object client) {
+  static String textOf(Object client) {
     return client instanceof InetAddress address ? address.getHostAddress() : (String) client;
   }
 

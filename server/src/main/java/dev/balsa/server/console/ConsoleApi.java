@@ -11,6 +11,7 @@ import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.audit.TopJson;
+import dev.balsa.server.audit.UsageFilter;
 import dev.balsa.server.audit.UsageMeter;
 import dev.balsa.server.auth.AuthSnapshot;
 import dev.balsa.server.auth.Authority;
@@ -175,6 +176,9 @@ final class ConsoleApi {
   private void top(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
     TopJson top =
         TopJson.of(given.text("sort", "requests"), given.number("limit", 10, MAX_ENTRIES));
+    UsageFilter filter =
+        UsageFilter.of(
+            given.text("client", ""), given.bytes("key", ""), given.bytes("range_end", ""));
     KeyRange all = KeyRange.prefix(new byte[0]);
     audit.log(
         ConsoleAudit.TOP,
@@ -182,11 +186,12 @@ final class ConsoleApi {
         request,
         credentials(request),
         reply,
-        logged -> top(top, mayRead(all), request, logged));
+        logged -> top(top, filter, mayRead(all), request, logged));
   }
 
   private void top(
       TopJson top,
+      UsageFilter filter,
       Authority.AccessRule mayReadAll,
       ConsoleRequest request,
       Consumer<ConsoleAnswer> reply) {
@@ -201,7 +206,9 @@ final class ConsoleApi {
                 request,
                 mayReadAll,
                 () -> {
-                  JsonObject json = top.of(usage.report(), streams, replica.expiringLeases());
+                  JsonObject json =
+                      top.of(
+                          usage.report(filter), filter.select(streams), replica.expiringLeases());
                   json.addProperty("member_id", Long.toUnsignedString(replica.memberId()));
                   return json;
                 },

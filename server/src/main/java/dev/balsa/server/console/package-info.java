@@ -36,6 +36,7 @@
  *     "prefixes":..,"users":..,"clients":..,"methods":..,"watchers":3,"watched_prefixes":[..],
  *     "watch_streams":[{"client":"..","watchers":1,"revisions_behind":0}],
  *     "expiring_leases":[{"in_seconds":9,"leases":120}]}     null if another member leads
+ *     with "client":"10.0.0.7", or "key" and "range_end", only those requests and watchers
  *   /balsa/figures   {}
  *     {"interval_ms":5000,"series":{"time_ms":[..],"writes_per_second":[..],..}}
  * </pre>

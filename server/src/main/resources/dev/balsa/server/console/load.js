@@ -1,8 +1,8 @@
 // @ts-check
 /** Load: which prefixes, keys, users, clients and methods cost most at present. */
 import { call } from './api.js';
-import { decode } from './bytes.js';
-import { button, complain, count, fill, h, keyText, size, some, span } from './dom.js';
+import { decode, encode, prefixRange } from './bytes.js';
+import { button, complain, count, fill, h, keyText, refill, size, some, span } from './dom.js';
 import { address } from './route.js';
 
 const LIMIT = 10;
@@ -14,12 +14,23 @@ const prefix = name => h('a', { href: address('keys', { at: name }) }, name ? ke
 /** @param {number} value */
 const figure = value => (value < 10 ? value.toFixed(1) : count(Math.round(value)));
 
-/** @type {[string, string, string, (row: any) => any][]} a list of the answer, its heading, what stands for an empty one, the name of a row */
+/** @param {string} client an address, with or without a port */
+const clientLink = client => client && h('a', { href: address('load', { client }), title: 'Requests and watchers of this client' }, client);
+
+/** @param {import('./route.js').Params} keys @param {string} text @param {string} title */
+const usersLink = (keys, text, title) => h('a', { href: address('load', keys), title }, text);
+
+/**
+ * A list of the answer, its heading, what stands for an empty one, the name of a row, and the keys that a row is about.
+ *
+ * @type {[string, string, string, (row: any) => any, ((row: any) => import('./route.js').Params)?][]}
+ */
 const LISTS = [
-  ['prefixes', 'Prefix', 'No request named a key.', row => prefix(decode(row.prefix))],
-  ['keys', 'Key', 'No request named a single key.', row => h('a', { href: address('keys', { key: decode(row.key) }) }, keyText(decode(row.key)))],
+  ['prefixes', 'Prefix', 'No request named a key.', row => prefix(decode(row.prefix)), row => ({ at: decode(row.prefix) })],
+  ['keys', 'Key', 'No request named a single key.', row => h('a', { href: address('keys', { key: decode(row.key) }) }, keyText(decode(row.key))),
+    row => ({ key: decode(row.key) })],
   ['users', 'User', 'No request had a user.', row => h('a', { href: address('access') }, row.user)],
-  ['clients', 'Client', 'No requests.', row => row.client],
+  ['clients', 'Client', 'No requests.', row => clientLink(row.client)],
   ['methods', 'Method', 'No requests.', row => row.method],
 ];
 
@@ -29,8 +40,12 @@ const table = (head, rows, nothing) => h('div', { class: 'card scroll' }, h('tab
   h('tbody', null, rows.map(row => h('tr', null, row.map(cell => h('td', null, cell)))), !rows.length && h('tr', null, h('td', { colspan: head.length, class: 'nothing' }, nothing)))));
 
 /** @type {import('./app.js').MakePage} */
-export default function load(_, leaving) {
+export default function load({ client, key, at }, leaving) {
+  const only = { client, ...(key ? { key: encode(key) } : at ? prefixRange(at) : {}) };
   const summary = h('p');
+  const filter = (client || key || at) && h('p', null, 'Only requests and watchers', client && [' of ', h('code', null, client)],
+    key ? [' that use the key ', h('code', null, keyText(key))] : at && [' that use keys with the prefix ', h('code', null, keyText(at))], '. ',
+    h('a', { href: address('load') }, 'Show all'));
   const lists = h('div', { class: 'members load' });
   let sort = 'requests';
   const orders = h('div', { class: 'choice', role: 'group', 'aria-label': 'Sort by' }, ORDERS.map(([name, title]) => button(title, () => {
@@ -40,20 +55,26 @@ export default function load(_, leaving) {
 
   async function show() {
     ORDERS.forEach(([name], i) => orders.children[i].setAttribute('aria-pressed', String(name === sort)));
-    const now = await call('/balsa/top', { sort, limit: LIMIT }, { signal: leaving });
+    const now = await call('/balsa/top', { sort, limit: LIMIT, ...only }, { signal: leaving });
     fill(summary, `This member in the last ${span(now.seconds)}: ${figure(now.requests_per_second)} requests/s, ${size(now.bytes_per_second)}/s, ${figure(now.cpu_percent)} % of a core.`);
-    fill(lists,
-      LISTS.map(([list, title, nothing, name]) => table([title, 'Requests/s', 'Bytes/s', 'CPU %'],
-        now[list].map((/** @type {any} */ row) => [name(row), figure(row.requests_per_second), size(row.bytes_per_second), figure(row.cpu_percent)]), nothing)),
-      table(['Watched prefix', 'Watchers'], now.watched_prefixes.map((/** @type {any} */ row) => [prefix(decode(row.prefix)), count(row.watchers)]), 'No watchers.'),
+    refill(lists,
+      LISTS.map(([list, title, nothing, name, keys]) => table([title, 'Requests/s', 'Bytes/s', 'CPU %'],
+        now[list].map((/** @type {any} */ row) => [name(row),
+          keys ? usersLink({ client, ...keys(row) }, figure(row.requests_per_second), 'Who sends them') : figure(row.requests_per_second),
+          size(row.bytes_per_second), figure(row.cpu_percent)]), nothing)),
+      table(['Watched prefix', 'Watchers'], now.watched_prefixes.map((/** @type {any} */ row) =>
+        [prefix(decode(row.prefix)), usersLink({ client, at: decode(row.prefix) }, count(row.watchers), 'Who watches')]), 'No watchers.'),
       table(['Watching client', 'Watches', 'Revisions behind'], now.watch_streams.map((/** @type {any} */ row) =>
-        [[row.client, row.key && [h('br'), prefix(decode(row.key)), row.watchers > 1 && ' and others']], count(row.watchers), count(row.revisions_behind)]), 'No watchers.'),
+        [[clientLink(row.client), row.key && [h('br'), prefix(decode(row.key)), row.watchers > 1 && ' and others']], count(row.watchers), count(row.revisions_behind)]), 'No watchers.'),
       now.expiring_leases && table(['Leases that are not renewed', 'Time left'], now.expiring_leases.map((/** @type {any} */ row) =>
         [h('a', { href: address('leases') }, some(row.leases, 'lease')), span(row.in_seconds)]), 'All leases are renewed in time.'));
   }
 
+  /** @param {Error} e */
+  const showFailure = e => fill(summary, `These figures are out of date: ${e.message}.`);
+
   show().catch(complain);
-  const timer = setInterval(() => !document.hidden && show().catch(() => {}), 3000);
+  const timer = setInterval(() => !document.hidden && show().catch(showFailure), 3000);
   leaving.addEventListener('abort', () => clearInterval(timer));
-  return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Load'), summary), orders, lists) };
+  return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Load'), summary), filter, orders, lists) };
 }

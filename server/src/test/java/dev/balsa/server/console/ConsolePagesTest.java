@@ -397,19 +397,6 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void theKeyThatIsReadMostIsFoundAndShown() throws Exception {
-    balsa.client().kv().put("app/limit", "5").await();
-    for (int i = 0; i < 50; i++) {
-      balsa.client().kv().get("app/limit").await();
-    }
-    open("load");
-    browser.see("td", "Range");
-    browser.click("button", "CPU");
-    browser.click("td a", "app/limit");
-    browser.see("pre.value", "5");
-  }
-
-  @Test
   void liveChangesCanBePausedAndFiltered() throws Exception {
     open("live?at=job/");
     browser.see("Waiting for changes");

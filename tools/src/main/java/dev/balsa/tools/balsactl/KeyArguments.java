@@ -28,6 +28,11 @@ final class KeyArguments {
     return keys;
   }
 
+  /** Whether the user has selected any keys. */
+  boolean isGiven() {
+    return !CtlCommand.orEmpty(arguments).isEmpty() || prefix || fromKey;
+  }
+
   /** The arguments as a user would type them in a shell. */
   String typed() {
     String flag = prefix ? "--prefix " : fromKey ? "--from-key " : "";

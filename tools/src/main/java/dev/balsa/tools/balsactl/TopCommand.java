@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -17,7 +18,8 @@ import picocli.CommandLine.Option;
     description =
         "Prints which prefixes, keys, users, clients and methods cost most at present, which"
             + " watchers are slow, and which leases are about to run out (Balsa's servers only). In"
-            + " a terminal again and again, until Ctrl-C.")
+            + " a terminal again and again, until Ctrl-C. With a key or a range, only the requests"
+            + " and watchers that use it.")
 final class TopCommand extends CtlCommand {
 
   /**
@@ -33,6 +35,14 @@ final class TopCommand extends CtlCommand {
     bytes,
     cpu
   }
+
+  @Mixin private KeyArguments keys;
+
+  @Option(
+      names = "--client",
+      paramLabel = "ADDRESS",
+      description = "Only the requests and watchers of this IP address.")
+  private String client = "";
 
   @Option(
       names = "--sort",
@@ -99,6 +109,12 @@ final class TopCommand extends CtlCommand {
     JsonObject question = new JsonObject();
     question.addProperty("sort", sort.name());
     question.addProperty("limit", endpoints.isEmpty() ? limit : Math.min(1_000, limit * MERGED));
+    question.addProperty("client", client);
+    if (keys.isGiven()) {
+      Ranges range = keys.range("top");
+      question.addProperty("key", HistoryCommand.base64(range.key()));
+      question.addProperty("range_end", HistoryCommand.base64(range.end()));
+    }
     JsonCalls calls = new JsonCalls(ctl());
     if (endpoints.isEmpty()) {
       return calls.ask("top", question);

@@ -109,7 +109,7 @@ record TopView(int limit, String sort) {
         String.format(
             Locale.ROOT,
             "the last %.0f s%s",
-            answer.get("seconds").getAsDouble(),
+            Math.max(1, answer.get("seconds").getAsDouble()),
             answer.has("members") ? " of " + answer.get("members").getAsInt() + " members" : ""));
     lines.add(String.format(Locale.ROOT, "%10s %10s %7s", "requests/s", "bytes/s", "CPU %"));
     lines.add(figures(answer) + "  in all");
@@ -171,7 +171,7 @@ record TopView(int limit, String sort) {
     if (watchers == 0) {
       return;
     }
-    lines.add(String.format(Locale.ROOT, "%,d watchers", watchers));
+    lines.add(count(watchers, "watcher"));
     for (JsonElement each : answer.getAsJsonArray("watched_prefixes")) {
       JsonObject row = each.getAsJsonObject();
       lines.add(
@@ -184,11 +184,10 @@ record TopView(int limit, String sort) {
       if (behind > 0) {
         lines.add(
             String.format(
-                Locale.ROOT,
-                "%s is %,d revisions behind with %,d watchers",
+                "%s is %s behind with %s",
                 row.get("client").getAsString(),
-                behind,
-                row.get("watchers").getAsLong()));
+                count(behind, "revision"),
+                count(row.get("watchers").getAsLong(), "watcher")));
       }
     }
   }
@@ -196,16 +195,19 @@ record TopView(int limit, String sort) {
   private static void leases(JsonObject answer, List<String> lines) {
     JsonElement expiring = answer.get("expiring_leases");
     if (expiring == null || !expiring.isJsonArray()) {
+      lines.add("only the leader knows which leases are about to run out: use --cluster");
       return;
     }
     for (JsonElement each : expiring.getAsJsonArray()) {
       JsonObject row = each.getAsJsonObject();
       lines.add(
           String.format(
-              Locale.ROOT,
-              "%,d leases that are not renewed run out in %d s",
-              row.get("leases").getAsLong(),
-              row.get("in_seconds").getAsLong()));
+              "%s will run out in %s s unless renewed",
+              count(row.get("leases").getAsLong(), "lease"), row.get("in_seconds").getAsLong()));
     }
+  }
+
+  private static String count(long number, String noun) {
+    return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
   }
 }
