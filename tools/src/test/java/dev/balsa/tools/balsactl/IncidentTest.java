@@ -6,14 +6,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import dev.balsa.api.WatchCreateRequest;
+import dev.balsa.api.WatchGrpc;
+import dev.balsa.api.WatchRequest;
+import dev.balsa.api.WatchResponse;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Delete;
+import dev.balsa.client.Reply;
+import dev.balsa.client.Watch;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.programs.Etcdctl.Output;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,7 +111,7 @@ class IncidentTest {
   void aLeaseThatRanOutIsNamedAsWhatDeletedItsKey() throws Exception {
     String lease = ok("--user=root:r lease grant 5").split(" ", -1)[1];
     ok("--user=root:r put app/session x --lease=" + lease);
-    balsa.faults().advanceClock(java.time.Duration.ofSeconds(60));
+    balsa.faults().advanceClock(Duration.ofMinutes(1));
     try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
       while (root.kv().get("app/session").await().isPresent()) {
         // the leader checks for such leases twice a second
@@ -128,5 +144,137 @@ class IncidentTest {
     Output refused = run("--user=bob:b top");
     assertFalse(refused.exit() == 0, "it would show keys that bob may not read");
     assertTrue(refused.err().contains("permission denied"), refused::toString);
+  }
+
+  @Test
+  void whoReadsThisKeyAndNotAnother() {
+    try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build();
+        BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
+      for (int i = 0; i < 20; i++) {
+        bob.kv().get("app/limit").await();
+        root.kv().put("jobs/" + i, "").await();
+      }
+    }
+    assertEquals(List.of("bob"), column("top app/limit", "users", "user"));
+    assertEquals(List.of("root"), column("top --prefix jobs/", "users", "user"));
+    assertEquals(List.of("Put"), column("top jobs/1 jobs/5", "methods", "method"));
+    assertEquals(List.of(), column("top --client 192.0.2.7:41234", "methods", "method"));
+    assertTrue(column("top --client 127.0.0.1", "methods", "method").contains("Authenticate"));
+    Output refused = run("--user=root:r top --client bob");
+    assertTrue(refused.err().contains("must be an IP address"), refused::toString);
+  }
+
+  /** One field of each row of a list in the JSON output of a command. */
+  private List<String> column(String command, String list, String field) {
+    JsonObject answer =
+        JsonParser.parseString(ok("--user=root:r -w json " + command)).getAsJsonObject();
+    return answer.getAsJsonArray(list).asList().stream()
+        .map(row -> row.getAsJsonObject().get(field).getAsString())
+        .toList();
+  }
+
+  @Test
+  void whoWatchesThisPrefix() {
+    try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
+      for (String prefix : List.of("app/", "app/", "app/", "jobs/")) {
+        root.watches().listen(Watch.prefix(prefix), batch -> {}).started().await();
+      }
+      String all = ok("--user=root:r top");
+      assertTrue(all.contains("4 watchers\n         3  app/\n         1  jobs/\n"), all);
+      String ofKey = ok("--user=root:r top app/limit");
+      assertTrue(ofKey.contains("3 watchers\n         3  app/\n"), ofKey);
+      assertFalse(ofKey.contains("jobs/"), ofKey);
+    }
+  }
+
+  @Test
+  void whichWatcherDoesNotKeepUp() {
+    ok("--user=root:r auth disable");
+    ManagedChannel channel = balsa.member(0).channelBuilder().build();
+    try {
+      ClientCall<WatchRequest, WatchResponse> neverRead =
+          channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+      neverRead.start(new ClientCall.Listener<>() {}, new Metadata());
+      WatchCreateRequest.Builder watch =
+          WatchCreateRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("large"))
+              .setStartRevision(1);
+      neverRead.sendMessage(WatchRequest.newBuilder().setCreateRequest(watch).build());
+      String shown = "";
+      // The buffers of the transport fill first.
+      for (int round = 0; round < 20 && !shown.contains("behind"); round++) {
+        for (int i = 0; i < 50; i++) {
+          balsa.client().kv().put("large", "x".repeat(100_000)).await();
+        }
+        shown = ok("top");
+      }
+      assertTrue(shown.contains(" behind with 1 watcher\n"), shown);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void whichLeasesAreAboutToRunOutTogether() {
+    try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
+      for (int i = 0; i < 30; i++) {
+        root.leases().grantUnattended(Duration.ofMinutes(10)).await();
+      }
+    }
+    assertEquals(List.of(), column("top", "expiring_leases", "leases"));
+    balsa.faults().advanceClock(Duration.ofSeconds(545));
+    List<String> bySecond = column("top --limit 60", "expiring_leases", "leases");
+    assertEquals(30, bySecond.stream().mapToInt(Integer::parseInt).sum());
+    String shown = ok("--user=root:r top");
+    assertTrue(shown.contains(" s unless renewed"), shown);
+  }
+
+  @Test
+  void aFollowerSaysWhereToAskAboutLeases() {
+    try (EmbeddedBalsa three = EmbeddedBalsa.builder().members(3).listen().start()) {
+      three.client().kv().put("a", "1").await();
+      EmbeddedMember follower =
+          three.members().stream().filter(member -> !member.isLeader()).findFirst().orElseThrow();
+      Ctl ctl = new Ctl(follower.endpoint());
+      String ofFollower = ctl.balsactl("", "top").out();
+      assertTrue(ofFollower.contains("only the leader knows"), ofFollower);
+      String ofAll = ctl.balsactl("", "top", "--cluster").out();
+      assertTrue(ofAll.contains("of 3 members") && !ofAll.contains("only the leader"), ofAll);
+    }
+  }
+
+  @Test
+  void whoFloodsTheServerWhileOthersAreStillServed() {
+    String lease = ok("--user=root:r lease grant 600").split(" ", -1)[1];
+    AtomicBoolean stop = new AtomicBoolean();
+    try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build()) {
+      flood(bob);
+      CompletableFuture<Void> flood =
+          CompletableFuture.runAsync(
+              () -> {
+                while (!stop.get()) {
+                  flood(bob);
+                }
+              });
+      try {
+        ok("--user=root:r endpoint health");
+        assertTrue(ok("--user=root:r lease keep-alive --once " + lease).contains("TTL(600)"));
+        ok("--user=root:r put app/limit 6");
+        assertEquals("app/limit\n6\n", ok("--user=root:r get app/limit"));
+        assertEquals(List.of("bob"), column("top --sort bytes --limit 1", "users", "user"));
+        assertFalse(flood.isDone(), "the busy client is served, too");
+      } finally {
+        stop.set(true);
+      }
+      flood.join();
+    }
+  }
+
+  private static void flood(BalsaClient client) {
+    String value = "x".repeat(256);
+    Stream.generate(() -> client.kv().put("app/flood", value))
+        .limit(1_000)
+        .toList()
+        .forEach(Reply::await);
   }
 }
