@@ -202,17 +202,16 @@ class LauncherTest {
   /** Without a UTF-8 locale, the JVM replaces each such letter with two identical characters. */
   @Test
   void whatIsTypedArrivesUnderAnyLocale() throws Exception {
-    Path tool = PROGRAM.resolveSibling("../../tools/bin/balsactl").normalize();
-    for (Path program : List.of(PROGRAM, tool)) {
+    for (String locale : List.of("C", "xx_YY.UTF-8")) {
       ProcessBuilder launcher =
           new ProcessBuilder(
                   "sh",
                   "-c",
                   "exec \"$0\" \"$(printf '%s\\303\\274\\303\\237' --gr)\"",
-                  program.toString())
+                  PROGRAM.toString())
               .redirectErrorStream(true);
       launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
-      launcher.environment().put("LC_ALL", program.equals(tool) ? "C" : "xx_YY.UTF-8");
+      launcher.environment().put("LC_ALL", locale);
       Process process = launcher.start();
       String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertTrue(said.contains("--gr\u00fc\u00df"), said);
