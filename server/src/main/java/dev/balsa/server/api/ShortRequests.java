@@ -30,7 +30,7 @@ final class ShortRequests {
     }
   }
 
-  /** Whether there was a request recently. One counts from the first question after it. */
+  /** Whether there was a request recently. A request is dated when this method first sees it. */
   synchronized boolean isAnyRecent() {
     long now = nanoTime.getAsLong();
     if (noted) {

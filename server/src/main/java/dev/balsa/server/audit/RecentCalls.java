@@ -10,7 +10,7 @@ import java.util.List;
 final class RecentCalls {
 
   /** About a thousand calls with short keys, which are a second or two under full load. */
-  static final int MAX_BYTES = 512 << 10;
+  private static final int MAX_BYTES = 512 << 10;
 
   private static final int CALL_BYTES = 200;
 
@@ -36,7 +36,7 @@ final class RecentCalls {
     return CALL_BYTES + call.names().sizeBytes();
   }
 
-  /** No later call has been dropped. */
+  /** The time since which all sampled calls are still kept. */
   long completeSinceNanos() {
     return completeSinceNanos;
   }
