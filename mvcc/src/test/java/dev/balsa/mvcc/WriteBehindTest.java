@@ -11,8 +11,11 @@ import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.ForwardingBackend;
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.mvcc.backend.RocksConfig;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.mvcc.backend.WriteBehindBackend;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,6 +23,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients learn of a batch before the engine has it, and notice no difference. */
 class WriteBehindTest {
@@ -91,6 +97,18 @@ class WriteBehindTest {
       store.beginBatch();
       assertFalse(store.hasUnwritten());
       store.commitBatch(3, 1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4_900, 20_000})
+  void theSizeIncludesWhatIsNotWrittenYet(int valueBytes, @TempDir Path directory) {
+    try (Store store = withPublishedPut(RocksBackend.open(directory, RocksConfig.DEFAULT))) {
+      publishPut(store, 1, valueBytes);
+      long size = store.sizeBytes();
+      assertTrue(store.hasUnwritten(), "asking for the size does not wait for a write");
+      store.writeBatch();
+      assertEquals(store.sizeBytes(), size);
     }
   }
 

@@ -27,6 +27,9 @@ public final class WriteBehindBackend extends ForwardingBackend {
   /** Whether any batch is held back. */
   private volatile boolean waiting;
 
+  /** What the batches held back will add to the size of the engine. */
+  private volatile long waitingBytes;
+
   /** Why the engine did not take a batch; it must not be used any more. */
   private volatile MvccException failure;
 
@@ -42,6 +45,7 @@ public final class WriteBehindBackend extends ForwardingBackend {
    */
   public synchronized void writeLater(Batch batch) {
     waiting = true;
+    waitingBytes = gathered.contentBytes() + batch.contentBytes();
     if (failure != null || gathered.sizeBytes() + batch.sizeBytes() > MAX_GATHERED_BYTES) {
       overflow = batch;
       return;
@@ -90,6 +94,7 @@ public final class WriteBehindBackend extends ForwardingBackend {
       failure = e;
       throw e;
     }
+    waitingBytes = 0;
     waiting = false;
   }
 
@@ -109,6 +114,15 @@ public final class WriteBehindBackend extends ForwardingBackend {
     return failure == null && overflow == null ? gathered.historyValue(key) : null;
   }
 
+  /**
+   * Includes the batches held back, because the quota depends on it, but does not wait for a write.
+   * They are counted first, so a concurrent write cannot hide them.
+   */
+  @Override
+  public long sizeBytes() {
+    return waitingBytes + engine.sizeBytes();
+  }
+
   @Override
   protected Backend target() {
     writeWaiting();
@@ -120,11 +134,6 @@ public final class WriteBehindBackend extends ForwardingBackend {
   @Override
   public void stopMerging() {
     engine.stopMerging();
-  }
-
-  @Override
-  public long sizeBytes() {
-    return engine.sizeBytes();
   }
 
   @Override
