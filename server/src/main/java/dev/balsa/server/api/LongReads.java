@@ -206,7 +206,8 @@ final class LongReads {
     boolean goesOn = false;
     try {
       while (!goesOn && isReadDone(crew)) {
-        goesOn = crew.threads.test(() -> work(crew));
+        // A task without a read would wake another thread for nothing.
+        goesOn = hasReady(crew) && crew.threads.test(() -> work(crew));
       }
     } finally {
       if (!goesOn) {
@@ -216,6 +217,10 @@ final class LongReads {
         startWorker(crew); // for a read that came meanwhile
       }
     }
+  }
+
+  private synchronized boolean hasReady(Crew crew) {
+    return !crew.ready.isEmpty();
   }
 
   /** Runs the next read; false if there is none. */

@@ -70,6 +70,14 @@ class LongReadsTest {
   }
 
   @Test
+  void aSingleListTakesASingleTask() {
+    list("calm", 1_000);
+    runNext();
+    assertEquals(List.of("calm"), done);
+    assertEquals(0, tasks.size() + bulkTasks.size());
+  }
+
+  @Test
   void onlyTheFirstOfManyListsRunsOnTheThreadsOfOtherClients() {
     for (int i = 0; i < 10; i++) {
       list("busy", 1_000);
