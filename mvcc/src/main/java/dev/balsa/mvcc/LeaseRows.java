@@ -11,18 +11,22 @@ import java.util.Arrays;
  * row, until a lease is added or removed.
  *
  * <pre>
- *   parts[first byte of the id's hash]  ->  | id | numbers | 0 | ... | id | numbers |
- *                                             a row           free     ids with equal hashes are neighbours
+ *   parts[hash of the id's high bits]  ->  | id | numbers | 0 | ... | id | numbers |
+ *                                            a row           free     ids with equal hashes are neighbours
  * </pre>
  *
- * <p>A part that becomes three quarters full doubles in size on its own, so that no call ever
- * rehashes all leases.
+ * <p>Each part grows and shrinks on its own, so that no call rehashes a large table. Servers count
+ * their ids upwards, so the newest leases share a part, which stays in the processor's cache.
  */
 public final class LeaseRows {
 
   private static final int PARTS = 256;
   private static final int ROWS_MIN = 4;
   private static final int PART_SHIFT = 56;
+
+  /** Ids that differ only in this many low bits are in the same part. */
+  private static final int NEARBY_BITS = 15;
+
   private static final int HOME_SHIFT = 24;
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
   private static final long[] NOTHING = {};
@@ -66,7 +70,7 @@ public final class LeaseRows {
   /** Selects the row of a lease; false if there is none. */
   public boolean find(long id) {
     long hash = hash(id);
-    part = parts[partOf(hash)];
+    part = parts[partOf(id)];
     if (part.length == 0 || id == 0) {
       return false;
     }
@@ -87,9 +91,9 @@ public final class LeaseRows {
       return;
     }
     long hash = hash(id);
-    int number = partOf(hash);
+    int number = partOf(id);
     if ((counts[number] + 1) * 4L > rows(part) * 3L) {
-      part = enlarged(part);
+      part = resized(part, Math.max(ROWS_MIN, 2 * rows(part)));
       parts[number] = part;
     }
     at = place(part, id, hash);
@@ -113,7 +117,8 @@ public final class LeaseRows {
     if (!find(id)) {
       return false;
     }
-    counts[partOf(hash(id))]--;
+    int number = partOf(id);
+    counts[number]--;
     size--;
     int free = at;
     // A row between here and the next free one may have been displaced by the removed row: move it
@@ -127,6 +132,10 @@ public final class LeaseRows {
       }
     }
     Arrays.fill(part, free, free + width, 0);
+    if (rows(part) > ROWS_MIN && counts[number] * 8L < rows(part)) {
+      part = resized(part, rows(part) / 2);
+      parts[number] = part;
+    }
     return true;
   }
 
@@ -158,8 +167,8 @@ public final class LeaseRows {
     return (mixed ^ (mixed >>> 32)) * MULTIPLIER;
   }
 
-  private static int partOf(long hash) {
-    return (int) (hash >>> PART_SHIFT);
+  private static int partOf(long id) {
+    return (int) (hash(id >>> NEARBY_BITS) >>> PART_SHIFT);
   }
 
   private int rows(long[] some) {
@@ -180,14 +189,19 @@ public final class LeaseRows {
     return row;
   }
 
-  private long[] enlarged(long[] full) {
-    long[] larger = new long[Math.max(ROWS_MIN, 2 * rows(full)) * width];
-    for (int row = 0; row < full.length; row += width) {
-      if (full[row] != 0) {
-        int to = place(larger, full[row], hash(full[row]));
-        System.arraycopy(full, row, larger, to, width);
+  private long[] resized(long[] old, int rows) {
+    long[] fresh = new long[rows * width];
+    for (int row = 0; row < old.length; row += width) {
+      if (old[row] != 0) {
+        int to = place(fresh, old[row], hash(old[row]));
+        System.arraycopy(old, row, fresh, to, width);
       }
     }
-    return larger;
+    return fresh;
+  }
+
+  /** For tests: the number of rows, used or free. */
+  long capacity() {
+    return Arrays.stream(parts).mapToLong(this::rows).sum();
   }
 }

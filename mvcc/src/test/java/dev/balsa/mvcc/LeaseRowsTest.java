@@ -61,6 +61,10 @@ class LeaseRowsTest {
       assertEquals(naive.size(), rows.size());
     }
     assertSame(naive, rows, numbers);
+    while (naive.size() > ids / 100) { // parts shrink
+      assertTrue(rows.remove(naive.pollFirstEntry().getKey()));
+    }
+    assertSame(naive, rows, numbers);
     rows.clear();
     assertSame(new TreeMap<>(), rows, numbers);
     assertTrue(naive.keySet().stream().noneMatch(rows::find));
@@ -85,6 +89,19 @@ class LeaseRowsTest {
     }
     Arrays.sort(ids);
     assertArrayEquals(naive.keySet().stream().mapToLong(id -> id).sorted().toArray(), ids);
+  }
+
+  @Test
+  void takesRoomForTheLeasesThatExistHoweverManyCameAndWent() {
+    LeaseRows rows = new LeaseRows(1);
+    int live = 1_000;
+    for (long id = 1; id <= 1_000_000; id++) {
+      rows.add(id);
+      if (id > live) {
+        assertTrue(rows.remove(id - live));
+      }
+    }
+    assertTrue(rows.capacity() < 10L * live, rows.capacity() + " rows");
   }
 
   @Test
