@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "top",
+    customSynopsis = "balsactl top [FLAGS] [KEY [RANGE_END]]",
     description =
         "Prints which prefixes, keys, users, clients and methods cost most at present, which"
             + " watchers are slow, and which leases are about to run out (Balsa's servers only). In"
