@@ -176,8 +176,8 @@ final class KvService {
   }
 
   private void txn(byte[] bytes, UnaryCall call) throws IOException {
-    long cost = RequestChecks.costOfUpdate(bytes, context.settings().maxTxnOps());
-    if (cost < 0) {
+    long cost = FlatTxn.cost(bytes, context.settings().maxTxnOps());
+    if (cost == FlatTxn.OTHER) {
       unusualTxn(bytes, call);
     } else if (WriteCall.hasRoom(context, cost, call)) {
       WriteCall.propose(

@@ -10,10 +10,7 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
-import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
-import dev.balsa.server.apply.OpDecoder;
-import dev.balsa.server.apply.TxnCost;
 import dev.balsa.server.errors.EtcdError;
 import java.io.IOException;
 import java.util.List;
@@ -113,53 +110,6 @@ final class RequestChecks {
     boolean conflict =
         TxnKeys.conflict(request.getSuccessList()) || TxnKeys.conflict(request.getFailureList());
     return conflict ? EtcdError.DUPLICATE_KEY : null;
-  }
-
-  /**
-   * Checks a transaction of the most common form without the generated classes: compares, at most
-   * one operation in each branch, and at least one write.
-   *
-   * @param maxOps how many compares it may have
-   * @return the bytes that it may add to the store; -1 if it has another form or any fault
-   */
-  static long costOfUpdate(byte[] request, int maxOps) {
-    OpDecoder in = new OpDecoder(request);
-    Op.Txn txn;
-    try {
-      txn = in.txn();
-    } catch (IOException e) {
-      return -1; // the generated classes report the fault
-    }
-    boolean writes = isWrite(txn.success()) || isWrite(txn.failure());
-    if (in.sorts() || !writes || txn.compares().size() > maxOps || maxOps == 0) {
-      return -1;
-    }
-    for (dev.balsa.mvcc.Compare compare : txn.compares()) {
-      if (compare.range().key().length == 0) {
-        return -1;
-      }
-    }
-    long success = costOfBranch(txn.success());
-    long failure = costOfBranch(txn.failure());
-    return Math.min(success, failure) < 0 ? -1 : Math.max(success, failure);
-  }
-
-  private static boolean isWrite(List<Op> branch) {
-    return !branch.isEmpty() && !(branch.get(0) instanceof Op.Range);
-  }
-
-  private static long costOfBranch(List<Op> branch) {
-    if (branch.size() != 1) {
-      return branch.isEmpty() ? 0 : -1;
-    }
-    if (branch.get(0) instanceof Op.Put put) {
-      return put(put) == null ? TxnCost.of(put) : -1;
-    }
-    KeyRange range =
-        branch.get(0) instanceof Op.Range read
-            ? read.range()
-            : branch.get(0) instanceof Op.Delete delete ? delete.range() : null;
-    return range != null && range.key().length > 0 ? 0 : -1;
   }
 
   private static EtcdError operations(TxnRequest request, int maxOps) {

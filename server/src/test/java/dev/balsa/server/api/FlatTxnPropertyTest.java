@@ -27,10 +27,10 @@ import net.jqwik.api.Property;
  * Compares the checks of the most common transactions with the generated parser and the checks of
  * every transaction.
  */
-class UpdateCostPropertyTest {
+class FlatTxnPropertyTest {
 
   private static final int MAX_OPS = 3;
-  private static final long OTHER = -1;
+  private static final long OTHER = FlatTxn.OTHER;
 
   @Property(tries = 10_000)
   void judgesUsualTransactionsAsAllOthersAreJudged(@ForAll long seed) throws IOException {
@@ -49,6 +49,34 @@ class UpdateCostPropertyTest {
     assertAgrees(Arrays.copyOf(message, random.nextInt(message.length + 1)));
   }
 
+  @Property(tries = 10_000)
+  void acceptsABatchExactlyIfItIsValid(@ForAll long seed) {
+    Random random = new Random(seed);
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 1 + random.nextInt(8); i > 0; i--) {
+      RequestOp.Builder op =
+          random.nextInt(4) > 0 ? txn.addSuccessBuilder() : txn.addFailureBuilder();
+      if (random.nextInt(3) > 0) {
+        op.getRequestPutBuilder().setKey(oneOfFewKeys(random));
+      } else {
+        op.getRequestDeleteRangeBuilder()
+            .setKey(oneOfFewKeys(random))
+            .setRangeEnd(random.nextBoolean() ? oneOfFewKeys(random) : ByteString.EMPTY);
+      }
+    }
+    TxnRequest batch = txn.build();
+    int maxOps = 6;
+    assertEquals(
+        RequestChecks.txn(batch, maxOps) == null ? TxnCost.puts(batch) : OTHER,
+        FlatTxn.cost(batch.toByteArray(), maxOps));
+  }
+
+  /** On both sides of the highest bit, and some are prefixes of others. */
+  private static ByteString oneOfFewKeys(Random random) {
+    byte[] key = {(byte) (125 + random.nextInt(6)), (byte) random.nextInt(2)};
+    return ByteString.copyFrom(key, 0, 1 + random.nextInt(2));
+  }
+
   @Example
   void knowsAnUpdate() {
     ByteString key = ByteString.copyFromUtf8("key");
@@ -63,13 +91,13 @@ class UpdateCostPropertyTest {
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
             .build();
-    assertEquals(TxnCost.puts(update), RequestChecks.costOfUpdate(update.toByteArray(), MAX_OPS));
-    assertNotEquals(OTHER, RequestChecks.costOfUpdate(update.toByteArray(), 1));
-    assertEquals(OTHER, RequestChecks.costOfUpdate(update.toByteArray(), 0));
+    assertEquals(TxnCost.puts(update), FlatTxn.cost(update.toByteArray(), MAX_OPS));
+    assertNotEquals(OTHER, FlatTxn.cost(update.toByteArray(), 1));
+    assertEquals(OTHER, FlatTxn.cost(update.toByteArray(), 0));
   }
 
   private static void assertAgrees(byte[] message) throws IOException {
-    long cost = RequestChecks.costOfUpdate(message, MAX_OPS);
+    long cost = FlatTxn.cost(message, MAX_OPS);
     if (cost == OTHER) {
       return;
     }
