@@ -33,7 +33,7 @@ final class KeyNames implements KeyVisitor {
 
   @Override
   public boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
-    if (prefixes.size() == MAX_KEYS) {
+    if (hasEnough()) {
       return true;
     }
     List<ByteString> levels = new ArrayList<>(MAX_LEVELS);
@@ -60,6 +60,11 @@ final class KeyNames implements KeyVisitor {
                 Arrays.copyOfRange(in, keyAt, keyAt + keyBytes),
                 Arrays.copyOfRange(in, endAt, endAt + endBytes))));
     return true;
+  }
+
+  @Override
+  public boolean hasEnough() {
+    return prefixes.size() == MAX_KEYS;
   }
 
   /** A range with ends of at most {@link #MAX_BYTES} that contains what is left of its keys. */

@@ -11,4 +11,9 @@ interface KeyVisitor {
    * @return whether it matches the visitor's filter
    */
   boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes);
+
+  /** Whether the further operations of a transaction are of no interest. */
+  default boolean hasEnough() {
+    return false;
+  }
 }

@@ -215,7 +215,7 @@ final class RequestReader {
 
   /** Writes a compare or an operation of a transaction as a JSON object. */
   private void part(Kind kind, int end, int depth) {
-    if (line.length() > endOfRoom || depth >= MAX_DEPTH) {
+    if (isFull() || depth >= MAX_DEPTH) {
       leaveOut();
       return;
     }
@@ -227,7 +227,7 @@ final class RequestReader {
       return;
     }
     branches[depth] = kind == Kind.THEN ? THEN : ELSE;
-    while (at < end && line.length() <= endOfRoom) {
+    while (at < end && !isFull()) {
       long tag = varint(end);
       int count = (tag & 7) == BYTES ? length(end) : -1;
       if (count < 0) {
@@ -250,6 +250,10 @@ final class RequestReader {
     if (at < end) {
       leaveOut();
     }
+  }
+
+  private boolean isFull() {
+    return line.length() > endOfRoom || keys.hasEnough();
   }
 
   /** Notes that operations are left out. They may write, to any key, so the request is logged. */

@@ -89,21 +89,27 @@ public final class UsageMeter {
   }
 
   /** Samples the requests of one thread. */
-  private static final class SampledThread {
+  private static final class SampledThread implements KeyVisitor {
     final Sampler sampler;
 
     /** Describes the requests, too; only their keys are used. */
     private final JsonLine line = new JsonLine();
 
-    private final RequestReader reader = new RequestReader(line, this::visit);
+    private final RequestReader reader = new RequestReader(line, this);
     private KeyNames keys;
 
     SampledThread(long seed) {
       sampler = new Sampler(seed);
     }
 
-    private boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
+    @Override
+    public boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
       return keys.visit(in, keyAt, keyBytes, endAt, endBytes);
+    }
+
+    @Override
+    public boolean hasEnough() {
+      return keys.hasEnough();
     }
 
     void readKeys(MessageShape shape, byte[] request, KeyNames target) {
