@@ -20,7 +20,12 @@ final class RaftLog {
 
   private static final int SMALLEST_ARRAY = 64;
 
-  /** Slot {@code head} holds index floor + 1; slot {@code tail} is the next to be written. */
+  /** The entries after the floor, up to one that is applied. */
+  private PackedEntries packed;
+
+  /**
+   * The entries after those, from slot {@code head}; slot {@code tail} is the next to be written.
+   */
   private Entry[] array = new Entry[SMALLEST_ARRAY];
 
   private int head;
@@ -60,6 +65,7 @@ final class RaftLog {
   RaftLog(SnapshotMetadata start, List<Entry> entries, long committed, long appliedIndex) {
     floor = start.index();
     floorTerm = start.term();
+    packed = new PackedEntries(floor);
     commit = floor;
     for (Entry entry : entries) {
       requireFollows(entry);
@@ -120,11 +126,11 @@ final class RaftLog {
   }
 
   long lastIndex() {
-    return floor + (tail - head);
+    return packed.lastIndex() + (tail - head);
   }
 
   long lastTerm() {
-    return head == tail ? floorTerm : array[tail - 1].term();
+    return termAt(lastIndex());
   }
 
   long commit() {
@@ -144,11 +150,26 @@ final class RaftLog {
     if (index == floor) {
       return floorTerm;
     }
-    return index < floor || index > lastIndex() ? -1 : at(index).term();
+    if (index < floor || index > lastIndex()) {
+      return -1;
+    }
+    return isPacked(index) ? packed.termAt(index) : array[slot(index)].term();
   }
 
   Entry at(long index) {
-    return array[head + (int) (index - floor - 1)];
+    return isPacked(index) ? packed.at(index) : array[slot(index)];
+  }
+
+  private int sizeAt(long index) {
+    return isPacked(index) ? packed.sizeAt(index) : array[slot(index)].sizeBytes();
+  }
+
+  private boolean isPacked(long index) {
+    return index <= packed.lastIndex();
+  }
+
+  private int slot(long index) {
+    return head + (int) (index - packed.lastIndex() - 1);
   }
 
   boolean matches(long index, long term) {
@@ -204,7 +225,7 @@ final class RaftLog {
           "a leader wants to overwrite index " + from + ", but " + commit + " is committed");
     }
     memoryBytes -= bytesBetween(from - 1, lastIndex());
-    int end = head + (int) (from - 1 - floor);
+    int end = slot(from);
     Arrays.fill(array, end, tail, null);
     tail = end;
     persisted = Math.min(persisted, from - 1);
@@ -263,24 +284,27 @@ final class RaftLog {
     if (from >= to) {
       return List.of();
     }
-    int start = head + (int) (from - floor);
-    int end = head + (int) (Math.min(to, from + maxEntries) - floor);
-    long bytes = array[start].sizeBytes();
-    int stop = start + 1;
-    while (stop < end && bytes + array[stop].sizeBytes() <= maxBytes) {
-      bytes += array[stop].sizeBytes();
-      stop++;
+    long end = Math.min(to, from + maxEntries);
+    long last = from + 1;
+    long bytes = sizeAt(last);
+    while (last < end && bytes + sizeAt(last + 1) <= maxBytes) {
+      bytes += sizeAt(++last);
     }
-    return stop == start + 1
-        ? List.of(array[start]) // the usual case; saves an array
-        : List.of(Arrays.copyOfRange(array, start, stop));
+    if (last == from + 1) {
+      return List.of(at(last)); // the usual case; saves an array
+    }
+    Entry[] entries = new Entry[(int) (last - from)];
+    for (int i = 0; i < entries.length; i++) {
+      entries[i] = at(from + 1 + i);
+    }
+    return List.of(entries);
   }
 
   /** The bytes of the entries in (from, to]. */
   long bytesBetween(long from, long to) {
     long bytes = 0;
     for (long index = Math.max(from, floor) + 1; index <= to; index++) {
-      bytes += at(index).sizeBytes();
+      bytes += sizeAt(index);
     }
     return bytes;
   }
@@ -357,8 +381,16 @@ final class RaftLog {
               + handedToApply
               + " was handed out");
     }
+    packTo(applied); // not the new ones: a member without peers is about to discard them
     applied = index;
     return true;
+  }
+
+  private void packTo(long index) {
+    while (packed.lastIndex() < index) {
+      packed.add(array[head]);
+      array[head++] = null;
+    }
   }
 
   /**
@@ -375,15 +407,13 @@ final class RaftLog {
     }
     memoryBytes -= bytesBetween(floor, index);
     floorTerm = termAt(index);
-    head += (int) (index - floor);
-    floor = index;
-    int live = tail - head;
-    // Forgotten entries are let go before they outnumber those that are left by much.
-    if (head > live && head >= SMALLEST_ARRAY) {
-      array = copyOfLive(live, capacityFor(live));
-      head = 0;
-      tail = live;
+    if (!isPacked(index)) {
+      int next = slot(index + 1);
+      Arrays.fill(array, head, next, null);
+      head = next;
     }
+    packed.dropTo(index);
+    floor = index;
   }
 
   /** Forgets the oldest entries up to an index, one by one, until the rest is small enough. */
@@ -391,7 +421,7 @@ final class RaftLog {
     long index = floor;
     long bytes = memoryBytes;
     while (index < limit && bytes > maxBytes) {
-      bytes -= at(++index).sizeBytes();
+      bytes -= sizeAt(++index);
     }
     compactTo(index);
   }
@@ -407,6 +437,7 @@ final class RaftLog {
     tail = 0;
     memoryBytes = 0;
     floor = mark.index();
+    packed = new PackedEntries(floor);
     floorTerm = mark.term();
     commit = mark.index();
     handedToDisk = mark.index();
@@ -418,7 +449,7 @@ final class RaftLog {
   /** The first entry in (from, to] that changes the configuration; 0 if there is none. */
   long firstConfChangeBetween(long from, long to) {
     for (long index = Math.max(from, floor) + 1; index <= to; index++) {
-      if (at(index).type() != EntryType.NORMAL) {
+      if ((isPacked(index) ? packed.typeAt(index) : at(index).type()) != EntryType.NORMAL) {
         return index;
       }
     }
@@ -433,6 +464,6 @@ final class RaftLog {
         + "/"
         + floor
         + ") "
-        + Arrays.toString(Arrays.copyOfRange(array, head, tail));
+        + slice(floor, lastIndex(), Long.MAX_VALUE, Integer.MAX_VALUE);
   }
 }
