@@ -94,6 +94,7 @@
  *   LeaderPacing    what a leader may send later, for callers that have a clock
  *   ReadRounds      reads that wait for a proof of leadership
  *   RaftLog         entries in memory, and how far commit, disk and state machine are
+ *   PackedEntries   the applied ones among them, in blocks that are reused
  *   Ballot, Outbox  term and vote; what may leave before the disk is done, and what may not
  *   Membership, MembershipChange    the configuration, and its changes
  *   quorum          majorities, as arithmetic
