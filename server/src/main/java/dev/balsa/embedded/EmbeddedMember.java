@@ -5,7 +5,6 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.node.Replica;
 import dev.balsa.wal.Wal;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -86,7 +85,7 @@ public final class EmbeddedMember {
    */
   public ManagedChannelBuilder<?> channelBuilder() {
     return entrance != null
-        ? InProcessChannelBuilder.forAddress(entrance)
+        ? InProcessTransport.channelTo(entrance)
         : NettyChannelBuilder.forTarget(URI.create(addresses.clientUrl()).getAuthority())
             .usePlaintext();
   }

@@ -1,6 +1,8 @@
 package dev.balsa.embedded;
 
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.inprocess.AnonymousInProcessSocketAddress;
+import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.net.SocketAddress;
 
@@ -35,5 +37,10 @@ final class InProcessTransport {
   /** Returns a new in-process address for one member; null if the transport is not available. */
   static SocketAddress newAddress() {
     return FITS ? new AnonymousInProcessSocketAddress() : null;
+  }
+
+  /** Returns a builder for channels to such an address. */
+  static ManagedChannelBuilder<?> channelTo(SocketAddress address) {
+    return InProcessChannelBuilder.forAddress(address).intercept(new LateCalls());
   }
 }
