@@ -24,8 +24,10 @@ class LateCallsTest {
   @Test
   void aCallThatStartsWhileItsServerEndsFailsAsUnavailable() throws IOException {
     SocketAddress address = InProcessTransport.newAddress();
-    Server server = InProcessServerBuilder.forAddress(address).build().start();
-    ManagedChannel channel = InProcessTransport.channelTo(address).disableRetry().build();
+    // All on this thread: a server ends only when its earlier calls are over.
+    Server server = InProcessServerBuilder.forAddress(address).directExecutor().build().start();
+    ManagedChannel channel =
+        InProcessTransport.channelTo(address).directExecutor().disableRetry().build();
     try {
       assertEquals(Status.Code.UNIMPLEMENTED, failure(channel, CallOptions.DEFAULT)); // connects
       CallOptions ending = CallOptions.DEFAULT.withStreamTracerFactory(beforeHeaders(server));
