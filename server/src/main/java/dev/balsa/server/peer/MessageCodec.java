@@ -108,19 +108,6 @@ final class MessageCodec {
   static Message read(InputStream stream) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(stream);
     in.setSizeLimit(Integer.MAX_VALUE);
-    return read(in);
-  }
-
-  /**
-   * Reads one message.
-   *
-   * @throws IOException if the bytes are not a valid message
-   */
-  static Message read(byte[] bytes) throws IOException {
-    return read(CodedInputStream.newInstance(bytes));
-  }
-
-  private static Message read(CodedInputStream in) throws IOException {
     long type = 0;
     long[] numbers = new long[CONTEXT + 1];
     boolean reject = false;

@@ -112,7 +112,7 @@ public final class PeerEventLoops implements AutoCloseable {
     NettyChannelBuilder builder = file ? toFile(url, place) : toHost(url);
     builder
         .eventLoopGroup(threads)
-        .channelFactory(FramedCall.connections(ChannelTypes.calling(place)))
+        .channelType(ChannelTypes.calling(place))
         .directExecutor()
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .proxyDetector(address -> null)
@@ -134,7 +134,7 @@ public final class PeerEventLoops implements AutoCloseable {
         .withOption(ChannelOption.SO_KEEPALIVE, null)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .eventLoopGroup(inside)
-        .channelFactory(FramedCall.connections(LocalChannel.class))
+        .channelType(LocalChannel.class)
         .directExecutor()
         .proxyDetector(address -> null)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 public final class PeerPort implements AutoCloseable {
 
   /** Far above the largest message, which has at most 1 MiB of entries, or one larger entry. */
-  static final int MAX_MESSAGE_BYTES = 512 << 20;
+  private static final int MAX_MESSAGE_BYTES = 512 << 20;
 
   private static final long FORCE_MILLIS = 300;
 

@@ -144,22 +144,10 @@ record PeerService(PeerTransport transport) {
         older.supersede();
       }
       transport.learn(caller);
-      call.sendHeaders(accept(call, headers, receiver)); // tells the caller about it, too
+      call.sendHeaders(new Metadata()); // tells the caller that the stream is accepted
       call.request(1);
       return receiver;
     };
-  }
-
-  /** Returns the answer to the caller, and takes its messages as frames if it knows these. */
-  private static Metadata accept(
-      ServerCall<Message, Pong> call, Metadata headers, Receiver receiver) {
-    Metadata answer = new Metadata();
-    MessageFrameReader frames = call.getAttributes().get(MessageFrameReader.ATTRIBUTE);
-    if (frames != null && headers.containsKey(MessageFrames.KNOWN)) {
-      frames.deliverTo(receiver::receive);
-      answer.put(MessageFrames.KNOWN, "1");
-    }
-    return answer;
   }
 
   private ServerCallHandler<PeerMethods.SnapshotPart, Pong> snapshotReceiver() {
@@ -253,13 +241,6 @@ record PeerService(PeerTransport transport) {
 
     @Override
     public synchronized void onMessage(Message message) {
-      receive(message);
-      if (!ended) {
-        call.request(1);
-      }
-    }
-
-    private synchronized void receive(Message message) {
       if (ended) {
         return;
       }
@@ -274,12 +255,14 @@ record PeerService(PeerTransport transport) {
         if (call.isReady()) {
           call.sendMessage(Pong.PONG);
         }
+        call.request(1);
         return;
       }
       receivedBytes.inc(MessageCodec.size(message));
       if (message.from() != caller.from() || !host.receive(message)) {
         failures.inc();
       }
+      call.request(1);
     }
 
     /**

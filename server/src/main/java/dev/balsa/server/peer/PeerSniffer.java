@@ -95,7 +95,6 @@ final class PeerSniffer extends ByteToMessageDecoder {
     if (length == PREFACE.length) {
       deadline.cancel(false);
       ctx.pipeline().addAfter(ctx.name(), null, grpc.get());
-      ctx.pipeline().addAfter(ctx.name(), null, new MessageFrameReader());
       ctx.fireUserEventTriggered(negotiationEvent);
       ctx.pipeline().remove(this);
     }

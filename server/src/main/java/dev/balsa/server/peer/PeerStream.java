@@ -175,7 +175,7 @@ final class PeerStream {
       chooseDirection();
       ManagedChannel channel = channel();
       channel.resetConnectBackoff(); // this class has its own backoff
-      fresh = new FramedCall(channel.newCall(method, CallOptions.DEFAULT));
+      fresh = channel.newCall(method, CallOptions.DEFAULT);
       call = fresh;
     }
     fresh.start(new Events(fresh), greeting.get().toMetadata());

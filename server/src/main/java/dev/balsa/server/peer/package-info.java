@@ -58,20 +58,6 @@
  *  12 entries   message   1 type, 2 term, 3 index (varints), 4 data (bytes)
  * </pre>
  *
- * <p>gRPC and its HTTP/2 codec take most of the CPU time of a small message. So once a message
- * stream is accepted, and both sides have the header {@code balsa-frames}, its messages travel on
- * the same connection as HTTP/2 extension frames, which {@link
- * dev.balsa.server.peer.MessageFrameReader} takes out before that codec. Releases without this
- * feature get them as messages of the stream.
- *
- * <pre>
- *   length    24 bits
- *   type       8 bits    0xba
- *   flags      8 bits    1: the message continues in the next frame
- *   reserved  32 bits    0
- *   message, or its next part
- * </pre>
- *
  * <p>An empty message is a ping, and is answered. After about an election timeout of silence a
  * stream is closed together with its connection, because the operating system may take minutes to
  * notice lost packets. A stream also ends when its sender opens a newer one.
