@@ -6,12 +6,16 @@ import dev.balsa.server.encryption.DataEncryption;
 import dev.balsa.server.env.BackgroundTask;
 import dev.balsa.server.env.Environment;
 import dev.balsa.server.env.SystemEnvironment;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.server.store.StoreDirectory;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Keeps a member's log and store in a directory on disk. */
@@ -63,9 +67,20 @@ final class DirectoryStorage implements MemberStorage {
   }
 
   @Override
+  public Closeable lock() throws IOException {
+    return DirectoryLock.acquireExisting(disk(), config.memberDir(), config.walDir());
+  }
+
+  @Override
   public void discard() throws IOException {
-    FileTree.delete(config.memberDir());
-    FileTree.delete(config.walDir());
+    Disk disk = disk();
+    for (Path directory : List.of(config.memberDir(), config.walDir())) {
+      for (String name : disk.exists(directory) ? disk.list(directory) : List.<String>of()) {
+        if (!DirectoryLock.FILES.contains(name)) {
+          FileTree.delete(directory.resolve(name));
+        }
+      }
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.ServerPlatform;
 import dev.balsa.wal.disk.Disk;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.Optional;
@@ -24,7 +25,16 @@ interface MemberStorage {
     return disk();
   }
 
-  /** Deletes the log and the store of a stopped member. */
+  /**
+   * Locks the files of the stopped member, if it has any.
+   *
+   * @throws IOException if another server is using them
+   */
+  default Closeable lock() throws IOException {
+    return () -> {};
+  }
+
+  /** Deletes the log and the store of a stopped member; the caller holds the {@link #lock}. */
   void discard() throws IOException;
 
   /** Called when the member has stopped gracefully. */

@@ -14,6 +14,7 @@ import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalMetadata;
 import dev.balsa.wal.WalReader;
 import dev.balsa.wal.WalRecord;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -66,7 +67,9 @@ final class ObservedCluster {
    * @throws IOException if the cluster does not answer or refuses the observer
    */
   Map<String, String> join(BalsaConfig config, MemberStorage storage) throws IOException {
-    try (BalsaClient client = connection.copy().build()) {
+    Closeable lock = storage.lock();
+    try (lock;
+        BalsaClient client = connection.copy().build()) {
       MemberListResponse found = list(client);
       Member former = former(found, config, storage);
       List<String> formerUrls = former == null ? List.of() : former.getPeerURLsList();

@@ -32,6 +32,8 @@ import dev.balsa.server.node.MemberConfig;
 import dev.balsa.server.node.PeerLink;
 import dev.balsa.server.node.Replica;
 import dev.balsa.server.pages.HttpPages;
+import dev.balsa.server.store.DataDirectories;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.server.store.EtcdStub;
 import dev.balsa.server.store.ReencryptionAgent;
 import dev.balsa.server.store.StoreDirectory;
@@ -43,6 +45,7 @@ import dev.balsa.server.tracing.TracingSdk;
 import dev.balsa.server.upkeep.Upkeep;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +65,7 @@ final class ServerComponents implements AutoCloseable {
 
   // Null if the start has not reached the component yet, or if it is not configured.
 
+  private DirectoryLock lock;
   private Member member;
   private Metrics metrics;
 
@@ -95,6 +99,9 @@ final class ServerComponents implements AutoCloseable {
    * has been started.
    */
   void start(BalsaConfig config) throws IOException {
+    if (environment.disk().exists(config.memberDir())) {
+      lockDirectories(config);
+    }
     // Invalid settings, unreadable files and ports in use are reported before anything is written.
     if (!config.get(BackupSettings.RECIPIENT).isEmpty()) {
       BackupSetup.recipients(config);
@@ -115,6 +122,7 @@ final class ServerComponents implements AutoCloseable {
     }
     requireFreePorts(config);
 
+    lockDirectories(config);
     startMember(config, metrics);
     Replica replica = member.replica();
     GaugeBindings.connect(metrics, member, config);
@@ -155,6 +163,24 @@ final class ServerComponents implements AutoCloseable {
       backups = BackupSetup.start(config, environment, metrics, replica);
     }
     tellReady(replica);
+  }
+
+  /** Locks the member's directories, unless it has none or has locked them already. */
+  private void lockDirectories(BalsaConfig config) throws IOException {
+    if (lock == null && platform.store() instanceof StoreDirectory directory) {
+      DataDirectories.requireComplete(config.dataDir());
+      lock =
+          DirectoryLock.acquire(
+              directory.encryption().plainDisk(), config.memberDir(), config.walDir());
+    }
+  }
+
+  private void unlockDirectories() {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns null if tracing is off; then no class of OpenTelemetry is loaded. */
@@ -361,6 +387,9 @@ final class ServerComponents implements AutoCloseable {
     }
     steps.add(environment::close);
     steps.add(platform.store()::close);
+    if (lock != null) {
+      steps.add(this::unlockDirectories);
+    }
     closeAll(steps);
   }
 

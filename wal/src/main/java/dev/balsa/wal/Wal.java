@@ -11,6 +11,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The write-ahead log of one member: after {@link #append} has synced a batch, it survives any
@@ -35,6 +37,9 @@ public final class Wal implements Closeable {
   /** Kept open only for its lock; may be null. */
   private final DiskFile replaced;
 
+  /** Older releases lock only the guard before they replace the key and rewrite the log. */
+  private final LogLock guard;
+
   private final RecordWriter writer;
   private final SegmentAllocator allocator;
 
@@ -58,7 +63,14 @@ public final class Wal implements Closeable {
   private Throwable failure;
   private boolean closed;
 
-  private Wal(Disk disk, Path directory, WalConfig config, List<Segment> segments, Recovery past) {
+  private Wal(
+      Disk disk,
+      Path directory,
+      WalConfig config,
+      List<Segment> segments,
+      LogLock guard,
+      Recovery past) {
+    this.guard = guard;
     this.disk = disk;
     this.directory = directory;
     this.config = config;
@@ -133,11 +145,13 @@ public final class Wal implements Closeable {
   public static Recovered open(Disk disk, Path directory, WalConfig config) throws IOException {
     List<Segment> segments = Segment.openAll(disk, directory);
     Recovery past = new Recovery(disk, config, segments);
+    LogLock guard = null;
     try {
+      guard = LogLock.ofGuard(disk, directory);
       past.run();
       LogDirectory.deletePrepared(disk, directory);
       disk.syncDirectory(directory);
-      Wal wal = new Wal(disk, directory, config, segments, past);
+      Wal wal = new Wal(disk, directory, config, segments, guard, past);
       return new Recovered(
           wal,
           wal.metadata,
@@ -146,16 +160,14 @@ public final class Wal implements Closeable {
           List.copyOf(past.replay().entries()),
           List.copyOf(past.repairs()));
     } catch (IOException | RuntimeException e) {
-      closeAll(segments, past.replaced());
+      closeAll(segments, past.replaced(), guard);
       throw e;
     }
   }
 
-  private static void closeAll(List<Segment> segments, DiskFile replaced) throws IOException {
+  private static void closeAll(List<Segment> segments, Closeable... others) throws IOException {
     List<Closeable> all = new ArrayList<>(segments);
-    if (replaced != null) {
-      all.add(replaced);
-    }
+    Stream.of(others).filter(Objects::nonNull).forEach(all::add);
     LogDirectory.closeAll(all);
   }
 
@@ -294,7 +306,7 @@ public final class Wal implements Closeable {
         allocator.close();
       }
     } finally {
-      closeAll(segments, replaced);
+      closeAll(segments, replaced, guard);
     }
   }
 

@@ -6,12 +6,12 @@ import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.logging.Log;
 import dev.balsa.wal.EncryptedLogGuard;
+import dev.balsa.wal.LogLock;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.EncryptedDisk;
 import dev.balsa.wal.disk.FileKeys;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -90,6 +90,11 @@ public final class DataEncryption implements FileKeys {
     return disk;
   }
 
+  /** The disk below {@link #disk}, which does not encrypt. */
+  public Disk plainDisk() {
+    return plainDisk;
+  }
+
   /** Encrypts the records of the store; empty if there is no encryption. */
   public Optional<RecordCipher> records() {
     return Optional.ofNullable(records);
@@ -155,7 +160,8 @@ public final class DataEncryption implements FileKeys {
   }
 
   /**
-   * Enables, continues, re-keys or disables encryption, and rewrites the log accordingly.
+   * Enables, continues, re-keys or disables encryption, and rewrites the log accordingly. The
+   * caller owns the directories.
    *
    * @throws IOException if the log is in use, or the disk fails; a later start continues
    */
@@ -163,9 +169,7 @@ public final class DataEncryption implements FileKeys {
     if (ring == null && wrapper == null) {
       return;
     }
-    FileRewriter files = new FileRewriter(plainDisk, disk, memberDir, walDir);
-    Closeable lock = files.lock();
-    try (lock) {
+    try (LogLock lock = LogLock.acquire(plainDisk, walDir)) {
       DataKeys next = next();
       if (!next.equals(keys)) {
         ring = next.wrap(wrapper == null ? previous : wrapper);
@@ -176,10 +180,11 @@ public final class DataEncryption implements FileKeys {
       if (keys.current() != NONE) {
         EncryptedLogGuard.put(plainDisk, walDir);
       }
-      files.run();
-      if (keys.current() == NONE) {
-        EncryptedLogGuard.remove(plainDisk, walDir);
-      }
+      lock.keepOnlyGuard(); // Windows cannot replace an open file
+      new FileRewriter(plainDisk, disk, memberDir, walDir).run();
+    }
+    if (keys.current() == NONE) {
+      EncryptedLogGuard.remove(plainDisk, walDir);
     }
   }
 

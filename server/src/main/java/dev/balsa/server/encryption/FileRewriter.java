@@ -1,12 +1,9 @@
 package dev.balsa.server.encryption;
 
 import dev.balsa.server.logging.Log;
-import dev.balsa.wal.WalLockedException;
 import dev.balsa.wal.disk.DamagedBlockException;
 import dev.balsa.wal.disk.Disk;
-import dev.balsa.wal.disk.DiskFile;
 import dev.balsa.wal.disk.EncryptedDisk;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,26 +19,6 @@ record FileRewriter(Disk plainDisk, EncryptedDisk disk, Path memberDir, Path wal
   private static final Log LOG = Log.of(FileRewriter.class);
   private static final String TEMPORARY = "rewriting.tmp";
   private static final String KEY_INDEX = "key-index";
-
-  /**
-   * Locks the log's last segment, which a running member has locked.
-   *
-   * @throws WalLockedException if a member is running
-   */
-  Closeable lock() throws IOException {
-    List<String> segments =
-        names(walDir).stream().filter(name -> name.matches("[0-7][0-9a-f]{15}-.*\\.wal")).toList();
-    if (segments.isEmpty()) {
-      return () -> {};
-    }
-    Path last = walDir.resolve(segments.get(segments.size() - 1));
-    DiskFile file = plainDisk.open(last, Disk.Access.WRITE);
-    if (!file.tryLock()) {
-      file.close();
-      throw new WalLockedException(last);
-    }
-    return file;
-  }
 
   private List<String> names(Path directory) throws IOException {
     return plainDisk.exists(directory) ? plainDisk.list(directory) : List.of();

@@ -58,9 +58,7 @@ public final class DataDirectories {
     if (!Files.exists(dataDir)) {
       return;
     }
-    if (!Files.isDirectory(dataDir)) {
-      throw new StartException("the data directory " + dataDir + " is a file");
-    }
+    requireComplete(dataDir);
     if (EtcdStub.isEtcds(new FileDisk(), dataDir.resolve(MEMBER))) {
       throw new StartException(
           "the data directory "
@@ -72,13 +70,6 @@ public final class DataDirectories {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(dataDir)) {
       for (Path entry : entries) {
         String name = entry.getFileName().toString();
-        if (name.equals(UNFINISHED) || name.equals(UNFINISHED_MARK)) {
-          throw new StartException(
-              "the data directory "
-                  + dataDir
-                  + " is unfinished: balsautl was interrupted while it made it; run that command"
-                  + " again");
-        }
         if (!USUAL.contains(name) && !name.startsWith(".") && !leadsToOneOf(expected, entry)) {
           others.add(name);
         }
@@ -92,6 +83,25 @@ public final class DataDirectories {
           dataDir,
           "names",
           String.join(", ", others));
+    }
+  }
+
+  /**
+   * Checks that a member may be created in the directory, or started there.
+   *
+   * @throws StartException if the path is not a directory, or is incomplete
+   */
+  public static void requireComplete(Path dataDir) throws StartException {
+    if (Files.exists(dataDir) && !Files.isDirectory(dataDir)) {
+      throw new StartException("the data directory " + dataDir + " is a file");
+    }
+    if (Files.exists(dataDir.resolve(UNFINISHED))
+        || Files.exists(dataDir.resolve(UNFINISHED_MARK))) {
+      throw new StartException(
+          "the data directory "
+              + dataDir
+              + " is unfinished: balsautl is still creating it, or was interrupted; if so, run that"
+              + " command again");
     }
   }
 

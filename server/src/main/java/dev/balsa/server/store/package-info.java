@@ -8,6 +8,7 @@
  * <h2>Directories</h2>
  *
  * <pre>
+ *   data-dir/member/balsa.lock          locked by the server or tool that uses the directory: DirectoryLock
  *   data-dir/member/wal                 the log; elsewhere with --wal-dir
  *   data-dir/member/store               the key space in RocksDB, with its applied index
  *   data-dir/member/store/key-index     a saved key index, so that a start need not read everything; optional

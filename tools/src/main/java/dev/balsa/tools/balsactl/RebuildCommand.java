@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.api.Member;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.tools.balsautl.EncryptionFlags;
 import dev.balsa.tools.balsautl.StoppedMemberDirectories;
 import dev.balsa.wal.WalMetadata;
@@ -60,10 +61,14 @@ final class RebuildCommand extends CtlCommand {
     cluster = new ClusterChange(ctl());
     try {
       stopped = StoppedMemberDirectories.in(dataDir, walDir, encryption);
-      stopped.refuseIfRunning();
-      RebuildPlan plan = plan();
-      cluster.remove(plan.id());
-      List<Member> members = cluster.add(plan);
+      RebuildPlan plan;
+      List<Member> members;
+      DirectoryLock lock = stopped.lockToRead();
+      try (lock) { // ends before the move, because Windows cannot rename what is open
+        plan = plan();
+        cluster.remove(plan.id());
+        members = cluster.add(plan);
+      }
       moveAside(plan);
       RebuildPlan.remove(dataDir);
       terminal().printError("Start it with its other flags as before (addresses, TLS), and with:");

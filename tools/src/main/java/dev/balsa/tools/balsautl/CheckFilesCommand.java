@@ -4,6 +4,7 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.SavedIndex;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.apply.ClusterState;
+import dev.balsa.server.store.DirectoryLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -48,9 +49,12 @@ final class CheckFilesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     StoppedMemberDirectories member = flags.in(dataDir);
-    LogCheck log = LogCheck.read(member.disk(), member.walDir());
-    row("log", log.problem(), log.summary());
-    checkStore(log, member, member.store());
+    DirectoryLock lock = member.lockToRead();
+    try (lock) {
+      LogCheck log = LogCheck.read(member.disk(), member.walDir());
+      row("log", log.problem(), log.summary());
+      checkStore(log, member, member.store());
+    }
     output.print(List.of("PART", "STATE", "DETAILS"), rows);
     advise();
     return damaged ? BalsaUtl.FAILED : 0;

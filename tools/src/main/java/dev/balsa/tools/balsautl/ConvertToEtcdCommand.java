@@ -3,6 +3,7 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.encryption.DataEncryption;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.server.store.EtcdStub;
 import dev.balsa.server.store.etcd.EtcdConverter;
 import dev.balsa.server.store.etcd.MistakenEtcdStart;
@@ -45,6 +46,13 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
       throw new UtlException(dataDir + " is no directory");
     }
     StoppedMemberDirectories member = flags.in(dataDir);
+    DirectoryLock lock = member.lockToChange();
+    try (lock) {
+      return convert(member);
+    }
+  }
+
+  private int convert(StoppedMemberDirectories member) throws IOException {
     BalsaConfig.Builder config =
         BalsaConfig.builder()
             .set(MemberSettings.DATA_DIR, dataDir.toString())

@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.Store;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.tools.output.Sizes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,7 +35,10 @@ final class DefragFilesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     PrintWriter err = output.err();
-    try (Store store = flags.in(dataDir).openToChange(err)) {
+    StoppedMemberDirectories member = flags.in(dataDir);
+    DirectoryLock lock = member.lockToChange();
+    try (lock;
+        Store store = member.openToChange(err)) {
       long before = store.sizeBytes();
       try (ProgressReporter progress =
           new ProgressReporter(err, "defragmenting", ProgressReporter.SECONDS, 0)) {

@@ -3,6 +3,7 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.server.store.DirectoryLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -41,7 +42,10 @@ final class HashKvCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter err = output.err();
     if (Files.isDirectory(source)) {
-      try (Store store = StoppedMemberDirectories.in(source, null, encryption).openStore(err)) {
+      StoppedMemberDirectories member = StoppedMemberDirectories.in(source, null, encryption);
+      DirectoryLock lock = member.lockToRead();
+      try (lock;
+          Store store = member.openStore(err)) {
         print(store);
       }
     } else {

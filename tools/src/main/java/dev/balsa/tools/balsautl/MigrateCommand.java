@@ -2,6 +2,7 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.store.DataDirectories;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.server.store.EtcdStub;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
@@ -107,8 +108,10 @@ final class MigrateCommand implements Callable<Integer> {
       throw new UtlException(
           dataDir + " was an etcd's and is Balsa's now: start Balsa on it, or convert-to-etcd");
     }
-    Path wal = StoppedMemberDirectories.in(dataDir, walDir).withLog().walDir();
-    try (BackupFile file = BackupFile.open(db)) {
+    StoppedMemberDirectories member = StoppedMemberDirectories.in(dataDir, walDir).withLog();
+    DirectoryLock lock = member.lockToRead();
+    try (lock;
+        BackupFile file = BackupFile.open(db)) {
       long index = index(new BoltBackend(file.bolt()));
       if (index <= 0 && balsas) {
         throw new UtlException(
@@ -118,7 +121,7 @@ final class MigrateCommand implements Callable<Integer> {
       } else if (index < 0) {
         throw new UtlException(db + " does not say up to which entry of the log it goes");
       }
-      return new Source(dataDir, db, EtcdLogReplay.read(new FileDisk(), wal, index));
+      return new Source(dataDir, db, EtcdLogReplay.read(new FileDisk(), member.walDir(), index));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.encryption.DataEncryption;
 import dev.balsa.server.store.DataDirectories;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
@@ -12,6 +13,7 @@ import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -43,6 +45,8 @@ final class NewMemberDirectory implements AutoCloseable {
   /** The topmost directory that was created; null if all existed. */
   private Path created;
 
+  private boolean walCreated;
+  private DirectoryLock lock;
   private boolean complete;
 
   /** Encrypts the new files if a key was given. */
@@ -68,22 +72,47 @@ final class NewMemberDirectory implements AutoCloseable {
   static NewMemberDirectory begin(ClusterFlags.Plan plan) throws IOException {
     NewMemberDirectory member = new NewMemberDirectory(plan.dataDir(), plan.walDir());
     member.refuseExisting();
-    deleteTree(member.building);
-    if (member.walElsewhere) {
-      deleteTree(member.buildingWal);
-    }
     for (Path at = member.dataDir; at != null && !Files.exists(at); at = at.getParent()) {
       member.created = at;
     }
-    member.encryption = plan.encryption().create(member.disk, member.building, member.buildingWal);
-    Directories.createDurably(member.disk, member.storeDirectory());
-    member.disk.createDirectories(member.buildingWal);
-    return member;
+    member.walCreated = member.walElsewhere && !Files.exists(member.walDir);
+    member.lock =
+        DirectoryLock.acquire(
+            member.disk, member.building, member.walElsewhere ? member.walDir : member.buildingWal);
+    try {
+      member.prepare(plan.encryption());
+      return member;
+    } catch (IOException | RuntimeException e) {
+      member.close();
+      throw e;
+    }
+  }
+
+  private void prepare(EncryptionFlags key) throws IOException {
+    refuseExisting(); // again, because another process may have been faster
+    Path unused = dataDir.resolve(DataDirectories.MEMBER);
+    DirectoryLock.acquireExisting(disk, unused, unused).close();
+    deleteTree(unused);
+    for (String name : disk.list(building)) {
+      if (!DirectoryLock.FILES.contains(name)) {
+        deleteTree(building.resolve(name));
+      }
+    }
+    deleteTree(buildingWal);
+    encryption = key.create(disk, building, buildingWal);
+    Directories.createDurably(disk, storeDirectory());
+    disk.createDirectories(buildingWal);
+  }
+
+  /** Whether a directory has only the lock files of a start that failed early. */
+  private boolean isUnused(Path member) throws IOException {
+    return Files.isDirectory(member, LinkOption.NOFOLLOW_LINKS)
+        && DirectoryLock.FILES.containsAll(disk.list(member));
   }
 
   private void refuseExisting() throws IOException {
     Path member = dataDir.resolve(DataDirectories.MEMBER);
-    if (Files.exists(member)) {
+    if (Files.exists(member) && !isUnused(member)) {
       throw new UtlException(
           "a member exists already in " + dataDir + "; name another --data-dir, or move it away");
     }
@@ -146,6 +175,7 @@ final class NewMemberDirectory implements AutoCloseable {
       disk.delete(buildingWal);
       disk.syncDirectory(walDir);
     }
+    lock.close(); // Windows cannot rename a directory with open files
     disk.rename(building, dataDir.resolve(DataDirectories.MEMBER));
     complete = true;
     disk.syncDirectory(dataDir);
@@ -153,10 +183,11 @@ final class NewMemberDirectory implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    lock.close();
     if (!complete) {
       deleteTree(building);
       if (walElsewhere) {
-        deleteTree(buildingWal);
+        deleteTree(walCreated ? walDir : buildingWal);
       }
       for (Path at = dataDir; created != null && at.startsWith(created); at = at.getParent()) {
         Files.deleteIfExists(at);

@@ -9,7 +9,8 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.encryption.DataEncryption;
-import dev.balsa.wal.EncryptedLogGuard;
+import dev.balsa.server.store.DataDirectories;
+import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.wal.RecordType;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalDamagedException;
@@ -17,7 +18,6 @@ import dev.balsa.wal.WalMetadata;
 import dev.balsa.wal.WalReader;
 import dev.balsa.wal.WalRecord;
 import dev.balsa.wal.disk.Disk;
-import dev.balsa.wal.disk.DiskFile;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,36 +58,33 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
   }
 
   /**
-   * Refuses a member whose log is in use: a server, Balsa or etcd, locks its segments.
+   * Locks the directories for a command that only reads them; creates no file.
    *
-   * @throws IOException if a server is running on it; the message says so
+   * @throws IOException if a server or another tool is using them; the message says so
    */
-  public void refuseIfRunning() throws IOException {
-    Disk disk = new FileDisk();
-    if (!Wal.exists(disk, walDir)) {
-      return;
-    }
-    List<String> segments =
-        disk.list(walDir).stream()
-            .filter(name -> name.endsWith(".wal"))
-            .filter(name -> !EncryptedLogGuard.isPartOf(Path.of(name)))
-            .toList();
-    // A server may release old segments, but always keeps the newest one locked.
-    Path newest = walDir.resolve(segments.get(segments.size() - 1));
-    try (DiskFile file = disk.open(newest, Disk.Access.WRITE)) {
-      if (!file.tryLock()) {
-        throw new UtlException(
-            "a server is running on " + walDir + ": stop it first, or take a snapshot of it");
-      }
-    }
+  public DirectoryLock lockToRead() throws IOException {
+    // Files that cannot be written, as on a read-only mount, cannot be locked either.
+    return Files.exists(memberDir()) && !Files.isWritable(memberDir())
+        ? DirectoryLock.none()
+        : DirectoryLock.acquireExisting(new FileDisk(), memberDir(), walDir);
   }
 
-  /** Like {@link #refuseIfRunning}, but also refuses a member without a log. */
+  /** Like {@link #lockToRead}, for a command that changes them. */
+  DirectoryLock lockToChange() throws IOException {
+    return Files.isDirectory(memberDir())
+        ? DirectoryLock.acquire(new FileDisk(), memberDir(), walDir)
+        : lockToRead();
+  }
+
+  private Path memberDir() {
+    return dataDir.resolve(DataDirectories.MEMBER);
+  }
+
+  /** Refuses a member without a log. */
   StoppedMemberDirectories withLog() throws IOException {
     if (!Wal.exists(new FileDisk(), walDir)) {
       throw new UtlException("there is no log in " + walDir);
     }
-    refuseIfRunning();
     return this;
   }
 

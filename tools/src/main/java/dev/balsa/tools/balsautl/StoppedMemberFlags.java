@@ -19,7 +19,7 @@ final class StoppedMemberFlags {
   /**
    * The directories of the member with this data directory.
    *
-   * @throws IOException if it has no log, is running or has another key
+   * @throws IOException if it has no log, or has another key
    */
   StoppedMemberDirectories in(Path dataDir) throws IOException {
     return StoppedMemberDirectories.in(dataDir, walDir, encryption).withLog();

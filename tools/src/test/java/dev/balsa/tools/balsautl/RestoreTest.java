@@ -316,7 +316,9 @@ class RestoreTest extends OwnDirectory {
     Path file = snapshot(20);
     UtlRun.ok("snapshot restore", file, "--data-dir", data, "--wal-dir", wal);
     UtlRun.ok("check", data, "--wal-dir", wal);
-    assertEquals(List.of("0000000000000000-0000000000000000.wal"), List.of(quick.toFile().list()));
+    assertEquals(
+        List.of("0000000000000000-0000000000000000.wal", "balsa.jvm.lock", "balsa.lock"),
+        Stream.of(quick.toFile().list()).sorted().toList());
     assertTrue(Files.isSymbolicLink(wal));
     String again =
         UtlRun.refused(

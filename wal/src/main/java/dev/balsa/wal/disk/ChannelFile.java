@@ -14,9 +14,17 @@ final class ChannelFile implements DiskFile {
 
   private final Path path;
   private final FileChannel channel;
+  private final Object key;
+  private final LockedFiles locked;
   private ByteBuffer zeros;
+  private boolean closed;
 
-  ChannelFile(Path path, FileChannel channel) {
+  /**
+   * @param key identifies the file in {@code locked}
+   */
+  ChannelFile(Path path, FileChannel channel, Object key, LockedFiles locked) {
+    this.key = key;
+    this.locked = locked;
     this.path = path;
     this.channel = channel;
   }
@@ -85,7 +93,7 @@ final class ChannelFile implements DiskFile {
   @Override
   public boolean tryLock() throws IOException {
     try {
-      return channel.tryLock() != null;
+      return locked.tryLock(key, channel);
     } catch (OverlappingFileLockException e) {
       return false; // Held by another handle in this process.
     }
@@ -93,6 +101,9 @@ final class ChannelFile implements DiskFile {
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    if (!closed) {
+      closed = true;
+      locked.close(key, channel);
+    }
   }
 }

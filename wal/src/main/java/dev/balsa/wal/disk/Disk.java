@@ -58,6 +58,9 @@ public interface Disk {
     return Long.MAX_VALUE;
   }
 
+  /** Gives a file that root has created to the owner of its directory. */
+  default void inheritOwner(Path file) throws IOException {}
+
   /** Removes a file or an empty directory. */
   void delete(Path path) throws IOException;
 

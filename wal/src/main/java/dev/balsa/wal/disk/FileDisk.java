@@ -3,6 +3,7 @@ package dev.balsa.wal.disk;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -11,6 +12,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -22,8 +24,8 @@ import java.util.stream.Stream;
  *
  * <p>Only the owner can access new directories (0700) and files (0600). Locks are those of the
  * operating system, so they also exclude other programs such as etcd. They belong to the process:
- * closing any other handle of a locked file in the same JVM releases its lock, so the owner of a
- * lock must read through the handle that holds it.
+ * closing any other handle of a locked file in the same JVM releases its lock, unless both were
+ * opened through the same instance of this class.
  *
  * <p>Files are {@link FileChannel}s: interrupting a thread inside one of their methods closes the
  * file. Do not interrupt threads that own a file.
@@ -33,15 +35,32 @@ public final class FileDisk implements Disk {
   private static final boolean POSIX =
       FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
+  private final LockedFiles locked = new LockedFiles();
+
   @Override
   public DiskFile open(Path file, Access access) throws IOException {
-    return new ChannelFile(
-        file,
-        switch (access) {
-          case READ -> FileChannel.open(file, StandardOpenOption.READ);
-          case WRITE -> FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
-          case CREATE -> FileChannel.open(file, CREATE_OPTIONS, permissions("rw-------"));
-        });
+    if (access == Access.CREATE) {
+      FileChannel created = FileChannel.open(file, CREATE_OPTIONS, permissions("rw-------"));
+      try {
+        return new ChannelFile(file, created, keyOf(file), locked);
+      } catch (IOException e) {
+        created.close();
+        throw e;
+      }
+    }
+    Object key = keyOf(file);
+    FileChannel channel;
+    if (access == Access.WRITE) {
+      channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    } else {
+      FileChannel idle = locked.reuse(key);
+      channel = idle != null ? idle : FileChannel.open(file, StandardOpenOption.READ);
+    }
+    return new ChannelFile(file, channel, key, locked);
+  }
+
+  private static Object keyOf(Path file) throws IOException {
+    return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
   }
 
   private static final Set<OpenOption> CREATE_OPTIONS =
@@ -86,6 +105,20 @@ public final class FileDisk implements Disk {
   @Override
   public boolean replacesOpenFiles() {
     return File.separatorChar == '/';
+  }
+
+  @Override
+  public void inheritOwner(Path file) throws IOException {
+    if (POSIX && Integer.valueOf(0).equals(Files.getAttribute(file, "unix:uid"))) {
+      Object owner = Files.getAttribute(file.toAbsolutePath().getParent(), "unix:uid");
+      if (!owner.equals(0)) {
+        try {
+          Files.setAttribute(file, "unix:uid", owner, LinkOption.NOFOLLOW_LINKS);
+        } catch (FileSystemException notPermitted) {
+          // Root in a container may lack the capability; its other files stay its own, too.
+        }
+      }
+    }
   }
 
   @Override

@@ -54,6 +54,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public void inheritOwner(Path file) throws IOException {
+    disk.inheritOwner(file);
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     disk.delete(path);
   }
