@@ -33,6 +33,7 @@ public final class ServerProcess implements AutoCloseable {
   private volatile Process process;
   private volatile CountDownLatch readyOrGone = new CountDownLatch(1);
   private volatile boolean ready;
+  private volatile Runnable afterKill = () -> {};
 
   /**
    * Describes a single-member server without starting it.
@@ -250,7 +251,18 @@ public final class ServerProcess implements AutoCloseable {
     if (running != null) {
       running.destroyForcibly();
       awaitEnd(running);
+      afterKill.run();
     }
+  }
+
+  /** Sets an action that runs after every {@link #kill}. */
+  public void afterKill(Runnable action) {
+    afterKill = action;
+  }
+
+  /** Whether the current or last run has become ready for clients. */
+  public boolean wasReady() {
+    return ready;
   }
 
   /** Sends {@code SIGTERM} and returns when the process has ended. */

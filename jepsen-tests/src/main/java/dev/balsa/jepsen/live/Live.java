@@ -2,6 +2,7 @@ package dev.balsa.jepsen.live;
 
 import dev.balsa.jepsen.history.HistoryFile;
 import dev.balsa.jepsen.live.client.LiveWorkload;
+import dev.balsa.jepsen.live.scenario.Feature;
 import dev.balsa.jepsen.live.scenario.LiveScenario;
 import dev.balsa.jepsen.live.scenario.Nemesis;
 import dev.balsa.jepsen.live.scenario.ScenarioResult;
@@ -17,11 +18,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -59,7 +63,7 @@ import picocli.CommandLine.TypeConversionException;
     })
 public final class Live implements Callable<Integer> {
   private static final int NOT_RUN = 2;
-  private static final int WRITERS = 24;
+
   private static final int PAUSE_MILLIS = 20;
 
   @Spec private CommandSpec spec;
@@ -116,6 +120,21 @@ public final class Live implements Callable<Integer> {
       defaultValue = "0",
       description = "Members without a vote that are added to it and serve the clients, too.")
   private int observers;
+
+  @Option(
+      names = "--features",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "Of the cluster that meets random faults: all, none, or some of users, tls, encryption, audit, backups, observers, from-etcd. The seed selects them unless said otherwise.")
+  private List<String> featureNames = new ArrayList<>();
+
+  @Option(
+      names = "--writers",
+      paramLabel = "N",
+      defaultValue = "24",
+      description = "Clients that write under random faults; ${DEFAULT-VALUE}.")
+  private int writers;
 
   @Option(
       names = "--workload",
@@ -237,9 +256,18 @@ public final class Live implements Callable<Integer> {
           spec.commandLine(),
           "either --scenario, or --minutes or --rounds of any faults, is needed");
     }
+    Set<Feature> features = features();
     directory = Files.createTempDirectory("balsa-live");
     timeline = new RunTimeline(reportFile);
-    System.out.println("seed " + seed + ", data in " + directory);
+    System.out.println(
+        "seed "
+            + seed
+            + ", features "
+            + (features.isEmpty()
+                ? "none"
+                : features.stream().map(Feature::toString).collect(Collectors.joining(",")))
+            + ", data in "
+            + directory);
     Setup setup =
         new Setup(
             program.toAbsolutePath(),
@@ -251,8 +279,9 @@ public final class Live implements Callable<Integer> {
             seed,
             directory,
             System.out::println,
-            overTls ? TlsFiles.create(directory) : null,
-            lookSeconds);
+            overTls || features.contains(Feature.TLS) ? TlsFiles.create(directory) : null,
+            lookSeconds,
+            features);
     if (scenarios.isEmpty()) {
       soak(setup);
     } else {
@@ -263,6 +292,34 @@ public final class Live implements Callable<Integer> {
       }
     }
     return parts == 0 ? NOT_RUN : summary();
+  }
+
+  /** The features that were named or that the seed selects, as far as they are possible here. */
+  private Set<Feature> features() {
+    Set<Feature> features = EnumSet.noneOf(Feature.class);
+    if (!scenarios.isEmpty() || !endpoints.isEmpty() || overTls) {
+      if (!featureNames.isEmpty()) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "--features cannot be combined with --scenario, --endpoints or --tls");
+      }
+    } else if (featureNames.isEmpty()) {
+      features.addAll(Feature.draw(seed));
+    } else if (featureNames.contains("all")) {
+      features.addAll(List.of(Feature.values()));
+    } else if (!featureNames.equals(List.of("none"))) {
+      featureNames.forEach(name -> features.add(feature(name)));
+    }
+    features.removeIf(feature -> !isPossible(feature, feature.missing(program, etcd)));
+    return features;
+  }
+
+  private Feature feature(String name) {
+    return Arrays.stream(Feature.values())
+        .filter(feature -> feature.toString().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () -> new ParameterException(spec.commandLine(), "no feature is called " + name));
   }
 
   private static boolean isPossible(Object what, String missing) {
@@ -276,14 +333,14 @@ public final class Live implements Callable<Integer> {
     List<Nemesis> faults = new ArrayList<>();
     if (endpoints.isEmpty() && !(overTls && nemeses.isEmpty())) {
       for (Nemesis fault : chosen(nemeses, Nemesis.values())) {
-        if (isPossible(fault, fault.missing(setup))) {
+        if (isPossible(fault, fault.missing(setup, members))) {
           faults.add(fault);
         }
       }
     }
     int counted = faults.isEmpty() ? 0 : rounds;
     List<LiveWorkload> work = chosen(workloads, LiveWorkload.values());
-    int pause = rate > 0 ? 1_000 * (WRITERS + ScenarioRun.READERS) / rate : PAUSE_MILLIS;
+    int pause = rate > 0 ? 1_000 * (writers + ScenarioRun.READERS) / rate : PAUSE_MILLIS;
     new Soak(
             members,
             endpoints.isEmpty() ? observers : 0,
@@ -291,7 +348,7 @@ public final class Live implements Callable<Integer> {
             counted,
             work,
             faults,
-            WRITERS,
+            writers,
             pause)
         .run(setup, endpoints, this::take);
   }

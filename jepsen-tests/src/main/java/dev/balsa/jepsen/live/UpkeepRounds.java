@@ -51,6 +51,7 @@ public final class UpkeepRounds implements Callable<Integer> {
     return Live.command()
         .execute(
             "--members=1",
+            "--features=none",
             "--workload=put",
             "--nemesis=" + faults,
             "--rounds=" + rounds * kinds.size(),

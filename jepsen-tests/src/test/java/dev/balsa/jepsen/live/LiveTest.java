@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.jepsen.live.client.LiveWorkload;
+import dev.balsa.jepsen.live.scenario.Feature;
 import dev.balsa.jepsen.live.scenario.LiveScenario;
 import dev.balsa.jepsen.live.scenario.Nemesis;
 import dev.balsa.jepsen.live.scenario.ScenarioResult;
 import dev.balsa.jepsen.live.scenario.Setup;
 import dev.balsa.jepsen.live.scenario.Soak;
+import dev.balsa.jepsen.live.tls.TlsFiles;
 import dev.balsa.programs.OnPath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +61,12 @@ class LiveTest {
 
   private static final int WRITERS = 24;
 
-  private static Setup setup(Path directory) {
+  private static Setup setup(Path directory) throws IOException, InterruptedException {
+    return setup(directory, Set.of());
+  }
+
+  private static Setup setup(Path directory, Set<Feature> features)
+      throws IOException, InterruptedException {
     assertTrue(Files.isExecutable(PROGRAM), () -> PROGRAM.toAbsolutePath() + " is not there");
     return new Setup(
         PROGRAM.toAbsolutePath().normalize(),
@@ -71,8 +78,9 @@ class LiveTest {
         SEED,
         directory,
         System.out::println,
-        null,
-        0);
+        features.contains(Feature.TLS) ? TlsFiles.create(directory) : null,
+        0,
+        features);
   }
 
   @ParameterizedTest

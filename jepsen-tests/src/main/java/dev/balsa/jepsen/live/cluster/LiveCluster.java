@@ -29,7 +29,17 @@ public final class LiveCluster implements AutoCloseable {
   private final Set<Integer> assigned = new HashSet<>();
 
   private record Member(
-      String name, Path data, int proxyPort, ServerProcess process, FakeClock clock) {}
+      String name,
+      Path data,
+      int[] ports,
+      MemberFlags flags,
+      ServerProcess process,
+      FakeClock clock) {}
+
+  /** A {@code kill -9} of a member; the time is from {@link System#nanoTime}. */
+  public record Kill(int member, long nanos) {}
+
+  private final List<Kill> kills = new CopyOnWriteArrayList<>();
 
   /** Whether the traffic between members goes through proxies. */
   private final boolean proxied;
@@ -68,10 +78,10 @@ public final class LiveCluster implements AutoCloseable {
     List<String> initial = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       ports.add(ports());
-      initial.add("m" + i + "=" + Ports.url(ports.get(i)[0]));
+      initial.add("m" + i + "=" + peerUrl(ports.get(i)));
     }
     for (int[] own : ports) {
-      describe(program, own, "new", String.join(",", initial), List.of());
+      describe(program, own, String.join(",", initial), List.of());
     }
   }
 
@@ -90,33 +100,73 @@ public final class LiveCluster implements AutoCloseable {
     return ports;
   }
 
-  private void describe(
-      Path server, int[] ports, String state, String initialCluster, List<String> ownFlags)
+  private void describe(Path server, int[] ports, String initialCluster, List<String> ownFlags)
       throws IOException {
     int number = members.size();
     String name = "m" + number;
     List<String> all = new ArrayList<>(flags);
     all.addAll(ownFlags);
     all.add("--name=" + name);
-    all.add("--initial-advertise-peer-urls=" + Ports.url(ports[0]));
+    all.add("--initial-advertise-peer-urls=" + peerUrl(ports));
     all.add("--initial-cluster=" + initialCluster);
-    all.add("--initial-cluster-state=" + state);
+
     Path data = directory.resolve(name + ".etcd");
     FakeClock clock =
         faketime == null ? null : new FakeClock(faketime, directory.resolve(name + ".date"));
-    ServerProcess process =
-        new ServerProcess(
-            server,
-            data,
-            ports[2],
-            ports[1],
-            all,
-            directory.resolve(name + ".log"),
-            clock == null ? Map.of() : clock.environment());
-    members.add(new Member(name, data, ports[0], process, clock));
+    members.add(
+        withProcess(
+            number, new Member(name, data, ports, new MemberFlags(all), null, clock), server));
     if (proxied) {
       links.front(number, ports[0], ports[1]);
     }
+  }
+
+  private Member withProcess(int number, Member member, Path server) {
+    ServerProcess process =
+        new ServerProcess(
+            server,
+            member.data(),
+            member.ports()[2],
+            member.ports()[1],
+            member.flags().all(),
+            directory.resolve(member.name() + ".log"),
+            member.clock() == null ? Map.of() : member.clock().environment());
+    process.afterKill(() -> kills.add(new Kill(number, System.nanoTime())));
+    return new Member(
+        member.name(), member.data(), member.ports(), member.flags(), process, member.clock());
+  }
+
+  /** Gives a member that is down another program and other flags, and a new {@link #process}. */
+  public void reconfigure(int number, Path server, MemberFlags changed) {
+    Member old = members.get(number);
+    old.process().afterKill(() -> {});
+    old.process().close();
+    members.set(
+        number,
+        withProcess(
+            number,
+            new Member(old.name(), old.data(), old.ports(), changed, null, old.clock()),
+            server));
+  }
+
+  public MemberFlags flags(int member) {
+    return members.get(member).flags();
+  }
+
+  /** The URL that a member advertises to the others. */
+  public String peerUrl(int member) {
+    return peerUrl(members.get(member).ports());
+  }
+
+  private String peerUrl(int[] ports) {
+    String url = Ports.url(ports[0]);
+    return new MemberFlags(flags).get("--peer-cert-file").isPresent()
+        ? url.replace("http:", "https:")
+        : url;
+  }
+
+  public List<Kill> kills() {
+    return List.copyOf(kills);
   }
 
   public void start() throws IOException, InterruptedException {
@@ -131,7 +181,7 @@ public final class LiveCluster implements AutoCloseable {
   /** Reserves the addresses of the next member. */
   public Newcomer newcomer() throws IOException {
     int[] ports = ports();
-    return new Newcomer(members.size(), Ports.url(ports[0]), ports);
+    return new Newcomer(members.size(), peerUrl(ports), ports);
   }
 
   public record Newcomer(int number, String peerUrl, int[] ports) {
@@ -148,7 +198,11 @@ public final class LiveCluster implements AutoCloseable {
    */
   public void join(Newcomer newcomer, String initialCluster, Path program, List<String> ownFlags)
       throws IOException, InterruptedException {
-    describe(program, newcomer.ports(), "existing", initialCluster, ownFlags);
+    describe(
+        program,
+        newcomer.ports(),
+        initialCluster,
+        new MemberFlags(ownFlags).with("--initial-cluster-state", "existing").all());
     process(newcomer.number()).start();
   }
 

@@ -90,6 +90,7 @@ final class KilledRestore {
       server.start();
       try (LiveConnections copy =
           new LiveConnections(List.of("127.0.0.1:" + server.clientPort()))) {
+        run.authenticate(copy);
         Admin admin = new Admin(copy);
         long revision = admin.revision(0, true);
         String expected = UpkeepWork.look(run.admin, member, revision);

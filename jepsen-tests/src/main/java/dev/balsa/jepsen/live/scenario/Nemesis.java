@@ -40,7 +40,16 @@ public enum Nemesis {
   AMID_TURNS(run -> UpkeepWork.TURNS.killAmid(run, run.randomMember())),
   /** Killed during a graceful stop that saves the key index. */
   AMID_INDEX(run -> UpkeepWork.INDEX.killAmid(run, run.randomMember())),
-  AMID_RESTORE(run -> KilledRestore.of(run, run.randomMember()));
+  AMID_RESTORE(run -> KilledRestore.of(run, run.randomMember())),
+  // The mistakes of operators.
+  SECOND_PROCESS(run -> SecondProcess.start(run, run.randomMember())),
+  CHANGED_FLAGS(run -> ChangedFlags.restart(run, run.randomMember())),
+  WIPE_ONE(run -> new WipedDisks(run).one()),
+  /** A majority starts on empty disks while the rest runs. */
+  WIPE_MOST(run -> new WipedDisks(run).most()),
+  /** A majority starts on empty disks while the rest is down; then the last copy returns. */
+  LAST_COPY(run -> new WipedDisks(run).allButLastCopy()),
+  RESTORE(run -> new RestoreUnderClients(run).restore());
 
   @SuppressWarnings("ImmutableEnumChecker") // stateless
   private final LiveFaults.FaultAction deed;
@@ -55,7 +64,7 @@ public enum Nemesis {
   }
 
   /** What the fault needs and this machine does not have; null if nothing is missing. */
-  public String missing(Setup setup) throws IOException {
+  public String missing(Setup setup, int voters) throws IOException {
     return switch (this) {
       case REPLACE, LOG_DAMAGED ->
           OnPath.find("etcdctl").isPresent() ? null : "etcdctl is not on the PATH";
@@ -64,7 +73,8 @@ public enum Nemesis {
               ? null
               : "faketime is not installed (Debian: apt-get install faketime)";
       case DISK_FULL -> LoopDisk.obstacle(setup.directory());
-      case AMID_RESTORE ->
+      case WIPE_ONE, WIPE_MOST, LAST_COPY -> voters < 3 ? "it needs three members" : null;
+      case AMID_RESTORE, RESTORE ->
           Files.isExecutable(setup.balsautl()) ? null : setup.balsautl() + " is not there";
       default -> null;
     };

@@ -6,6 +6,7 @@ import dev.balsa.api.MemberAddResponse;
 import dev.balsa.api.ObserverMethods;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.jepsen.live.cluster.LiveCluster;
+import dev.balsa.jepsen.live.cluster.MemberFlags;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -33,7 +34,12 @@ final class Observers {
             .map(member -> nameOf(member, newcomer) + "=" + member.getPeerURLs(0))
             .collect(Collectors.joining(","));
     run.cluster.join(
-        newcomer, initialCluster, run.setup.program(), List.of("--balsa-observer=true"));
+        newcomer,
+        initialCluster,
+        run.setup.program(),
+        new MemberFlags(new Deployment(run).ownFlags(newcomer.number()))
+            .with("--balsa-observer", true)
+            .all());
     int number = newcomer.number();
     run.introduce(number);
     run.members.add(number);

@@ -61,7 +61,7 @@ final class Replacement {
     String added = etcdctl(run, false, "member", "add", newcomer.name(), "--learner", peerUrl);
     String id = find(Pattern.compile("Member\\s+([0-9a-f]+) added to cluster"), added);
     String all = find(Pattern.compile("ETCD_INITIAL_CLUSTER=\"([^\"]*)\""), added);
-    run.cluster.join(newcomer, all, program, List.of());
+    run.cluster.join(newcomer, all, program, new Deployment(run).ownFlags(number));
     run.introduce(number);
     run.say(newcomer.name() + " has joined: " + program.getFileName());
     // In etcd up to 3.4, a follower cannot forward this to its leader when authentication is

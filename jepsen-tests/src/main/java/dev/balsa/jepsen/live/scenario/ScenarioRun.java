@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.live.scenario;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.jepsen.check.CheckOptions;
 import dev.balsa.jepsen.check.Checks;
 import dev.balsa.jepsen.check.Finding;
@@ -14,18 +15,23 @@ import dev.balsa.jepsen.live.client.LiveWatcher;
 import dev.balsa.jepsen.live.client.LiveWorkload;
 import dev.balsa.jepsen.live.cluster.LiveCluster;
 import dev.balsa.jepsen.live.judge.Agreement;
+import dev.balsa.jepsen.live.judge.AuditFiles;
 import dev.balsa.jepsen.live.judge.Gaps;
+import dev.balsa.jepsen.live.judge.RevisionDates;
 import dev.balsa.programs.Etcdctl;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -68,9 +74,14 @@ public final class ScenarioRun implements AutoCloseable {
   private long firstRevision = FRESH_STORE_REVISION + 1;
   private int round;
   private LiveLoad load;
+  private long events;
+  private long resumed;
 
-  /** The login for {@code etcdctl}, in its format; empty without authentication. */
-  private String operator = "";
+  /** Null without an audit log. */
+  private AuditFiles audit;
+
+  /** The account for administration; null without authentication. */
+  private LiveConnections.Account root;
 
   /** Starts a new cluster; the members' clocks can be changed if the library is available. */
   ScenarioRun(
@@ -88,6 +99,9 @@ public final class ScenarioRun implements AutoCloseable {
     cluster = new LiveCluster(program, directory, count, flags, faketime.orElse(null));
     IntStream.range(0, count).forEach(members::add);
     try {
+      for (int member : program.equals(setup.program()) ? members : Set.<Integer>of()) {
+        new Deployment(this).install(member);
+      }
       cluster.start();
     } catch (IOException | InterruptedException e) {
       cluster.close();
@@ -95,8 +109,7 @@ public final class ScenarioRun implements AutoCloseable {
     }
     List<String> endpoints =
         cluster.clientPorts().stream().map(port -> "127.0.0.1:" + port).toList();
-    ChannelCredentials credentials =
-        setup.tls() == null ? InsecureChannelCredentials.create() : setup.tls().credentials();
+    ChannelCredentials credentials = credentials();
     connections = new LiveConnections(endpoints, credentials);
     administrators = new LiveConnections(endpoints, credentials);
     admin = new Admin(administrators);
@@ -112,6 +125,36 @@ public final class ScenarioRun implements AutoCloseable {
     connections = new LiveConnections(endpoints);
     administrators = new LiveConnections(endpoints);
     admin = new Admin(administrators);
+  }
+
+  private ChannelCredentials credentials() {
+    try {
+      return setup.tls() == null ? InsecureChannelCredentials.create() : setup.tls().credentials();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A new connection to one member, without an account; the member has number 0 in it. */
+  LiveConnections connect(int member) {
+    return new LiveConnections(List.of(connections.address(member)), credentials());
+  }
+
+  /** A new client of Balsa's own for all voters, with the account for administration. */
+  BalsaClient javaClient() {
+    String[] endpoints = voters().stream().map(connections::address).toArray(String[]::new);
+    BalsaClient.Builder builder =
+        setup.tls() == null
+            ? BalsaClient.builder().requestTimeout(Duration.ofSeconds(PROGRESS_SECONDS_MAX))
+            : setup.tls().client(endpoints[0], false);
+    return (root == null ? builder : builder.user(root.name(), root.password()))
+        .endpoints(endpoints)
+        .build();
+  }
+
+  /** Logs other connections in for administration, if authentication is enabled. */
+  void authenticate(LiveConnections others) {
+    others.authenticateAs(root);
   }
 
   /** Starts writers, readers at all members, and a watcher at each follower. */
@@ -144,7 +187,10 @@ public final class ScenarioRun implements AutoCloseable {
    * Starts a new round on the same cluster, which must be at rest; discards what was judged
    * already.
    */
-  void nextRound() throws InterruptedException {
+  void nextRound() throws IOException, InterruptedException {
+    events = 0;
+    resumed = 0;
+    audit = setup.has(Feature.AUDIT) ? new AuditFiles(cluster) : null;
     journal = new Journal();
     gaps = new Gaps();
     startNanos = System.nanoTime();
@@ -180,10 +226,10 @@ public final class ScenarioRun implements AutoCloseable {
   /**
    * Sets the accounts after authentication was enabled: one for clients, one for administration.
    */
-  void belongTo(LiveConnections.Account client, LiveConnections.Account root) {
+  void belongTo(LiveConnections.Account client, LiveConnections.Account admin) {
+    root = admin;
     connections.authenticateAs(client);
     administrators.authenticateAs(root);
-    operator = root.name() + ":" + root.password();
   }
 
   /** Compares the current members while all clients pause; returns their revision. */
@@ -233,6 +279,10 @@ public final class ScenarioRun implements AutoCloseable {
     return admin.awaitLeader(List.copyOf(members));
   }
 
+  List<Integer> voters() {
+    return members.stream().filter(member -> !observers.contains(member)).toList();
+  }
+
   List<Integer> others(int member) {
     return members.stream().filter(other -> other != member).toList();
   }
@@ -260,8 +310,23 @@ public final class ScenarioRun implements AutoCloseable {
     awaitCaughtUp(member);
   }
 
+  /** Starts stopped members together, and waits until they have caught up. */
+  void startMembers(List<Integer> some) throws IOException, InterruptedException {
+    for (int member : some) {
+      cluster.process(member).launch();
+    }
+    for (int member : some) {
+      cluster.process(member).awaitReady();
+      awaitCaughtUp(member);
+    }
+  }
+
   /** Waits until this number of further writes is acknowledged, as proof of progress. */
   void awaitWrites(int more) throws InterruptedException {
+    awaitWrites(journal, more);
+  }
+
+  static void awaitWrites(Journal journal, long more) throws InterruptedException {
     long enough = journal.acknowledgedWrites() + more;
     long last = journal.acknowledgedWrites();
     int still = 0;
@@ -305,17 +370,29 @@ public final class ScenarioRun implements AutoCloseable {
   Etcdctl etcdctl(List<Integer> some) {
     // A busy machine may be slow; the dial timeout also covers the login.
     List<String> flags = new ArrayList<>(List.of("--dial-timeout=30s", "--command-timeout=30s"));
-    if (!operator.isEmpty()) {
-      flags.add("--user=" + operator);
+    if (root != null) {
+      flags.add("--user=" + root.name() + ":" + root.password());
+    }
+    if (setup.tls() != null) {
+      flags.addAll(setup.tls().clientFlags());
     }
     return new Etcdctl(cluster.endpoints(some), flags);
   }
 
   /** Ends the load and all faults, and judges the history. */
   ScenarioResult judged() throws InterruptedException, IOException {
+    endLoad();
+    return result();
+  }
+
+  /** Whether clients are working, so that faults can be injected. */
+  boolean hasLoad() {
+    return load != null;
+  }
+
+  /** Judges the history so far; the round has no clients afterwards. */
+  void endLoad() throws InterruptedException, IOException {
     heal();
-    long events = 0;
-    long resumed = 0;
     List<Integer> all = List.copyOf(members);
     if (load != null) {
       load.stop();
@@ -329,9 +406,14 @@ public final class ScenarioRun implements AutoCloseable {
       load.close();
       new Agreement(admin, journal).record(all, firstRevision, revision);
       judge();
+      long compacted = admin.hash(all.get(0), revision).getCompactRevision();
+      new RevisionDates(administrators, journal)
+          .compare(all, Math.max(firstRevision, compacted + 1), revision);
+      if (audit != null) {
+        audit.check(journal);
+      }
       load = null;
     }
-    return result(events, resumed);
   }
 
   /**
@@ -374,10 +456,10 @@ public final class ScenarioRun implements AutoCloseable {
   /** The result of a scenario that could not be completed. */
   ScenarioResult broken(Throwable why) {
     journal.violation(String.valueOf(why));
-    return result(0, 0);
+    return result();
   }
 
-  private ScenarioResult result(long events, long resumed) {
+  private ScenarioResult result() {
     return new ScenarioResult(
         name,
         new ArrayList<>(journal.violations()),

@@ -2,6 +2,7 @@ package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.tls.TlsFiles;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * @param progress receives a line for every event
  * @param tls the certificates of a run over TLS; null: without
  * @param lookSeconds seconds between two looks at the memory in a run over TLS
+ * @param features those of a cluster under random faults
  */
 public record Setup(
     Path program,
@@ -30,4 +32,10 @@ public record Setup(
     Path directory,
     Consumer<String> progress,
     TlsFiles tls,
-    int lookSeconds) {}
+    int lookSeconds,
+    Set<Feature> features) {
+
+  boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+}

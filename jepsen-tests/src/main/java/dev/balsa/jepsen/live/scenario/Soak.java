@@ -50,26 +50,36 @@ public record Soak(
         nemeses.contains(Nemesis.CLOCK_SKEW) ? FakeClock.library() : Optional.empty();
     try (ScenarioRun run =
         endpoints.isEmpty()
-            ? new ScenarioRun("soak", setup, setup.program(), members, flags(setup), faketime)
+            ? new ScenarioRun(
+                "soak",
+                setup,
+                setup.has(Feature.FROM_ETCD) ? setup.etcd() : setup.program(),
+                members,
+                flags(setup),
+                faketime)
             : new ScenarioRun("soak", setup, endpoints)) {
       if (setup.keys() > 0) {
         run.fill();
       }
-      for (int i = 0; i < observers; i++) {
-        Observers.add(run);
-      }
-      if (setup.tls() == null) {
-        rounds(run, results);
-      } else {
+      new Deployment(run).complete(Math.max(observers, setup.has(Feature.OBSERVERS) ? 1 : 0));
+      if (isTlsSoak(setup)) {
         overTls(run, results);
+      } else {
+        rounds(run, results);
       }
     }
   }
 
+  private static boolean isTlsSoak(Setup setup) {
+    return setup.tls() != null && !setup.has(Feature.TLS);
+  }
+
   private static List<String> flags(Setup setup) {
-    return setup.tls() == null
-        ? SHORT_LOG
-        : Stream.of(SHORT_LOG, setup.tls().flags(), TlsSoak.FLAGS).flatMap(List::stream).toList();
+    return (isTlsSoak(setup)
+            ? Stream.of(SHORT_LOG, setup.tls().flags(), TlsSoak.FLAGS)
+            : Stream.of(Deployment.commonFlags(setup)))
+        .flatMap(List::stream)
+        .toList();
   }
 
   private void overTls(ScenarioRun run, Consumer<ScenarioResult> results)
@@ -102,7 +112,7 @@ public record Soak(
       run.nextRound();
       run.load(writers, workloads, pauseMillis);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ROUND_SECONDS);
-      while (System.nanoTime() < end && (faults == 0 || deck.drawn() < faults)) {
+      while (run.hasLoad() && System.nanoTime() < end && (faults == 0 || deck.drawn() < faults)) {
         if (nemeses.isEmpty()) {
           LiveFaults.awaitTimeouts();
         } else {

@@ -75,6 +75,21 @@ public record TlsFiles(Path directory) {
         "--client-cert-auth");
   }
 
+  /** The flags of a member that checks the certificates of the others; all have the same one. */
+  public List<String> peerFlags() {
+    return List.of(
+        "--peer-cert-file=" + certificate(SERVER),
+        "--peer-key-file=" + key(SERVER),
+        "--peer-trusted-ca-file=" + certificate(SERVER),
+        "--peer-client-cert-auth");
+  }
+
+  /** The flags of {@code etcdctl} and {@code balsactl}. */
+  public List<String> clientFlags() {
+    return List.of(
+        "--cacert=" + certificate(SERVER), "--cert=" + certificate(CLIENT), "--key=" + key(CLIENT));
+  }
+
   /** The TLS context of clients without a user name. */
   public SSLContext context() throws IOException {
     try {
