@@ -24,7 +24,7 @@ class Raw {
 /**
  * The fields that people use, by type: "number name", [] for a list, then the type unless it is a string or a number. A "*"
  * has its fields in the object around it. A "-" is left out, as by kubectl. Other fields are shown
- * as comments.
+ * as comments. balsactl reads this table and WITHOUT_ZERO, too: keep one type per line.
  *
  * @type {Record<string, string>}
  */

@@ -65,7 +65,7 @@ final class BalsaCtl implements AutoCloseable {
   public static void main(String[] args) {
     LibraryMessages.configure();
     // The launcher passes this on: before version 22 the JVM cannot tell a terminal from a file.
-    boolean looked = Boolean.getBoolean("balsa.terminal.out") && System.getenv("NO_COLOR") == null;
+    boolean screen = Boolean.getBoolean("balsa.terminal.out");
     boolean typed = Boolean.getBoolean("balsa.terminal.in");
     Terminal terminal =
         new Terminal(
@@ -73,7 +73,7 @@ final class BalsaCtl implements AutoCloseable {
             new FileOutputStream(FileDescriptor.out),
             new FileOutputStream(FileDescriptor.err),
             System.getenv(),
-            looked,
+            screen,
             typed ? prompt -> System.console().readPassword(prompt) : null);
     Thread atEnd = new Thread(() -> interrupted(terminal), "balsactl-interrupted");
     Runtime.getRuntime().addShutdownHook(atEnd);

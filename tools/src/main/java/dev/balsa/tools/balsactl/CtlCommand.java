@@ -34,8 +34,13 @@ abstract class CtlCommand implements Callable<Integer> {
   }
 
   int call(BalsaCtl with) throws Exception {
-    ctl = with;
+    use(with);
     return call();
+  }
+
+  /** Attaches a command that picocli did not create. */
+  void use(BalsaCtl with) {
+    ctl = with;
   }
 
   BalsaCtl ctl() {
@@ -79,6 +84,11 @@ abstract class CtlCommand implements Callable<Integer> {
   /** Keys and values as they are, or in hexadecimal if the user asked for that. */
   String shown(ByteString bytes) {
     return ctl().flags().hex() ? RawBytes.hex(bytes) : RawBytes.of(bytes);
+  }
+
+  /** A key in the output of Balsa's own commands, which is for people even in a pipe. */
+  String keyName(ByteString key) {
+    return ctl().flags().hex() ? RawBytes.hex(key) : RawBytes.name(key);
   }
 
   /** Prints the key of the lock's holder or of the leader. */

@@ -4,15 +4,15 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.balsa.client.KeyValue;
 import dev.balsa.server.times.Moment;
-import dev.balsa.tools.history.Comparison;
 import dev.balsa.tools.history.Difference;
+import dev.balsa.tools.history.State;
 import java.util.EnumMap;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
     name = "diff",
@@ -21,17 +21,7 @@ import picocli.CommandLine.Parameters;
             + "none is given.")
 final class DiffCommand extends CtlCommand {
 
-  @Parameters(
-      paramLabel = "[KEY [RANGE_END]]",
-      hideParamSyntax = true,
-      description = "The key, or the ends of a range.")
-  private List<String> arguments;
-
-  @Option(names = "--prefix", description = "All keys with this prefix.")
-  private boolean prefix;
-
-  @Option(names = "--from-key", description = "All keys from this key on.")
-  private boolean fromKey;
+  @Mixin private SelectionArguments keys;
 
   @Option(
       names = "--from",
@@ -45,9 +35,8 @@ final class DiffCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    boolean all = orEmpty(arguments).isEmpty();
-    Ranges range =
-        Ranges.of("diff", all ? List.of("") : arguments, prefix || (all && !fromKey), fromKey);
+    KeySelection selection = keys.selectionOrAll("diff");
+    Ranges range = selection.first();
     MomentResolver past = new MomentResolver(this);
     long older = past.revision("--from", from, range);
     long newer = past.revision("--to", to, range);
@@ -56,14 +45,15 @@ final class DiffCommand extends CtlCommand {
           UserError.BAD_ARGS,
           "--from (revision " + older + ") is later than --to (revision " + newer + ")");
     }
-    Comparison comparison = new Comparison(client(), MomentResolver.keys(range), older, newer);
+    Iterator<Difference> comparison =
+        selection.differences(new State(client(), older), new State(client(), newer));
     return past.reading(
         () -> {
           LastWriters writers = LastWriters.NONE;
           if (comparison.hasNext()) {
-            writers = LastWriters.of(this, range, older, newer);
+            writers = LastWriters.of(this, selection, older, newer);
           } else {
-            hintAtPrefix(range);
+            keys.hintAtFlags(this, selection);
           }
           return ctl().flags().format() == CommandOutput.Format.json
               ? printJson(comparison, writers, older, newer)
@@ -72,20 +62,25 @@ final class DiffCommand extends CtlCommand {
   }
 
   private int printLines(
-      Comparison comparison, LastWriters writers, MomentResolver past, long older, long newer) {
+      Iterator<Difference> comparison,
+      LastWriters writers,
+      MomentResolver past,
+      long older,
+      long newer) {
     if (ctl().flags().format() != CommandOutput.Format.simple) {
       return print(CommandOutput.of(() -> null)); // reports that this command has no such format
     }
+    ValueFormatter values = new ValueFormatter();
     Map<Difference.Kind, Integer> counts = new EnumMap<>(Difference.Kind.class);
     while (comparison.hasNext()) {
       Difference next = comparison.next();
       counts.merge(next.kind(), 1, Integer::sum);
       String title =
-          writers.of(next.key()).map(user -> RawBytes.of(user) + " ").orElse("")
+          writers.of(next.key()).map(user -> RawBytes.name(user) + " ").orElse("")
               + word(next.kind())
               + " "
-              + shown(next.key().toByteString());
-      ValueFormatter.lines(title, next).forEach(terminal()::println);
+              + keyName(next.key().toByteString());
+      values.lines(title, next).forEach(terminal()::println);
     }
     terminal()
         .println(
@@ -103,7 +98,8 @@ final class DiffCommand extends CtlCommand {
     return kind.name().toLowerCase(Locale.ROOT);
   }
 
-  private int printJson(Comparison comparison, LastWriters writers, long older, long newer) {
+  private int printJson(
+      Iterator<Difference> comparison, LastWriters writers, long older, long newer) {
     JsonArray changes = new JsonArray();
     while (comparison.hasNext()) {
       Difference next = comparison.next();

@@ -1,10 +1,12 @@
 package dev.balsa.tools.balsactl;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Parses frequent, simple command lines such as {@code get --prefix config/} without picocli.
@@ -18,18 +20,23 @@ final class FastCommandPath {
   private static final String PREFIX = "--prefix";
   private static final Set<String> SWITCHES = Set.of(PREFIX, "--keys-only", "--print-value-only");
 
-  /**
-   * The variable with the endpoints, and one that scripts still set although it has no effect
-   * today.
-   */
+  private static final String FORMAT = "-w";
+  private static final String COMMAND_TIMEOUT = "--command-timeout";
+  private static final String DIAL_TIMEOUT = "--dial-timeout";
+
+  /** The flags with a value that may also come from an environment variable. */
+  private static final List<String> WITH_VARIABLE =
+      List.of(ENDPOINTS, COMMAND_TIMEOUT, DIAL_TIMEOUT);
+
+  /** Their variables, and one that scripts still set although it has no effect today. */
   private static final Set<String> KNOWN_VARIABLES =
-      Set.of(VARIABLES + "ENDPOINTS", VARIABLES + "API");
+      Set.of("ETCDCTL_ENDPOINTS", "ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_DIAL_TIMEOUT", "ETCDCTL_API");
 
   private final List<String> words = new ArrayList<>();
 
   private final List<String> switches = new ArrayList<>();
-  private String endpoints;
-  private String format;
+  private final Map<String, String> values = new HashMap<>();
+  private GlobalFlags flags;
 
   private FastCommandPath() {}
 
@@ -43,7 +50,7 @@ final class FastCommandPath {
     }
     for (int i = 0; i < line.length; i++) {
       String flag = line[i];
-      boolean apart = flag.equals(ENDPOINTS) || flag.equals("-w");
+      boolean apart = WITH_VARIABLE.contains(flag) || flag.equals(FORMAT);
       if (apart && ++i == line.length) {
         return Optional.empty();
       }
@@ -51,29 +58,31 @@ final class FastCommandPath {
         return Optional.empty();
       }
     }
-    if (read.endpoints == null) {
-      read.endpoints = GlobalFlags.fromVariables(environment, ENDPOINTS);
+    for (String flag : WITH_VARIABLE) {
+      read.values.putIfAbsent(flag, GlobalFlags.fromVariables(environment, flag));
     }
-    return "".equals(read.endpoints) ? Optional.empty() : Optional.of(read);
+    Map<String, String> values = read.values;
+    try {
+      read.flags =
+          GlobalFlags.of(
+              values.get(ENDPOINTS),
+              values.get(FORMAT),
+              values.get(COMMAND_TIMEOUT),
+              values.get(DIAL_TIMEOUT));
+    } catch (TypeConversionException invalid) {
+      return Optional.empty(); // picocli names the flag in its message
+    }
+    return Optional.of(read);
   }
 
   private boolean value(String flag, String value) {
-    if (value.isEmpty() || value.startsWith("-")) {
-      return false;
-    }
-    if (flag.equals("-w")) {
-      boolean first = format == null;
-      format = value;
-      return first;
-    }
-    boolean first = endpoints == null;
-    endpoints = value;
-    return first;
+    return !value.isEmpty() && !value.startsWith("-") && values.put(flag, value) == null;
   }
 
   private boolean word(String word) {
-    if (word.startsWith(ENDPOINTS + "=")) {
-      return value(ENDPOINTS, word.substring(ENDPOINTS.length() + 1));
+    int equals = word.indexOf('=');
+    if (equals > 0 && WITH_VARIABLE.contains(word.substring(0, equals))) {
+      return value(word.substring(0, equals), word.substring(equals + 1));
     }
     if (SWITCHES.contains(word)) {
       return !switches.contains(word) && switches.add(word);
@@ -82,7 +91,7 @@ final class FastCommandPath {
   }
 
   GlobalFlags flags() {
-    return GlobalFlags.of(endpoints, format);
+    return flags;
   }
 
   /** The command with its own flags; empty if the line is not valid for it. */
@@ -98,7 +107,18 @@ final class FastCommandPath {
           case "get" -> GetCommand.of(arguments, switches);
           case "put" -> plain && arguments.size() == 2 ? PutCommand.of(arguments) : null;
           case "del" -> plain || prefix ? DelCommand.of(arguments, prefix) : null;
+          case "endpoint" -> plain && arguments.equals(List.of("health")) ? new Health() : null;
           default -> null;
         });
+  }
+
+  /** The command {@code endpoint health}, which health checks of containers run all the time. */
+  private static final class Health extends CtlCommand {
+    @Override
+    public Integer call() {
+      EndpointCommand endpoint = new EndpointCommand();
+      endpoint.use(ctl());
+      return endpoint.health();
+    }
   }
 }

@@ -133,13 +133,18 @@ final class GlobalFlags {
   /**
    * For {@link FastCommandPath}, which supports no other flags; null for a flag that was not given.
    */
-  static GlobalFlags of(String endpoints, String format) {
+  static GlobalFlags of(
+      String endpoints, String format, String commandTimeout, String dialTimeout) {
     GlobalFlags flags = new GlobalFlags();
     flags.endpoints = List.of((endpoints == null ? ENDPOINT : endpoints).split(",", -1));
     flags.format = format == null ? FORMAT : format;
-    flags.commandTimeout = Duration.ofSeconds(COMMAND_SECONDS);
-    flags.dialTimeout = Duration.ofSeconds(DIAL_SECONDS);
+    flags.commandTimeout = duration(commandTimeout, COMMAND_SECONDS);
+    flags.dialTimeout = duration(dialTimeout, DIAL_SECONDS);
     return flags;
+  }
+
+  private static Duration duration(String text, int defaultSeconds) {
+    return text == null ? Duration.ofSeconds(defaultSeconds) : new GoDuration().convert(text);
   }
 
   /**

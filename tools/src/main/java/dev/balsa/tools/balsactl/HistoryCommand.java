@@ -1,6 +1,5 @@
 package dev.balsa.tools.balsactl;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             + "servers only).")
 final class HistoryCommand extends CtlCommand {
 
-  @Mixin private KeyArguments keys;
+  @Mixin private SelectionArguments keys;
 
   @Option(
       names = "--limit",
@@ -42,57 +42,33 @@ final class HistoryCommand extends CtlCommand {
 
   @Override
   public Integer call() {
-    Ranges range = keys.range("history");
+    KeySelection selection = keys.selection("history");
+    Ranges range = selection.first();
     MomentResolver past = new MomentResolver(this);
     long after = from == null ? 0 : past.revision("--from", from, range);
     if (to != null) {
       long end = past.revision("--to", to, range) + 1;
       before = before == 0 ? end : Math.min(before, end);
     }
-    JsonObject answer = changes(ctl(), range, before, limit);
-    removeUpTo(after, answer);
+    JsonObject answer = new ChangeReader(ctl(), selection).read(before, after, limit);
     if (answer.getAsJsonArray("changes").isEmpty()) {
-      hintAtPrefix(range);
+      keys.hintAtFlags(this, selection);
       past.hintAtCompaction(answer);
     }
     return print(CommandOutput.of(() -> answer).simple(() -> lines(answer, past)));
   }
 
-  /**
-   * Reads changes, newest first.
-   *
-   * @param before only those before this revision; 0 for all
-   */
-  static JsonObject changes(BalsaCtl ctl, Ranges range, long before, int limit) {
-    JsonObject question = new JsonObject();
-    question.addProperty("key", base64(range.key()));
-    question.addProperty("range_end", base64(range.end()));
-    question.addProperty("limit", limit);
-    question.addProperty("before", before);
-    question.addProperty("preview", Integer.MAX_VALUE);
-    return new JsonCalls(ctl).ask("changes", question);
-  }
-
-  private static void removeUpTo(long revision, JsonObject answer) {
-    JsonArray since = new JsonArray();
-    for (JsonElement each : answer.getAsJsonArray("changes")) {
-      JsonObject kv = each.getAsJsonObject().getAsJsonObject("kv");
-      if (kv.get("mod_revision").getAsLong() > revision) {
-        since.add(each);
-      } else {
-        answer.remove("next"); // older changes are not requested
-      }
-    }
-    answer.add("changes", since);
-  }
-
   private List<String> lines(JsonObject answer, MomentResolver past) {
     List<String> lines = new ArrayList<>();
-    for (JsonElement each : answer.getAsJsonArray("changes")) {
-      JsonObject change = each.getAsJsonObject();
+    ValueFormatter values = new ValueFormatter();
+    List<JsonElement> changes = answer.getAsJsonArray("changes").asList();
+    for (int i = 0; i < changes.size(); i++) {
+      JsonObject change = changes.get(i).getAsJsonObject();
       JsonObject kv = change.getAsJsonObject("kv");
       boolean deleted = change.get("type").getAsString().equals("DELETE");
       boolean created = kv.get("version").getAsString().equals("1");
+      ByteString value = deleted ? ByteString.EMPTY : bytes(change, "preview");
+      Optional<String> object = values.summary(value);
       lines.add(
           String.format(
               "%-8s %-19s %s%-7s %s%s",
@@ -100,12 +76,26 @@ final class HistoryCommand extends CtlCommand {
               change.has("time_ms")
                   ? past.shown(Instant.ofEpochMilli(change.get("time_ms").getAsLong()))
                   : "-",
-              change.has("user") ? RawBytes.of(change.get("user").getAsString()) + " " : "",
+              change.has("user") ? RawBytes.name(change.get("user").getAsString()) + " " : "",
               deleted ? "deleted" : created ? "created" : "changed",
-              shown(bytes(kv, "key")),
-              deleted ? "" : " " + RawBytes.quoted(bytes(change, "preview"))));
+              keyName(bytes(kv, "key")),
+              deleted ? "" : " " + object.orElseGet(() -> RawBytes.quoted(value))));
+      if (object.isPresent() && !created) {
+        previous(kv.get("key"), changes.subList(i + 1, changes.size()))
+            .ifPresent(old -> lines.addAll(values.changedLines(old, value)));
+      }
     }
     return lines;
+  }
+
+  /** The newest value of a key among older changes. */
+  private static Optional<ByteString> previous(JsonElement key, List<JsonElement> older) {
+    return older.stream()
+        .map(JsonElement::getAsJsonObject)
+        .filter(change -> change.getAsJsonObject("kv").get("key").equals(key))
+        .findFirst()
+        .filter(change -> change.has("preview"))
+        .map(change -> bytes(change, "preview"));
   }
 
   static ByteString bytes(JsonObject json, String name) {

@@ -1,7 +1,6 @@
 package dev.balsa.tools.balsactl;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,14 +30,6 @@ final class KeyArguments {
   /** Whether the user has selected any keys. */
   boolean isGiven() {
     return !CtlCommand.orEmpty(arguments).isEmpty() || prefix || fromKey;
-  }
-
-  /** The arguments as a user would type them in a shell. */
-  String typed() {
-    String flag = prefix ? "--prefix " : fromKey ? "--from-key " : "";
-    return CtlCommand.orEmpty(arguments).stream()
-        .map(word -> word.matches("[\\w./:@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
-        .collect(Collectors.joining(" ", flag, ""));
   }
 
   /**

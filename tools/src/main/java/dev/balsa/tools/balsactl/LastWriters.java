@@ -25,16 +25,16 @@ final class LastWriters {
   private LastWriters() {}
 
   /**
-   * The writers of a range's keys after one revision and up to another. Empty for etcd, for a
+   * The writers of the selected keys after one revision and up to another. Empty for etcd, for a
    * server that does not offer its history, and without authentication; a refusal is reported.
    */
-  static LastWriters of(CtlCommand command, Ranges range, long after, long upTo) {
+  static LastWriters of(CtlCommand command, KeySelection keys, long after, long upTo) {
     LastWriters writers = new LastWriters();
     JsonCalls calls = new JsonCalls(command.ctl());
     try {
       Optional<JsonObject> about = calls.find("about", new JsonObject());
       if (about.isPresent() && about.get().get("auth_enabled").getAsBoolean()) {
-        writers.read(calls, range, after, upTo);
+        keys.ranges().forEach(range -> writers.read(calls, range, after, upTo));
       }
     } catch (UserError refusal) {
       command.terminal().printError("who changed what is not known: " + refusal.getMessage());

@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.tools.output.ControlCharacters;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -51,6 +52,34 @@ final class RawBytes {
     return text.append('"').toString();
   }
 
+  /** Escapes control characters and invalid UTF-8 in octets; line breaks and tabs stay. */
+  static String escaped(String octets) {
+    ByteString bytes = ByteString.copyFrom(octets, StandardCharsets.ISO_8859_1);
+    if (bytes.isValidUtf8()) {
+      return of(ControlCharacters.escapeLines(bytes.toStringUtf8()));
+    }
+    StringBuilder text = new StringBuilder();
+    for (int at = 0; at < bytes.size(); at++) {
+      char octet = octets.charAt(at);
+      text.append(
+          octet < ASCII_LIMIT
+              ? ControlCharacters.escapeLines(String.valueOf(octet))
+              : hex(bytes.substring(at, at + 1)));
+    }
+    return text.toString();
+  }
+
+  /** A key or a name for people: as it is if all of it is printable, else quoted. */
+  static String name(ByteString bytes) {
+    boolean isPrintable =
+        bytes.isValidUtf8() && bytes.toStringUtf8().chars().noneMatch(ControlCharacters::isControl);
+    return isPrintable ? of(bytes) : quoted(bytes);
+  }
+
+  static String name(String text) {
+    return name(ByteString.copyFromUtf8(text));
+  }
+
   /** Quotes our own text. */
   static String quoted(String text) {
     return quoted(ByteString.copyFromUtf8(text));
@@ -81,7 +110,7 @@ final class RawBytes {
       if (text != null) {
         int codePoint = text.codePointAt(0);
         boolean one = Character.charCount(codePoint) == text.length();
-        return one && Character.getType(codePoint) != Character.CONTROL ? length : 0;
+        return one && !ControlCharacters.isControl(codePoint) ? length : 0;
       }
     }
     return 0;

@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsactl;
 
+import dev.balsa.tools.output.ControlCharacters;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Input and output of a command. Thread-safe except for the input. */
 final class Terminal {
@@ -29,11 +31,18 @@ final class Terminal {
    */
   private static final char NOT_UTF8 = '\ufffd';
 
+  /**
+   * Stands for ESC in our own colour codes until the text around them has been escaped. It is half
+   * of a surrogate pair, which neither octets nor decoded UTF-8 contain before a bracket.
+   */
+  private static final String OWN_ESCAPE = "\ud800[";
+
   private BufferedReader in;
   private boolean begun;
   private final OutputStream out;
   private final OutputStream err;
   private final Map<String, String> environment;
+  private final boolean screen;
   private final boolean coloured;
   private final Function<String, char[]> passwords;
   private final Supplier<ZonedDateTime> now;
@@ -49,20 +58,20 @@ final class Terminal {
       OutputStream out,
       OutputStream err,
       Map<String, String> environment,
-      boolean coloured,
+      boolean screen,
       Function<String, char[]> passwords) {
     this(
         in,
         out,
         err,
         environment,
-        coloured,
+        screen,
         passwords,
         () -> ZonedDateTime.now(ZoneId.systemDefault()));
   }
 
   /**
-   * @param coloured whether the output goes to a terminal that shows colours
+   * @param screen whether the output goes to a terminal
    * @param passwords prompts for one without echo; null if that is not possible
    * @param now the time, in the user's time zone
    */
@@ -71,7 +80,7 @@ final class Terminal {
       OutputStream out,
       OutputStream err,
       Map<String, String> environment,
-      boolean coloured,
+      boolean screen,
       Function<String, char[]> passwords,
       Supplier<ZonedDateTime> now) {
     this.now = now;
@@ -79,7 +88,8 @@ final class Terminal {
     this.out = out;
     this.err = err;
     this.environment = Map.copyOf(environment);
-    this.coloured = coloured;
+    this.screen = screen;
+    this.coloured = screen && !environment.containsKey("NO_COLOR");
     this.passwords = passwords;
   }
 
@@ -165,9 +175,25 @@ final class Terminal {
     return passwords != null;
   }
 
-  /** Prints a line of octets. */
+  /** Prints a line of octets: unchanged into a pipe or file, escaped on a terminal. */
   void println(String octets) {
-    write(out, (octets + "\n").getBytes(StandardCharsets.ISO_8859_1));
+    String line = screen ? escaped(octets, RawBytes::escaped) : octets;
+    write(out, (line + "\n").getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private static String escaped(String text, UnaryOperator<String> escape) {
+    StringBuilder line = new StringBuilder();
+    int from = 0;
+    for (int at = text.indexOf(OWN_ESCAPE); at >= 0; at = text.indexOf(OWN_ESCAPE, from)) {
+      line.append(escape.apply(text.substring(from, at))).append("\u001b[");
+      from = at + OWN_ESCAPE.length();
+    }
+    return line.append(escape.apply(text.substring(from))).toString();
+  }
+
+  /** Clears the terminal and prints lines of octets. */
+  void replaceScreen(String octets) {
+    println(OWN_ESCAPE + "H" + OWN_ESCAPE + "2J" + octets);
   }
 
   /** Prints octets as they are. */
@@ -181,7 +207,8 @@ final class Terminal {
   }
 
   void printError(String text) {
-    write(err, (text + "\n").getBytes(StandardCharsets.UTF_8));
+    String line = escaped(text, ControlCharacters::escapeLines);
+    write(err, (line + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   void progress(String text) {
@@ -228,7 +255,7 @@ final class Terminal {
 
   /** The text in a colour, if the output goes to a terminal. */
   String coloured(Colour colour, String text) {
-    return coloured ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
+    return coloured ? OWN_ESCAPE + colour.code + "m" + text + OWN_ESCAPE + "0m" : text;
   }
 
   enum Colour {

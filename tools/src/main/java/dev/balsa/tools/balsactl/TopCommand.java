@@ -29,8 +29,6 @@ final class TopCommand extends CtlCommand {
    */
   private static final int MERGED = 5;
 
-  private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
-
   enum Order {
     requests,
     bytes,
@@ -88,7 +86,7 @@ final class TopCommand extends CtlCommand {
     }
     do {
       List<String> lines = view.lines(ask(endpoints, view));
-      terminal().println(CLEAR_SCREEN + String.join("\n", lines));
+      terminal().replaceScreen(String.join("\n", lines));
     } while (terminal().pause(interval));
     return 0;
   }

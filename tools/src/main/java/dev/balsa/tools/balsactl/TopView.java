@@ -154,16 +154,9 @@ record TopView(int limit, String sort) {
   private static String name(JsonObject row, String field) {
     if (field.equals("prefix") || field.equals("key")) {
       ByteString bytes = HistoryCommand.bytes(row, field);
-      return field.equals("prefix") && bytes.isEmpty() ? "(all keys)" : shown(bytes);
+      return field.equals("prefix") && bytes.isEmpty() ? "(all keys)" : RawBytes.name(bytes);
     }
-    return RawBytes.of(row.get(field).getAsString());
-  }
-
-  /** A key as it is, or quoted if it would disturb the terminal. */
-  private static String shown(ByteString bytes) {
-    String quoted = RawBytes.quoted(bytes);
-    String plain = RawBytes.of(bytes);
-    return quoted.equals('"' + plain + '"') ? plain : quoted;
+    return RawBytes.name(row.get(field).getAsString());
   }
 
   private static void watchers(JsonObject answer, List<String> lines) {
@@ -185,7 +178,7 @@ record TopView(int limit, String sort) {
         lines.add(
             String.format(
                 "%s is %s behind with %s",
-                row.get("client").getAsString(),
+                name(row, "client"),
                 count(behind, "revision"),
                 count(row.get("watchers").getAsLong(), "watcher")));
       }

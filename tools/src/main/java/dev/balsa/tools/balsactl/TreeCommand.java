@@ -62,10 +62,10 @@ final class TreeCommand extends CtlCommand {
       JsonObject entry = each.getAsJsonObject();
       lines.add(
           entry.has("prefix")
-              ? shown(HistoryCommand.bytes(entry, "prefix"))
+              ? keyName(HistoryCommand.bytes(entry, "prefix"))
                   + "  "
                   + entry.get("keys").getAsString()
-              : shown(HistoryCommand.bytes(entry, "key")));
+              : keyName(HistoryCommand.bytes(entry, "key")));
     }
     return lines;
   }

@@ -7,14 +7,15 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
+import dev.balsa.client.KeyValue;
 import dev.balsa.server.times.Moment;
-import dev.balsa.tools.history.Comparison;
 import dev.balsa.tools.history.Difference;
 import dev.balsa.tools.history.State;
 import dev.balsa.tools.history.Undo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class UndoCommand extends CtlCommand {
   private static final int MAX_SHOWN = 20;
   private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(30);
 
-  @Mixin private KeyArguments keys;
+  @Mixin private SelectionArguments keys;
 
   @Option(
       names = "--to",
@@ -80,11 +81,12 @@ final class UndoCommand extends CtlCommand {
   private record Left(Bytes key, String why) {}
 
   private final List<Left> left = new ArrayList<>();
+  private final ValueFormatter values = new ValueFormatter();
   private long leftInAll;
 
   @Override
   public Integer call() {
-    Ranges range = keys.range("undo");
+    KeySelection selection = keys.selection("undo");
     if (maxTxnOps < 1) {
       throw new UserError(UserError.BAD_ARGS, "--max-txn-ops must be 1 at least");
     }
@@ -93,28 +95,29 @@ final class UndoCommand extends CtlCommand {
           UserError.BAD_ARGS, "undo needs the moment to go back to, such as --to 10m");
     }
     if (source == null) {
-      return undoFrom(client(), range);
+      return undoFrom(client(), selection);
     }
-    List<String> endpoints = List.of(source.split(",", -1));
+    List<String> endpoints = new SourceEndpoints(ctl().flags()).urls(source);
     try (BalsaClient other = ctl().flags().connect(endpoints, terminal(), SOURCE_TIMEOUT)) {
-      return undoFrom(other, range);
+      return undoFrom(other, selection);
     }
   }
 
-  private int undoFrom(BalsaClient past, Ranges range) {
+  private int undoFrom(BalsaClient past, KeySelection selection) {
     MomentResolver times = new MomentResolver(this, () -> past);
-    State then = new State(past, times.revision("--to", to == null ? "now" : to, range));
-    State now = new State(client(), new MomentResolver(this).newest(range));
+    State then =
+        new State(past, times.revision("--to", to == null ? "now" : to, selection.first()));
+    State now = new State(client(), new MomentResolver(this).newest(selection.first()));
     return times.reading(
         () -> {
           if (dryRun || !yes) {
-            boolean needed = show(range, then, now, times);
+            boolean needed = show(selection, then, now, times);
             if (!needed || dryRun) {
               return 0;
             }
             ask();
           }
-          return undo(range, then, now);
+          return undo(selection, then, now);
         });
   }
 
@@ -130,12 +133,12 @@ final class UndoCommand extends CtlCommand {
   }
 
   /** Prints the planned changes; returns whether there are any. */
-  private boolean show(Ranges range, State then, State now, MomentResolver past) {
+  private boolean show(KeySelection selection, State then, State now, MomentResolver past) {
     Undo undo = undoing();
     Map<Difference.Kind, Long> counts = new EnumMap<>(Difference.Kind.class);
     long shown = 0;
     long impossible = 0;
-    Comparison comparison = new Comparison(MomentResolver.keys(range), then, now);
+    Iterator<Difference> comparison = selection.differences(then, now);
     while (comparison.hasNext()) {
       Difference next = comparison.next();
       if (!undo.isNeeded(next)) {
@@ -148,12 +151,11 @@ final class UndoCommand extends CtlCommand {
         counts.merge(next.kind(), 1L, Long::sum);
       }
       if (++shown <= MAX_SHOWN) {
-        String key = shown(next.key().toByteString());
+        String key = keyName(next.key().toByteString());
         if (obstacle.isPresent()) {
           terminal().println("leave " + key + ": " + obstacle.get());
         } else {
-          Difference back = new Difference(next.key(), next.after(), next.before());
-          ValueFormatter.lines(verb(next.kind()) + " " + key, back).forEach(terminal()::println);
+          preview(verb(next.kind()) + " " + key, next).forEach(terminal()::println);
         }
       }
     }
@@ -166,9 +168,19 @@ final class UndoCommand extends CtlCommand {
                 + ": back to "
                 + past.described(then.revision()));
     if (shown == 0) {
-      hintAtLastChange(range, then, past);
+      hintAtLastChange(selection, then, past);
     }
     return !counts.isEmpty();
+  }
+
+  /** The lines about reverting a difference; a whole Kubernetes object is only named. */
+  private List<String> preview(String title, Difference difference) {
+    KeyValue value = difference.before() == null ? difference.after() : difference.before();
+    Optional<String> object = values.summary(value.value().toByteString());
+    return object.isPresent() && difference.kind() != Difference.Kind.CHANGED
+        ? List.of(title + " " + object.get())
+        : values.lines(
+            title, new Difference(difference.key(), difference.after(), difference.before()));
   }
 
   private static String verb(Difference.Kind happened) {
@@ -202,11 +214,11 @@ final class UndoCommand extends CtlCommand {
     }
   }
 
-  private int undo(Ranges range, State then, State now) {
+  private int undo(KeySelection selection, State then, State now) {
     Undo undo = undoing();
     BalsaException stopped = null;
     try {
-      Comparison comparison = new Comparison(MomentResolver.keys(range), then, now);
+      Iterator<Difference> comparison = selection.differences(then, now);
       long count = 0;
       while (comparison.hasNext()) {
         undo.add(comparison.next());
@@ -224,7 +236,7 @@ final class UndoCommand extends CtlCommand {
     terminal().progress("");
     tell(undo, then.revision(), now.revision());
     if (leftInAll == 0 && isNothingDone(undo)) {
-      hintAtLastChange(range, then, new MomentResolver(this));
+      hintAtLastChange(selection, then, new MomentResolver(this));
     }
     if (stopped != null) {
       throw new UserError(
@@ -238,20 +250,21 @@ final class UndoCommand extends CtlCommand {
    * Hints at the right revision if the user named the moment of the mistake instead of the one
    * before.
    */
-  private void hintAtLastChange(Ranges range, State then, MomentResolver past) {
+  private void hintAtLastChange(KeySelection selection, State then, MomentResolver past) {
     if (source != null) {
+      keys.hintAtFlags(this, selection);
       return;
     }
     JsonObject answer;
     try {
-      answer = HistoryCommand.changes(ctl(), range, 0, 1);
+      answer = new ChangeReader(ctl(), selection).read(0, 0, 1);
     } catch (UserError unknown) {
-      hintAtPrefix(range); // etcd has no list of changes
+      keys.hintAtFlags(this, selection); // etcd has no list of changes
       return;
     }
     JsonArray changes = answer.getAsJsonArray("changes");
     if (changes.isEmpty()) {
-      hintAtPrefix(range);
+      keys.hintAtFlags(this, selection);
       past.hintAtCompaction(answer);
       return;
     }
@@ -286,7 +299,7 @@ final class UndoCommand extends CtlCommand {
                 () -> {
                   List<String> lines = new ArrayList<>();
                   for (Left each : left) {
-                    lines.add("left " + shown(each.key().toByteString()) + ": " + each.why());
+                    lines.add("left " + keyName(each.key().toByteString()) + ": " + each.why());
                   }
                   if (leftInAll > left.size()) {
                     lines.add("... and " + (leftInAll - left.size()) + " more");

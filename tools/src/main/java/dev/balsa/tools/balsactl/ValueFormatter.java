@@ -3,9 +3,11 @@ package dev.balsa.tools.balsactl;
 import com.google.protobuf.ByteString;
 import dev.balsa.client.KeyValue;
 import dev.balsa.tools.history.Difference;
+import dev.balsa.tools.output.ControlCharacters;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Formats values and their differences for people: text as it is, long values line by line. */
@@ -21,14 +23,34 @@ final class ValueFormatter {
    * Control characters, which a terminal may execute. Tabs are harmless, and frequent in JSON and
    * Makefiles.
    */
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\t]]");
+  private static final Pattern CONTROL =
+      Pattern.compile("[\\p{Cc}\\u202a-\\u202e\\u2066-\\u2069&&[^\t]]");
 
-  private ValueFormatter() {}
+  private final KubernetesDecoder kubernetes = new KubernetesDecoder();
+
+  /** The kind and name of a Kubernetes object, as octets; empty for any other value. */
+  Optional<String> summary(ByteString value) {
+    return kubernetes.decode(value).map(object -> RawBytes.name(object.summary()));
+  }
+
+  /** The lines that differ between two values; Kubernetes objects are compared as YAML. */
+  List<String> changedLines(ByteString before, ByteString after) {
+    List<String> lines = new ArrayList<>();
+    changes(decoded(before), decoded(after), lines);
+    return lines;
+  }
+
+  private ByteString decoded(ByteString value) {
+    return kubernetes
+        .decode(value)
+        .map(object -> ByteString.copyFromUtf8(object.yaml()))
+        .orElse(value);
+  }
 
   /**
    * The lines about a difference: short values follow the key, long ones get lines of their own.
    */
-  static List<String> lines(String title, Difference difference) {
+  List<String> lines(String title, Difference difference) {
     ByteString before = value(difference.before());
     ByteString after = value(difference.after());
     List<String> lines = new ArrayList<>();
@@ -53,8 +75,8 @@ final class ValueFormatter {
     return lines;
   }
 
-  private static ByteString value(KeyValue kv) {
-    return kv == null ? null : kv.value().toByteString();
+  private ByteString value(KeyValue kv) {
+    return kv == null ? null : decoded(kv.value().toByteString());
   }
 
   private static String lease(Difference difference) {
@@ -75,7 +97,7 @@ final class ValueFormatter {
     boolean isReadable =
         !plain.isBlank()
             && plain.equals(plain.strip())
-            && plain.codePoints().noneMatch(Character::isISOControl);
+            && plain.codePoints().noneMatch(ControlCharacters::isControl);
     return isReadable ? RawBytes.of(value) : RawBytes.quoted(value);
   }
 

@@ -1,14 +1,16 @@
 package dev.balsa.tools.balsautl;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.mvcc.Event;
 import dev.balsa.server.apply.AppliedEntry;
 import dev.balsa.server.apply.CommandKind;
-import java.nio.charset.StandardCharsets;
+import dev.balsa.tools.history.KeyPattern;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The last change of a kind made by a client: {@code delete app/*} is the last one that deleted a
@@ -20,27 +22,30 @@ final class LastChange {
       Pattern.compile(
           "(delete|del|remove|rm|put|write)\\s+(.+)", Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
 
+  private record Kind(Event.Type type, KeyPattern keys) {}
+
   private final String text;
-  private final Event.Type type;
-  private final byte[] key;
-  private final boolean prefix;
+  private final List<Kind> kinds;
   private long index;
   private long revision;
 
-  private LastChange(String text, Event.Type type, String key) {
+  private LastChange(String text, List<Kind> kinds) {
     this.text = text;
-    this.type = type;
-    this.prefix = key.endsWith("*") && !key.endsWith("\\*");
-    String plain = prefix ? key.substring(0, key.length() - 1) : key.replaceFirst("\\\\\\*$", "*");
-    this.key = plain.getBytes(StandardCharsets.UTF_8);
+    this.kinds = kinds;
   }
 
   /**
-   * Parses a description of a change.
+   * Parses descriptions of changes; a change that fits any of them counts.
    *
    * @throws IllegalArgumentException if it is invalid; the message is for the user
    */
-  static LastChange parse(String typed) {
+  static LastChange parse(String... typed) {
+    return new LastChange(
+        Arrays.stream(typed).map(String::strip).collect(Collectors.joining("' or '")),
+        Arrays.stream(typed).map(LastChange::kind).toList());
+  }
+
+  private static Kind kind(String typed) {
     Matcher parts = SHAPE.matcher(typed.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(
@@ -49,7 +54,9 @@ final class LastChange {
               + "\" is no change: write 'delete KEY', 'delete PREFIX*', or put for delete");
     }
     boolean puts = List.of("put", "write").contains(parts.group(1).toLowerCase(Locale.ROOT));
-    return new LastChange(typed.strip(), puts ? Event.Type.PUT : Event.Type.DELETE, parts.group(2));
+    return new Kind(
+        puts ? Event.Type.PUT : Event.Type.DELETE,
+        KeyPattern.parse(ByteString.copyFromUtf8(parts.group(2)), false));
   }
 
   /** Examines an applied entry. */
@@ -58,18 +65,13 @@ final class LastChange {
       return;
     }
     for (Event event : applied.events()) {
-      if (event.type() == type && matches(event.kv().key())) {
+      ByteString key = ByteString.copyFrom(event.kv().key());
+      if (kinds.stream().anyMatch(kind -> kind.type == event.type() && kind.keys.matches(key))) {
         index = appliedIndex;
         revision = applied.eventRevision();
         return;
       }
     }
-  }
-
-  private boolean matches(byte[] changed) {
-    return prefix
-        ? changed.length >= key.length && Arrays.equals(changed, 0, key.length, key, 0, key.length)
-        : Arrays.equals(changed, key);
   }
 
   /** Its log index; 0 if there was no such change. */

@@ -48,10 +48,11 @@ final class MomentFlags {
       names = "--before",
       paramLabel = "CHANGE",
       description = {
-        "The state before the last such change, which may be 'delete KEY', 'delete PREFIX*', or the"
-            + " same with put; with --at or --revision, the last one before that."
+        "The state before the last such change, which is 'delete KEY' or 'put KEY'; a * in KEY"
+            + " matches any text. If repeated, the last change that fits any of them; with --at or"
+            + " --revision, the last one before that."
       })
-  private String before;
+  private String[] before;
 
   Path backupDir() {
     return backupDir;

@@ -2,6 +2,7 @@ package dev.balsa.tools.balsautl;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import dev.balsa.tools.output.ControlCharacters;
 import dev.balsa.tools.output.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class OutputFlags {
    */
   void printDone(Row row, String sentence) {
     if (format == Format.simple) {
-      command.commandLine().getOut().println(sentence);
+      command.commandLine().getOut().println(ControlCharacters.escapeLines(sentence));
       command.commandLine().getOut().flush();
     } else {
       print(row);
@@ -98,7 +99,9 @@ final class OutputFlags {
           new Table(columns, rows.stream().map(row -> row.cells).toList())
               .lines()
               .forEach(out::println);
-      case simple -> rows.forEach(row -> out.println(String.join(", ", row.cells)));
+      case simple ->
+          rows.forEach(
+              row -> out.println(ControlCharacters.escapeLines(String.join(", ", row.cells))));
     }
     out.flush();
   }

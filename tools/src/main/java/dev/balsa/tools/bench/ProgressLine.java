@@ -4,12 +4,13 @@ import dev.balsa.tools.bench.load.LoadProgress;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** Shows the progress of a load on one terminal line, which is overwritten. */
+/** Shows the progress of a load on one terminal line, which is overwritten; else nothing. */
 final class ProgressLine implements LoadProgress {
   private static final int WIDTH = 78;
 
   private final PrintWriter err;
   private final String name;
+  private final boolean isTerminal = Boolean.getBoolean("balsa.terminal.err");
   private boolean written;
 
   ProgressLine(PrintWriter err, String name) {
@@ -24,6 +25,9 @@ final class ProgressLine implements LoadProgress {
   }
 
   private void show(String text) {
+    if (!isTerminal) {
+      return;
+    }
     String cut = text.length() > WIDTH ? text.substring(0, WIDTH) : text;
     err.print("\r" + cut + " ".repeat(WIDTH - cut.length()));
     err.flush();

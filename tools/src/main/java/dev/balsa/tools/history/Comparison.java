@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.function.Predicate;
 
 /**
  * Iterates over the differences between two states of a range, in key order. For two revisions of
@@ -36,6 +37,7 @@ public final class Comparison implements Iterator<Difference> {
   /** A key that was written between the two states. */
   private record Written(Bytes key, boolean wasThere, boolean isThere) {}
 
+  private final Predicate<Bytes> selected;
   private final State from;
   private final State to;
 
@@ -60,6 +62,14 @@ public final class Comparison implements Iterator<Difference> {
    * @param from the old state; it may come from another cluster, such as a restored one
    */
   public Comparison(KeyRange range, State from, State to) {
+    this(range, key -> true, from, to);
+  }
+
+  /**
+   * @param selected the keys of the range to compare
+   */
+  public Comparison(KeyRange range, Predicate<Bytes> selected, State from, State to) {
+    this.selected = selected;
     this.from = from;
     this.to = to;
     this.sameHistory = from.client() == to.client();
@@ -107,8 +117,15 @@ public final class Comparison implements Iterator<Difference> {
       if (order >= 0) {
         after.next();
       }
-      if (!sameHistory || order != 0 || old.modRevision() != now.modRevision()) {
-        written.add(new Written(order <= 0 ? old.key() : now.key(), order <= 0, order >= 0));
+      Bytes key = order <= 0 ? old.key() : now.key();
+      if (!selected.test(key)) {
+        if (written.isEmpty()) {
+          passed = 0;
+        } else if (!sameHistory) {
+          break; // the batch is read as a range, which must not span other keys
+        }
+      } else if (!sameHistory || order != 0 || old.modRevision() != now.modRevision()) {
+        written.add(new Written(key, order <= 0, order >= 0));
         reads += order == 0 ? 2 : 1;
       }
     }

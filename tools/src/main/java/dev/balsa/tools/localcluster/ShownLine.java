@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonSyntaxException;
+import dev.balsa.tools.output.ControlCharacters;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,7 +30,7 @@ record ShownLine(String level, String text) {
   static ShownLine of(String line) {
     JsonObject fields = parse(line);
     if (fields == null || !fields.has("msg")) {
-      return new ShownLine("", line);
+      return new ShownLine("", ControlCharacters.escapeLines(line));
     }
     String level = text(fields.get("level"));
     StringBuilder out = new StringBuilder(line.length());
@@ -44,7 +45,7 @@ record ShownLine(String level, String text) {
         out.append("  ").append(field.getKey()).append('=').append(text(field.getValue()));
       }
     }
-    return new ShownLine(level, out.toString());
+    return new ShownLine(level, ControlCharacters.escape(out.toString()));
   }
 
   private static JsonObject parse(String line) {

@@ -33,10 +33,10 @@ public final class FailureText {
   /** One line about a failure. */
   public static String of(Throwable failure) {
     if (failure instanceof FileSystemException file) {
-      return FileErrors.say(file);
+      return ControlCharacters.escape(FileErrors.say(file));
     }
     if (failure instanceof UnknownHostException) {
-      return "unknown host " + failure.getMessage();
+      return ControlCharacters.escape("unknown host " + failure.getMessage());
     }
     Throwable cause = failure.getCause();
     boolean wraps =
@@ -55,7 +55,7 @@ public final class FailureText {
 
   /** A library's message without the names of classes, types and system calls. */
   public static String plain(String message) {
-    String text = CLASS_NAME.matcher(message).replaceAll("");
+    String text = CLASS_NAME.matcher(ControlCharacters.escapeLines(message)).replaceAll("");
     text = SYSTEM_CALL.matcher(text).replaceAll("");
     text = CONVERSION.matcher(text).replaceAll("'$1' cannot be used");
     return JAVA_TYPE.matcher(text).replaceAll("is not a number");

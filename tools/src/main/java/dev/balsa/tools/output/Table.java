@@ -11,13 +11,14 @@ import java.util.List;
  */
 public record Table(List<String> columns, List<List<String>> rows) {
 
-  /** Checks that every row has a cell for every column. */
+  /** Checks that every row has a cell for every column, and escapes control characters. */
   public Table {
     for (List<String> row : rows) {
       if (row.size() != columns.size()) {
         throw new IllegalArgumentException(row + " does not fit " + columns);
       }
     }
+    rows = rows.stream().map(row -> row.stream().map(ControlCharacters::escape).toList()).toList();
   }
 
   public List<String> lines() {

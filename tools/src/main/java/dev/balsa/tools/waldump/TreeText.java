@@ -1,6 +1,7 @@
 package dev.balsa.tools.waldump;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.tools.output.ControlCharacters;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,8 @@ record TreeText(int maxTextChars) {
       out.append("\\n");
     } else if (c < 0x20 || (c >= 0x7f && c < 0xa0) || (c >= 0x7f && !valid)) {
       out.append(String.format("\\x%02x", (int) c));
+    } else if (ControlCharacters.isControl(c)) {
+      out.append(ControlCharacters.escape(String.valueOf(c)));
     } else {
       out.append(c);
     }

@@ -8,6 +8,7 @@ import dev.balsa.embedded.EmbeddedBalsa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,8 @@ class FastCommandPathTest {
             "--endpoints a:1 get k",
             "get --prefix k -w json",
             "get k --keys-only",
+            "get k --command-timeout=3s --dial-timeout 1s",
+            "--command-timeout 3s endpoint health",
             "put k v",
             "put k @file",
             "del k --prefix")) {
@@ -47,6 +50,8 @@ class FastCommandPathTest {
             "get k -w --prefix",
             "get k --prefix --prefix",
             "get k --endpoints a:1 --endpoints b:2",
+            "get k --command-timeout=3",
+            "endpoint health --cluster",
             "put k",
             "put k v --prefix",
             "put k v --lease=1",
@@ -65,6 +70,7 @@ class FastCommandPathTest {
       for (int i = 0; i < 3; i++) {
         assertEquals(0, ctl.balsactl("", "put", "k" + i, "v".repeat(50_000 * i)).exit());
       }
+      assertTrue(ctl.balsactl("", "endpoint", "health").err().contains(" is healthy: "));
       // etcdctl stores the name itself, not the file's content.
       String file = "@" + Files.writeString(directory.resolve("secret"), "content");
       assertEquals(0, ctl.balsactl("", "put", "named", file).exit());
@@ -81,6 +87,7 @@ class FastCommandPathTest {
               "get k1 -w fields",
               "get k1 -w table",
               "get k1 -w nonsense",
+              "get k1 --command-timeout=1m",
               "get none")) {
         assertTrue(isShort(Map.of(), each), each);
         assertEquals(
@@ -89,5 +96,15 @@ class FastCommandPathTest {
             each);
       }
     }
+  }
+
+  @Test
+  void timeoutsComeFromFlagsBeforeVariables() {
+    Map<String, String> variables =
+        Map.of("ETCDCTL_COMMAND_TIMEOUT", "7s", "ETCDCTL_DIAL_TIMEOUT", "8s");
+    GlobalFlags flags =
+        FastCommandPath.of(variables, "get", "k", "--dial-timeout=250ms").orElseThrow().flags();
+    assertEquals(Duration.ofSeconds(7), flags.commandTimeout());
+    assertEquals(Duration.ofMillis(250), flags.dialTimeout());
   }
 }

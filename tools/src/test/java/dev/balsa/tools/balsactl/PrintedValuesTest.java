@@ -15,8 +15,8 @@ class PrintedValuesTest {
   private static final Bytes KEY = Bytes.of("key");
 
   private static List<String> changes(String before, String after) {
-    return ValueFormatter.lines(
-        "changed key", new Difference(KEY, stored(before, 2), stored(after, 3)));
+    return new ValueFormatter()
+        .lines("changed key", new Difference(KEY, stored(before, 2), stored(after, 3)));
   }
 
   private static KeyValue stored(String value, long revision) {

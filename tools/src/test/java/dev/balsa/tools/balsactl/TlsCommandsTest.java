@@ -141,4 +141,19 @@ class TlsCommandsTest {
     assertTrue(debug.err().contains("READY"), debug.err());
     assertTrue(!debug.err().contains("s3cret"), debug.err());
   }
+
+  @Test
+  void undoReadsFromALocalServerWithoutTlsAndFromOneWithIt() {
+    try (EmbeddedBalsa restored = EmbeddedBalsa.builder().listen().start()) {
+      restored.client().kv().put("lost", "found").await();
+      String plain = restored.endpoints().get(0).replace("http://", "");
+      for (String source : List.of(plain, withoutScheme.endpoint())) {
+        Output undo =
+            ctl.balsactl(
+                "", "undo", "lost", "-y", "--from-server", source, "--insecure-skip-tls-verify");
+        assertEquals(0, undo.exit(), undo::toString);
+        assertEquals("found", server.client().kv().get("lost").await().orElseThrow().valueText());
+      }
+    }
+  }
 }

@@ -179,6 +179,7 @@ class ArchiveRestoreTest extends OwnDirectory {
     }
     assertEquals("[app/a=1, other=1]", greeting("--before", "delete app/*"));
     assertEquals("[app/a=1, other=1]", greeting("--before", "Delete  app/a"));
+    assertEquals("[app/a=1, other=1]", greeting("--before", "delete x", "--before", "delete a*/"));
     assertEquals("[app/a=1]", greeting("--before", "put other", "--revision", 4));
     assertEquals("[other=1]", greeting("--revision", "4"));
     assertEquals("[other=1]", greeting("--at", "4"));

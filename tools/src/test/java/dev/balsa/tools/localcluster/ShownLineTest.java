@@ -28,4 +28,10 @@ class ShownLineTest {
     ShownLine line = ShownLine.of("{\"level\":\"info\",\"msg\":\"m\",\"v\":\"" + value + "\"}");
     assertEquals("info  m  v=" + "x".repeat(160) + "...", line.text());
   }
+
+  @Test
+  void escapesWhatClientsPutIntoTheLog() {
+    ShownLine line = ShownLine.of("{\"level\":\"info\",\"msg\":\"m\",\"user\":\"\\u001b[2J\\n\"}");
+    assertEquals("info  m  user=\\x1b[2J\\x0a", line.text());
+  }
 }
