@@ -61,6 +61,7 @@ record Bootstrap(
       long clusterId,
       String etcdRelease,
       RestoredState restored,
+      HistoryId history,
       List<String> repairs) {}
 
   /**
@@ -167,6 +168,7 @@ record Bootstrap(
         metadata.clusterId(),
         metadata.etcdRelease(),
         restored,
+        HistoryId.open(disk, walDirectory, restored),
         repairs);
   }
 

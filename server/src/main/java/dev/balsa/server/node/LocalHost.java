@@ -18,6 +18,7 @@ final class LocalHost implements PeerHost {
 
   private final long memberId;
   private final long clusterId;
+  private final HistoryId history;
   private final ClusterState cluster;
   private final NodeInbox inbox;
   private final SnapshotReceiver snapshots;
@@ -42,6 +43,7 @@ final class LocalHost implements PeerHost {
   LocalHost(
       long memberId,
       long clusterId,
+      HistoryId history,
       ClusterState cluster,
       NodeInbox inbox,
       SnapshotReceiver snapshots,
@@ -55,6 +57,7 @@ final class LocalHost implements PeerHost {
     this.snapshots = snapshots;
     this.memberId = memberId;
     this.clusterId = clusterId;
+    this.history = history;
     this.cluster = cluster;
     this.inbox = inbox;
     this.nodeWaker = nodeWaker;
@@ -87,6 +90,11 @@ final class LocalHost implements PeerHost {
   @Override
   public long clusterId() {
     return clusterId;
+  }
+
+  @Override
+  public long historyId() {
+    return history.value();
   }
 
   @Override
@@ -136,6 +144,9 @@ final class LocalHost implements PeerHost {
     LocalReplica self = replica;
     if (self == null) {
       throw new IOException("this member is starting");
+    }
+    if (HistoryId.differ(history.value(), HistoryGuard.idIn(message))) {
+      throw new IOException("this member has another history: " + HistoryId.format(historyId()));
     }
     long applied = self.status().appliedIndex();
     if (message.snapshot().index() <= applied) {

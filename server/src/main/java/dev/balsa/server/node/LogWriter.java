@@ -8,6 +8,7 @@ import dev.balsa.raft.Ready;
 import dev.balsa.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The node agent's side of the log: keeps one batch in flight, and sends messages that depend on it
@@ -79,10 +80,10 @@ final class LogWriter {
   }
 
   /** Takes the persist part of Raft's output, and the messages that depend on it. */
-  void accept(Ready ready, RaftCore core, PeerLink peers) {
+  void accept(Ready ready, RaftCore core, Consumer<List<Message>> sender) {
     if (!ready.hasPersistPart()) {
       if (flight == Flight.FREE) {
-        peers.send(ready.sendAfterPersist());
+        sender.accept(ready.sendAfterPersist());
       } else {
         afterFlight.addAll(ready.sendAfterPersist());
       }
@@ -197,15 +198,15 @@ final class LogWriter {
    * The batch that has become durable since the last call, or null. Sends the messages that
    * depended on it first.
    */
-  WalAgent.Batch takeDurable(PeerLink peers) {
+  WalAgent.Batch takeDurable(Consumer<List<Message>> sender) {
     WalAgent.Batch durable = agent.takeFinished();
     if (durable == null) {
       return null;
     }
     flight = Flight.FREE;
-    peers.send(durable.sendAfter());
+    sender.accept(durable.sendAfter());
     if (!afterFlight.isEmpty()) {
-      peers.send(List.copyOf(afterFlight));
+      sender.accept(List.copyOf(afterFlight));
       afterFlight.clear();
     }
     return durable;

@@ -193,6 +193,7 @@ public final class Member implements AutoCloseable {
         new LocalHost(
             start.memberId(),
             start.clusterId(),
+            start.history(),
             cluster,
             inbox,
             snapshotReceiver,
@@ -233,6 +234,13 @@ public final class Member implements AutoCloseable {
     SnapshotSender delivery = new SnapshotSender(core, copier, environment, peers, inbox);
     WalAgent walAgent = new WalAgent(start.wal(), metrics, environment, nodeWaker::wake, onFailure);
     LogWriter log = new LogWriter(walAgent, walWaker);
+    HistoryGuard history =
+        new HistoryGuard(
+            start.history(),
+            core,
+            start.restored(),
+            peers,
+            () -> environment.secrets("history").nextLong());
     Node nodeAgent =
         new Node(
             core,
@@ -264,7 +272,9 @@ public final class Member implements AutoCloseable {
                     delivery,
                     peers,
                     node.snapshotCatchupEntries(),
-                    LogRetention.MAX_KEPT_BYTES)),
+                    LogRetention.MAX_KEPT_BYTES),
+                history),
+            history,
             new EntryClock(environment.clock(), start.etcdRelease().isEmpty()),
             applyWaker,
             consensus,

@@ -60,7 +60,8 @@ public final class MemberIds {
     return firstEight(bytes.array());
   }
 
-  private static long firstEight(byte[] bytes) {
+  /** The first 8 bytes of the SHA-1. */
+  static long firstEight(byte[] bytes) {
     try {
       return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes)).getLong();
     } catch (NoSuchAlgorithmException e) {

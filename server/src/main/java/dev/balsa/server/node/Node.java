@@ -1,6 +1,7 @@
 package dev.balsa.server.node;
 
 import dev.balsa.raft.Members;
+import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.RaftCore;
 import dev.balsa.raft.RaftRole;
@@ -50,6 +51,8 @@ final class Node implements Agent {
   private final StatusRequests statusRequests;
   private final StallDetector stalls;
   private final Snapshots snapshots;
+  private final HistoryGuard history;
+  private final Consumer<List<Message>> sender;
 
   /**
    * Committed entries that did not fit into the apply agent's queue. They are in the log's memory
@@ -82,6 +85,7 @@ final class Node implements Agent {
       PeerLink peers,
       MemberAttributesPublisher publisher,
       Snapshots snapshots,
+      HistoryGuard history,
       EntryClock clock,
       MemberAgents.Waker applyHandle,
       AtomicReference<Status> status,
@@ -123,6 +127,8 @@ final class Node implements Agent {
         new StatusRequests(core, config.requestTimeoutNanos() / 2 / config.tickNanos());
     this.stalls = new StallDetector(core, log, transfers, config.electionTicks());
     this.snapshots = snapshots;
+    this.history = history;
+    this.sender = messages -> peers.send(history.stamp(messages));
     this.onFailure = onFailure;
     tellPeers(core.members());
   }
@@ -163,7 +169,7 @@ final class Node implements Agent {
   }
 
   private int takeDurable() {
-    WalAgent.Batch durable = log.takeDurable(peers);
+    WalAgent.Batch durable = log.takeDurable(sender);
     if (durable == null) {
       return 0;
     }
@@ -275,6 +281,9 @@ final class Node implements Agent {
 
   private void handleEvent(NodeInbox.Event event) {
     if (event instanceof NodeInbox.Event.FromPeer fromPeer) {
+      if (!history.admits(fromPeer.message())) {
+        return;
+      }
       if (fromPeer.message().type() == MessageType.PROPOSE_REFUSED) {
         proposals.refused(fromPeer.message());
       } else if (fromPeer.message().type() == MessageType.PROPOSE) {
@@ -322,6 +331,7 @@ final class Node implements Agent {
       reads.tick(nowNanos);
       proposals.tick();
       lost.tick();
+      history.tick();
       ticked = true;
       Status now = status.get();
       publisher.tick(now);
@@ -366,11 +376,12 @@ final class Node implements Agent {
     // services must not believe that it has no peers or still leads.
     publishStatus();
     if (!ready.committed().isEmpty()) {
+      history.committed(ready.committed());
       toApply(apply.stamped(ready.committed())); // first, because clients wait for it
       lost.committed(ready.committed());
     }
-    peers.send(snapshots.deliver(ready.sendNow()));
-    log.accept(ready, core, peers);
+    peers.send(snapshots.deliver(history.stamp(ready.sendNow())));
+    log.accept(ready, core, sender);
     ready.readStates().forEach(reads::answered);
   }
 

@@ -15,6 +15,11 @@ public interface PeerHost extends PeerQueryService {
   /** The id of this member's cluster. */
   long clusterId();
 
+  /** The value of this member's {@link HistoryId}. */
+  default long historyId() {
+    return HistoryId.UNKNOWN;
+  }
+
   /** The members and their URLs, as far as this member has applied the log. */
   ClusterSnapshot cluster();
 

@@ -22,6 +22,7 @@ final class Snapshots {
   private final SnapshotSender delivery;
   private final SnapshotReceiver intake;
   private final LogRetention retention;
+  private final HistoryGuard history;
 
   /**
    * A received snapshot that Raft has accepted and whose mark is not in the log yet; null if none.
@@ -37,7 +38,9 @@ final class Snapshots {
       CheckpointFlow checkpoints,
       SnapshotSender delivery,
       SnapshotReceiver intake,
-      LogRetention retention) {
+      LogRetention retention,
+      HistoryGuard history) {
+    this.history = history;
     this.core = core;
     this.log = log;
     this.checkpoints = checkpoints;
@@ -99,10 +102,11 @@ final class Snapshots {
    * meantime.
    */
   private void take(NodeInbox.Event.SnapshotArrived arrived) {
-    if (taken == null && !core.awaitsSnapshot()) {
+    if (taken == null && !core.awaitsSnapshot() && history.admits(arrived.message())) {
       core.step(arrived.message());
       if (core.awaitsSnapshot()) {
         taken = arrived.snapshot();
+        history.replacedBy(arrived.message());
         return;
       }
     }

@@ -32,6 +32,9 @@
  * Periodic work for the cluster is passed in as a list ({@link
  * dev.balsa.server.node.PeriodicTask}).
  *
+ * <p>Every message passes {@link dev.balsa.server.node.HistoryGuard}, which keeps two foundings of
+ * a cluster with the same IDs apart.
+ *
  * <p>Three invariants hold the package together. Applied &lt;= persisted and applied &lt;=
  * committed: Raft hands out only entries that are both. No message that depends on a log batch is
  * sent before the batch is durable: {@code LogWriter} holds it back. The log is released only up to

@@ -2,10 +2,12 @@ package dev.balsa.server.peer;
 
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.logging.Log;
+import dev.balsa.server.node.HistoryId;
 import dev.balsa.server.node.PeerHost;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -25,9 +27,16 @@ import java.util.concurrent.ConcurrentHashMap;
  *     unknown
  * @param process distinguishes processes that run with copies of the same data; empty in older
  *     releases
+ * @param history the value of the caller's {@link HistoryId}
  */
 record PeerHandshake(
-    String protocol, long clusterId, long from, long to, List<String> urls, String process) {
+    String protocol,
+    long clusterId,
+    long from,
+    long to,
+    List<String> urls,
+    String process,
+    long history) {
 
   /** The protocol version of this release. */
   static final String PROTOCOL = "1";
@@ -42,14 +51,15 @@ record PeerHandshake(
   static final Metadata.Key<String> REMOVED_KEY = key("balsa-removed");
 
   private static final Metadata.Key<String> PROCESS_KEY = key("balsa-process");
+  private static final Metadata.Key<String> HISTORY_KEY = key("balsa-history");
 
   PeerHandshake(String protocol, long clusterId, long from, long to, List<String> urls) {
-    this(protocol, clusterId, from, to, urls, "");
+    this(protocol, clusterId, from, to, urls, "", HistoryId.UNKNOWN);
   }
 
   /** Returns a copy with the id of the calling process. */
   PeerHandshake by(String sender) {
-    return new PeerHandshake(protocol, clusterId, from, to, urls, sender);
+    return new PeerHandshake(protocol, clusterId, from, to, urls, sender, history);
   }
 
   /** The headers for calls to the given member. */
@@ -58,7 +68,8 @@ record PeerHandshake(
     for (MemberInfo member : host.cluster().members()) {
       urls = member.id() == host.memberId() ? member.peerUrls() : urls;
     }
-    return new PeerHandshake(PROTOCOL, host.clusterId(), host.memberId(), to, urls);
+    return new PeerHandshake(
+        PROTOCOL, host.clusterId(), host.memberId(), to, urls, "", host.historyId());
   }
 
   private static Metadata.Key<String> key(String name) {
@@ -71,6 +82,7 @@ record PeerHandshake(
     metadata.put(CLUSTER_KEY, Long.toHexString(clusterId));
     metadata.put(FROM_KEY, Long.toHexString(from));
     metadata.put(TO_KEY, Long.toHexString(to));
+    metadata.put(HISTORY_KEY, Long.toHexString(history));
     if (!urls.isEmpty()) {
       metadata.put(URLS_KEY, String.join(",", urls));
     }
@@ -91,6 +103,7 @@ record PeerHandshake(
     }
     String urls = metadata.get(URLS_KEY);
     String process = metadata.get(PROCESS_KEY);
+    String history = metadata.get(HISTORY_KEY);
     try {
       return new PeerHandshake(
           protocol,
@@ -98,7 +111,8 @@ record PeerHandshake(
           id(from),
           id(to),
           urls == null ? List.of() : List.of(urls.split(",")),
-          process == null ? "" : process);
+          process == null ? "" : process,
+          history == null ? HistoryId.UNKNOWN : id(history));
     } catch (NumberFormatException e) {
       return null;
     }
@@ -122,9 +136,19 @@ record PeerHandshake(
     return isRemoved(host) ? "it was removed from the cluster" : null;
   }
 
-  /** Whether the caller was removed from the host's cluster. */
+  /** Whether the caller's data come from another founding of the host's cluster. */
+  boolean hasOtherHistory(PeerHost host) {
+    return HistoryId.differ(history, host.historyId());
+  }
+
+  /**
+   * Whether the caller was removed from the host's cluster. A removal in another history does not
+   * count: the caller would advise its operator to delete what may be the last copy of the data.
+   */
   boolean isRemoved(PeerHost host) {
-    return clusterId == host.clusterId() && host.cluster().removed().contains(from);
+    return clusterId == host.clusterId()
+        && !hasOtherHistory(host)
+        && host.cluster().removed().contains(from);
   }
 
   /** The trailers that tell a caller that it was removed. */
@@ -170,6 +194,10 @@ record PeerHandshake(
       PeerHandshake greeting = PeerHandshake.of(headers);
       String stranger =
           greeting == null ? "it did not introduce itself" : greeting.rejectionReason(host);
+      if (stranger == null && greeting.hasOtherHistory(host) && isQuery(call)) {
+        // Messages pass: they are checked one by one, and the caller learns of the mismatch.
+        stranger = "it has another history, " + HistoryId.format(greeting.history());
+      }
       if (stranger != null) {
         String from = greeting == null ? "unknown" : Long.toHexString(greeting.from());
         if (refused.size() < MAX_REMEMBERED && refused.add(from + stranger)) {
@@ -198,6 +226,10 @@ record PeerHandshake(
     private static boolean isOpenToAll(ServerCall<?, ?> call) {
       String method = call.getMethodDescriptor().getFullMethodName();
       return method.equals(PeerMethods.MEMBERS.getFullMethodName());
+    }
+
+    private static boolean isQuery(ServerCall<?, ?> call) {
+      return call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
     }
 
     private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status status) {

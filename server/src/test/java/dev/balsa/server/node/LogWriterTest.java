@@ -69,7 +69,7 @@ class LogWriterTest {
     assertFalse(log.save(mark(100)), "a newer one waits to be written");
     assertEquals(1, log.writeNext(core));
     agent.write();
-    assertEquals(200, log.takeDurable(nobody).mark().index());
+    assertEquals(200, log.takeDurable(nobody::send).mark().index());
     assertFalse(log.save(mark(100)), "a newer one is written");
     assertFalse(log.save(mark(200)), "it is written");
     assertTrue(log.save(mark(LAST)));
@@ -105,7 +105,7 @@ class LogWriterTest {
               LogWriterTest::unexpected);
       log = new LogWriter(agent, new MemberAgents.Waker());
       cores.leader.propose(EntryType.NORMAL, new byte[1]);
-      log.accept(cores.leader.ready(), cores.leader, PeerLink.Network.NONE.join(null));
+      log.accept(cores.leader.ready(), cores.leader, PeerLink.Network.NONE.join(null)::send);
     }
   }
 
@@ -116,7 +116,7 @@ class LogWriterTest {
     proposal.agent.write();
     assertEquals(List.of(), proposal.woken);
     assertTrue(proposal.log.endTurn(true), "it may have been missed");
-    assertEquals(1, proposal.log.takeDurable(nobody).entries().size());
+    assertEquals(1, proposal.log.takeDurable(nobody::send).entries().size());
     proposal.agent.onClose();
   }
 

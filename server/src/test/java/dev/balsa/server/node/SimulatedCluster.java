@@ -42,6 +42,8 @@ final class SimulatedCluster {
   /** The state's hash at each applied index, as the first member there had it. */
   private final TreeMap<Long, Long> hashes = new TreeMap<>();
 
+  private boolean hasOneHistory = true;
+
   SimulatedCluster(long seed, int size) {
     founders = size;
     random = new SplittableRandom(seed);
@@ -176,7 +178,7 @@ final class SimulatedCluster {
     }
     View view = machine.store.view();
     Long first = hashes.putIfAbsent(view.appliedIndex(), view.stateHash());
-    if (first != null) {
+    if (first != null && hasOneHistory) {
       assertEquals(
           first.longValue(),
           view.stateHash(),
@@ -213,6 +215,19 @@ final class SimulatedCluster {
     machines.add(machine);
     running.add(false);
     return machines.size() - 1;
+  }
+
+  /** Replaces a stopped founder by a machine with the same settings and an empty disk. */
+  void wipe(int i) {
+    List<MemberInfo> members = new ArrayList<>();
+    for (int each = 0; each < founders; each++) {
+      members.add(SimulatedMember.info(ids.get(each), "m" + each));
+    }
+    SimulatedMember machine =
+        new SimulatedMember(random.nextLong(), members.get(i), members, network.port());
+    machine.nodeConfig = machines.get(i).nodeConfig;
+    machines.set(i, machine);
+    hasOneHistory = false;
   }
 
   /** Crashes a machine; data that were not durable are lost. */
