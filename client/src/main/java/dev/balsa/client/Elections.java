@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * Leader elections among clients of the cluster. They use the key layout of etcd's election recipe,
- * so etcd's clients can take part. Thread-safe.
+ * so etcd's clients can take part. Each campaign is a candidate of its own, also under the same
+ * lease. Thread-safe.
  *
  * <pre>{@code
  * Leadership mine = client.elections().campaign("boss", lease, "10.0.0.7:8080").await();
@@ -46,10 +47,7 @@ public final class Elections {
     QueueTicket place = new QueueTicket(kv, watches, election, lease);
     return place.tie(
         (Reply<Leadership>)
-            place
-                .enter(proposal, true)
-                .thenApply(first -> new Leadership(kv, first))
-                .thenCompose(leader -> leader.proposed(proposal)));
+            place.enter(proposal, true).thenApply(first -> new Leadership(kv, first)));
   }
 
   /**

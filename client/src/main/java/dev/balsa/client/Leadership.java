@@ -65,20 +65,6 @@ public final class Leadership {
     return proclaim(Bytes.of(proposal));
   }
 
-  /**
-   * Makes sure that the key has this proposal: an earlier campaign under the same lease may have
-   * left another one.
-   */
-  Reply<Leadership> proposed(Bytes proposal) {
-    return (Reply<Leadership>)
-        kv.get(key())
-            .thenCompose(
-                found ->
-                    found.isPresent() && found.get().value().equals(proposal)
-                        ? Reply.of(this)
-                        : proclaim(proposal).thenApply(done -> this));
-  }
-
   /** Gives up the leadership. The lease stays alive. */
   public Reply<Void> resign() {
     return place.leave();

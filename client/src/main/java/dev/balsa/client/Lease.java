@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * A lease that the client keeps alive. {@link #lost()} reports its loss: when the server reports
  * it, or when the time granted by the last renewal is over, whichever comes first. So the owner
  * learns of it no later than the server deletes the keys, provided that both clocks run at about
- * the same speed. Thread-safe.
+ * the same speed. A lease is also lost when the cluster is restored from a backup. Thread-safe.
  *
  * <pre>{@code
  * Lease lease = client.leases().grant(Duration.ofSeconds(10)).await();
@@ -34,8 +34,9 @@ public final class Lease implements AutoCloseable {
   private final LeaseRenewer keeper;
   private final long id;
   private final long ttlSeconds;
+  private final long epoch;
   private final Reply<LeaseLostException> lost = new Reply<>();
-  private final QueueKeyRemovals queueKeys;
+  private final LeaseQueueKeys queueKeys;
   private final Map<Bytes, Bytes> put = new LinkedHashMap<>();
 
   // Guarded by this.
@@ -44,18 +45,24 @@ public final class Lease implements AutoCloseable {
   private boolean over;
   private ClientTimer.Alarm alarm = () -> {};
 
-  Lease(Leases leases, Kv kv, LeaseRenewer keeper, long id, long ttlSeconds) {
+  Lease(Leases leases, Kv kv, LeaseRenewer keeper, long id, long ttlSeconds, boolean granted) {
     this.leases = leases;
     this.kv = kv;
     this.keeper = keeper;
     this.id = id;
     this.ttlSeconds = ttlSeconds;
-    queueKeys = new QueueKeyRemovals(keeper.calls, lost);
+    epoch = keeper.calls.restores().epoch();
+    queueKeys = new LeaseQueueKeys(keeper.calls, lost, granted);
   }
 
-  /** Removes this lease's keys from the queues for locks and elections. */
-  QueueKeyRemovals queueKeys() {
+  /** This lease's keys in the queues for locks and elections. */
+  LeaseQueueKeys queueKeys() {
     return queueKeys;
+  }
+
+  /** The epoch of {@link RestoreDetector} in which this client began to keep the lease. */
+  long epoch() {
+    return epoch;
   }
 
   /** Returns the id, with which keys can be attached to the lease. */

@@ -51,7 +51,7 @@ public final class Leases {
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
         RetrySafety.IDEMPOTENT,
-        granted -> kept(granted.getID(), granted.getTTL(), granted.getTTL(), askedNanos),
+        granted -> kept(granted.getID(), granted.getTTL(), granted.getTTL(), askedNanos, true),
         Lease::detach);
   }
 
@@ -78,13 +78,13 @@ public final class Leases {
           if (left.getTTL() < 0) {
             throw new LeaseLostException("there is no lease " + Long.toHexString(id), null);
           }
-          return kept(id, left.getGrantedTTL(), left.getTTL(), askedNanos);
+          return kept(id, left.getGrantedTTL(), left.getTTL(), askedNanos, false);
         },
         Lease::detach);
   }
 
-  private Lease kept(long id, long ttlSeconds, long leftSeconds, long askedNanos) {
-    Lease lease = new Lease(this, kv, keeper, id, ttlSeconds);
+  private Lease kept(long id, long ttlSeconds, long leftSeconds, long askedNanos, boolean granted) {
+    Lease lease = new Lease(this, kv, keeper, id, ttlSeconds, granted);
     lease.begin(askedNanos, leftSeconds);
     return lease;
   }

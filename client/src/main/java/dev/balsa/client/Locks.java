@@ -10,6 +10,10 @@ import java.util.Optional;
  * <p>The lock {@code orders/7} is independent of the lock {@code orders}. Other clients of etcd
  * wait for both when they lock {@code orders}.
  *
+ * <p>To limit the wait, use {@code tryAcquire} or {@link Reply#await(Duration)}. After a timeout of
+ * {@code get(timeout, unit)} the client stays in the queue and later holds a lock that no code
+ * releases, unless you cancel the reply.
+ *
  * <p>A lock depends on a lease, so it can be lost while its owner still believes that it holds it,
  * for example after a long pause of the process. Therefore also protect the resource itself: in the
  * store, use {@link HeldLock#held()} as a condition of each transaction; elsewhere, pass {@link
@@ -50,7 +54,8 @@ public final class Locks {
 
   /**
    * Acquires a lock under an existing lease, waiting for it if necessary. The lock is lost when the
-   * lease ends. A lease can hold the same lock only once.
+   * lease ends. Locks are not reentrant: a second acquisition under the same lease waits like any
+   * other.
    */
   public Reply<HeldLock> acquire(String name, Lease lease) {
     return lock(name).acquire(lease);

@@ -87,7 +87,7 @@ public final class NamedLock {
 
   /**
    * Acquires the lock under an existing lease, waiting for it if necessary. The lock is lost when
-   * the lease ends. A lease can hold it only once.
+   * the lease ends. A second acquisition under the same lease waits like any other.
    */
   public Reply<HeldLock> acquire(Lease lease) {
     QueueTicket place = queued(lease);

@@ -3,13 +3,19 @@ package dev.balsa.client;
 import dev.balsa.client.Get.SortBy;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A client's place in a queue of keys, where it waits until it may hold a lock or become leader.
  * Each client puts a key {@code <name>/<lease id in hex>} under a lease; the oldest key is first. A
  * {@link QueuePolicy} decides which clients may proceed: the first one, several, or all readers.
  * The key layout is that of etcd's recipes, so etcd's clients can wait in the same queue.
+ *
+ * <p>Each ticket has a key of its own. If another ticket or client may use the same lease in this
+ * queue, a random suffix is added to the key. Other clients order keys by revision, whatever their
+ * names.
  */
 final class QueueTicket {
 
@@ -18,18 +24,15 @@ final class QueueTicket {
   private final Kv kv;
   private final Watches watches;
   private final Bytes prefix;
-  private final Bytes key;
   private final Lease lease;
   private final QueuePolicy rule;
   private final Reply<QueueTicket> first = new Reply<>();
+  private volatile Bytes key;
   private Bytes value;
-  private long createRevision;
+  private volatile long createRevision;
 
-  /**
-   * Whether the key existed already: from this attempt, or from an earlier one that is being
-   * removed.
-   */
-  private boolean found;
+  /** Whether a request whose response was lost may have created the key. */
+  private volatile boolean outcomeUnknown;
 
   /** Done when the latest request to take a place has been answered; null if there was none. */
   private volatile CompletableFuture<Void> answered;
@@ -47,7 +50,15 @@ final class QueueTicket {
     this.watches = watches;
     this.lease = lease;
     prefix = Bytes.of(name + "/");
-    key = prefix.plus(Long.toHexString(lease.id()));
+    key = plainKey();
+  }
+
+  private Bytes plainKey() {
+    return prefix.plus(Long.toHexString(lease.id()));
+  }
+
+  private Bytes uniqueKey() {
+    return plainKey().plus("-" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
   }
 
   Bytes key() {
@@ -85,7 +96,7 @@ final class QueueTicket {
           CompletableFuture.anyOf(lease.lost(), first)
               .whenComplete((reason, ended) -> leaseEnded(reason));
     }
-    var unusedPlace = lease.queueKeys().finished(key).thenRun(() -> takePlace(wait));
+    var unusedPlace = lease.queueKeys().finished(prefix).thenRun(() -> takePlace(wait));
     return first;
   }
 
@@ -105,29 +116,55 @@ final class QueueTicket {
       answer.complete(null);
       return;
     }
-    // Idempotent: the second time, the key is found.
-    Txn enter =
+    boolean plain = lease.queueKeys().reservePlainKey(prefix, this);
+    if (!plain) {
+      key = uniqueKey();
+    }
+    createKey(
+        !plain,
+        failure -> {
+          answer.complete(null);
+          if (failure != null) {
+            fail(ofTheLease(failure));
+          } else {
+            look(wait);
+          }
+        });
+  }
+
+  /**
+   * @param ownIfFound whether an existing key can only be from an earlier attempt of this ticket
+   * @param then receives the failure, or null
+   */
+  private void createKey(boolean ownIfFound, Consumer<Throwable> then) {
+    Txn create =
         Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
             .then(Put.of(key, value).withLease(lease))
-            .orElse(Get.key(key))
-            .idempotent();
-    var unusedEntry =
-        kv.commit(enter)
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure != null) {
-                    answer.complete(null);
-                    fail(ofTheLease(failure));
-                  } else {
-                    found = !result.succeeded();
-                    createRevision =
-                        result.succeeded()
-                            ? result.revision()
-                            : result.get(0).first().orElseThrow().createRevision();
-                    answer.complete(null);
-                    look(wait);
-                  }
-                });
+            .orElse(Get.key(key));
+    var unused =
+        kv.commit(ownIfFound ? create.idempotent() : create)
+            .whenComplete((result, failure) -> created(result, failure, ownIfFound, then));
+  }
+
+  private void created(
+      TxnResult result, Throwable failure, boolean ownIfFound, Consumer<Throwable> then) {
+    if (failure instanceof OutcomeUnknownException) {
+      outcomeUnknown = true;
+    }
+    if (failure instanceof OutcomeUnknownException && !ownIfFound) {
+      createKey(true, then);
+    } else if (failure != null) {
+      then.accept(failure);
+    } else if (result.succeeded() || ownIfFound) {
+      createRevision =
+          result.succeeded()
+              ? result.revision()
+              : result.get(0).first().orElseThrow().createRevision();
+      then.accept(null);
+    } else { // another client uses the lease in this queue
+      key = uniqueKey();
+      createKey(true, then);
+    }
   }
 
   /** Translates a missing lease: the server may know of the loss before the client reports it. */
@@ -189,9 +226,7 @@ final class QueueTicket {
     Optional<KeyValue> mine = result.get(0).first();
     Optional<Watch> awaited = rule.awaited(before, prefix);
     boolean kept = mine.isPresent() && mine.get().createRevision() == createRevision;
-    if (!kept && found && !first.isDone()) {
-      takePlace(wait); // the key belonged to an earlier attempt and has been removed since
-    } else if (!kept) {
+    if (!kept) {
       fail(new LeaseLostException("the key " + key + " is gone", null));
     } else if (awaited.isEmpty()) {
       first.complete(this);
@@ -274,7 +309,11 @@ final class QueueTicket {
     CompletableFuture<Void> asked = answered;
     return asked == null
         ? Reply.of(null)
-        : lease.queueKeys().remove(key, asked, () -> kv.commit(removal()));
+        : lease.queueKeys().remove(prefix, this, asked, this::removeKey);
+  }
+
+  private Reply<?> removeKey() {
+    return createRevision > 0 || outcomeUnknown ? kv.commit(removal()) : Reply.of(null);
   }
 
   private Txn removal() {

@@ -92,12 +92,14 @@ class LockElectionTest extends OnEachServer {
     Lease theirs = lease();
     HeldLock held = client.locks().acquire("job", mine).await();
     Bytes leaving = Bytes.of("job/" + Long.toHexString(theirs.id()));
-    client.kv().put(Put.of(leaving, Bytes.EMPTY).withLease(theirs)).await();
+    long earlier =
+        client.kv().put(Put.of(leaving, Bytes.EMPTY).withLease(theirs)).await().revision();
     Reply<HeldLock> back = client.locks().acquire("job", theirs);
     assertThrows(TimeoutException.class, () -> back.get(200, TimeUnit.MILLISECONDS));
-    long left = client.kv().delete(Delete.key(leaving)).await().revision();
+    client.kv().delete(Delete.key(leaving)).await();
     held.unlock().await();
-    assertTrue(back.await(PATIENCE).fence() > left);
+    assertTrue(back.await(PATIENCE).fence() > earlier);
+    assertTrue(client.kv().get(back.await().key()).await().isPresent());
     mine.close();
     theirs.close();
   }
