@@ -45,6 +45,8 @@ public final class BalsaClient implements AutoCloseable {
     KeyPrefix keys = new KeyPrefix(settings.namespace());
     watchStreams = new WatchStreamPool(calls);
     leaseKeeper = new LeaseRenewer(calls);
+    calls.restores().onRestore(leaseKeeper::restored);
+    calls.restores().onRestore(watchStreams::restored);
     kv = new Kv(calls, keys);
     watches = new Watches(watchStreams, keys);
     leases = new Leases(calls, keys, kv, leaseKeeper);
@@ -129,6 +131,14 @@ public final class BalsaClient implements AutoCloseable {
   /** Fetches the member list now and replaces the endpoints with the members' client URLs. */
   public Reply<List<String>> syncMembers() {
     return memberSync.sync();
+  }
+
+  /**
+   * Returns how often this client has found its cluster restored from a backup or replaced. When
+   * the number changes, revisions and fencing tokens from before cannot be compared with new ones.
+   */
+  public long restoresDetected() {
+    return calls.restores().epoch();
   }
 
   /** Returns the current endpoints. */

@@ -20,6 +20,7 @@ final class ClientRuntime {
   private final DeadlineMonitor deadlines;
   private final EndpointPool endpoints;
   private final TokenCache tokens;
+  private final RestoreDetector restores = new RestoreDetector(this);
   private final RequestQueue requestQueue;
   private final Set<Pause> pauses = ConcurrentHashMap.newKeySet();
   private final Executor executor;
@@ -33,7 +34,13 @@ final class ClientRuntime {
     executor = own == null ? settings.executor().get() : own;
     requestQueue = new RequestQueue(settings.refuseWhenBusy());
     tokens = new TokenCache(this, settings.user(), settings.password());
-    endpoints = new EndpointPool(settings, timer);
+    endpoints = new EndpointPool(settings, timer, this::reconnected);
+  }
+
+  /** While no server could be reached, the cluster may have been restored from a backup. */
+  private void reconnected() {
+    restores.contactLost();
+    tokens.doubt();
   }
 
   /** Sends a request to any server. */
@@ -87,6 +94,14 @@ final class ClientRuntime {
     return new RetryingCall<>(this, method, request, safety, result, timeout, target, true).begin();
   }
 
+  /** Sends a read of the client's own to one server, bypassing the request queue. */
+  <Q, A> Reply<A> internalRead(Endpoint target, MethodDescriptor<Q, A> method, Q request) {
+    Duration timeout = settings.requestTimeout();
+    return new RetryingCall<>(
+            this, method, request, RetrySafety.READ, Function.<A>identity(), timeout, target, true)
+        .begin();
+  }
+
   /** Sends a request without an auth token. */
   <Q, A> Reply<A> anonymous(MethodDescriptor<Q, A> method, Q request) {
     return new RetryingCall<>(
@@ -115,6 +130,10 @@ final class ClientRuntime {
 
   EndpointPool endpoints() {
     return endpoints;
+  }
+
+  RestoreDetector restores() {
+    return restores;
   }
 
   TokenCache tokens() {

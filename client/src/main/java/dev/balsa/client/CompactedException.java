@@ -1,7 +1,8 @@
 package dev.balsa.client;
 
 /** Thrown when the requested revision has been compacted. */
-public final class CompactedException extends InvalidRequestException {
+public sealed class CompactedException extends InvalidRequestException
+    permits ClusterRestoredException {
 
   private static final long serialVersionUID = 1L;
 

@@ -29,6 +29,7 @@ final class EndpointPool {
   private final ClientSettings settings;
   private final ChannelBuilder channels;
   private final ClientTimer timer;
+  private final Runnable onReconnect;
   private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
   private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
@@ -37,7 +38,15 @@ final class EndpointPool {
   private volatile Endpoint[] ready = {};
   private volatile boolean closed;
 
-  EndpointPool(ClientSettings settings, ClientTimer timer) {
+  /** Whether a server was connected at some time. Guarded by this. */
+  private boolean wasConnected;
+
+  /**
+   * @param onReconnect runs when a server is connected after all connections were lost, before any
+   *     request is sent to it
+   */
+  EndpointPool(ClientSettings settings, ClientTimer timer, Runnable onReconnect) {
+    this.onReconnect = onReconnect;
     this.settings = settings;
     this.timer = timer;
     channels = new ChannelBuilder(settings);
@@ -193,7 +202,12 @@ final class EndpointPool {
 
   private void changed() {
     synchronized (this) {
-      ready = Arrays.stream(all).filter(Endpoint::isReady).toArray(Endpoint[]::new);
+      Endpoint[] now = Arrays.stream(all).filter(Endpoint::isReady).toArray(Endpoint[]::new);
+      if (wasConnected && ready.length == 0 && now.length > 0) {
+        onReconnect.run();
+      }
+      wasConnected |= now.length > 0;
+      ready = now;
     }
     if (ready.length > 0) {
       wakeAll();

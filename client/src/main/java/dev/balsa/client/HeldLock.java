@@ -28,7 +28,10 @@ public final class HeldLock implements AutoCloseable {
     return place.key();
   }
 
-  /** Returns the fencing token: a number that is greater for every later owner of the lock. */
+  /**
+   * Returns the fencing token: a number that is greater for every later owner of the lock, unless
+   * the cluster is restored from a backup without {@code --bump-revision}.
+   */
   public long fence() {
     return place.createRevision();
   }

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.LeaseKeepAliveResponse;
@@ -8,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A {@code LeaseKeepAlive} stream. The server answers renewals in order, and ends the stream with
@@ -18,9 +20,13 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   private final LeaseRenewer keeper;
   private final Endpoint endpoint;
   private final String token;
+  private final RestoreDetector.Position opened;
   private final Deque<Asked> asked = new ArrayDeque<>();
   private ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
   private boolean over;
+
+  /** Whether the check for a restore is running or has succeeded. */
+  private final AtomicBoolean checked = new AtomicBoolean();
 
   private record Asked(Lease lease, long nanos) {}
 
@@ -28,6 +34,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     this.keeper = keeper;
     this.endpoint = endpoint;
     this.token = token;
+    opened = keeper.calls.restores().position();
   }
 
   void open() {
@@ -75,6 +82,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   @Override
   public void onMessage(LeaseKeepAliveResponse response) {
     endpoint.responseReceived();
+    checkForRestore(response);
     Asked first;
     synchronized (keeper) {
       first = over ? null : asked.poll();
@@ -84,6 +92,19 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
       first.lease().renewed(first.nanos(), response.getTTL());
     }
     call.request(1);
+  }
+
+  /** Renewals do not wait for the check, so that a lagging member costs no lease. */
+  private void checkForRestore(LeaseKeepAliveResponse response) {
+    if (checked.compareAndSet(false, true)) {
+      ByteString anyKey = keeper.calls.settings().namespace().plus("/").toByteString();
+      var unused =
+          keeper
+              .calls
+              .restores()
+              .verify(endpoint, opened, response.getHeader(), anyKey)
+              .whenComplete((done, failure) -> checked.set(failure == null));
+    }
   }
 
   @Override

@@ -66,6 +66,11 @@ final class LeaseRenewer extends StreamOpener {
   }
 
   @Override
+  String token() {
+    return calls.tokens().currentOrDoubted();
+  }
+
+  @Override
   Endpoint select(Endpoint avoid) {
     return calls.endpoints().pick(avoid);
   }
@@ -104,6 +109,22 @@ final class LeaseRenewer extends StreamOpener {
       ended.endpoint().penalize();
     }
     reopen();
+  }
+
+  /**
+   * Gives up the leases from before a restore. Even one that is in the backup may have lost keys,
+   * or regained those of locks that were released.
+   */
+  void restored(RestoreDetector.Restore restore) {
+    List<Lease> earlier;
+    synchronized (this) {
+      earlier = leases.stream().filter(each -> each.epoch() < restore.epoch()).toList();
+      if (stream != null) {
+        stream.abandon("the cluster was restored");
+        stream = null;
+      }
+    }
+    earlier.forEach(each -> each.lose(restore.reason().getMessage(), restore.reason()));
   }
 
   void close() {

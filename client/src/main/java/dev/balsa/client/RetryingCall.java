@@ -148,7 +148,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       timeIsUp();
     } else {
       Endpoint endpoint = target != null ? target : pick();
-      String token = withToken ? calls.tokens().current() : "";
+      String token = withToken ? token() : "";
       if (endpoint == null) {
         waitForConnection(leftNanos);
       } else if (token == null) {
@@ -158,6 +158,14 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         current.start();
       }
     }
+  }
+
+  private String token() {
+    return isSerializable() ? calls.tokens().currentOrDoubted() : calls.tokens().current();
+  }
+
+  private boolean isSerializable() {
+    return request instanceof RangeRequest range && range.getSerializable();
   }
 
   private Endpoint pick() {
@@ -270,9 +278,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
    * attempt asks for that: during an election, the next member keeps the request until it ends.
    */
   private boolean canGoElsewhere() {
-    return target == null
-        && calls.endpoints().size() > 1
-        && !(request instanceof RangeRequest range && range.getSerializable());
+    return target == null && calls.endpoints().size() > 1 && !isSerializable();
   }
 
   /** Retries immediately while there are servers that were not tried yet, then with backoff. */
@@ -294,6 +300,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
     private final Endpoint endpoint;
     private final String token;
+    private final RestoreDetector.Position before = calls.restores().position();
 
     /**
      * Null until the request is sent completely, because gRPC throws if a message is sent on a
@@ -370,6 +377,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       endpoint.requestDone();
       if (status.isOk() && answer != null) {
         endpoint.responseReceived();
+        ResponseFacts facts = ResponseFacts.of(request, answer);
+        if (facts != null) {
+          calls.restores().observe(before, facts);
+        }
         succeed(answer);
       } else {
         settle(this, expired && status.getCode() == Status.Code.CANCELLED ? LATE : status);

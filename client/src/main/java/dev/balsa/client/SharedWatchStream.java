@@ -1,6 +1,8 @@
 package dev.balsa.client;
 
+import com.google.protobuf.ByteString;
 import dev.balsa.api.WatchCancelRequest;
+import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
@@ -32,7 +34,10 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private final long openedNanos = System.nanoTime();
   private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
   private final Deque<Long> creating = new ArrayDeque<>();
+  private final RestoreDetector restores;
+  private final RestoreDetector.Position opened;
   private ClientCall<WatchRequest, WatchResponse> call;
+  private ByteString firstKey = ByteString.EMPTY;
   private long lastId;
   private boolean heard;
   private boolean over;
@@ -41,6 +46,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     this.streams = streams;
     this.endpoint = endpoint;
     this.token = token;
+    restores = streams.calls.restores();
+    opened = restores.position();
   }
 
   void open(boolean requireLeader) {
@@ -70,6 +77,10 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     return token;
   }
 
+  long epoch() {
+    return opened.epoch();
+  }
+
   /** Whether the stream has worked for a while. */
   boolean wasGood() {
     return heard && System.nanoTime() - openedNanos > WatchStreamPool.GOOD_NANOS;
@@ -80,7 +91,11 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     watchers.put(id, watcher);
     creating.add(id);
     watcher.placedOn(this, id);
-    call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watcher.createRequest(id)).build());
+    WatchCreateRequest request = watcher.createRequest(id);
+    if (id == 1) {
+      firstKey = request.getKey();
+    }
+    call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
   }
 
   /** Cancels a watch, and the stream if that was its last one. */
@@ -112,11 +127,47 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   @Override
   public void onMessage(WatchResponse response) {
     endpoint.responseReceived();
+    boolean first;
+    ByteString key;
     synchronized (streams) {
-      if (over) {
+      first = !heard;
+      heard = true;
+      key = firstKey;
+    }
+    if (first) {
+      // No further response is requested meanwhile, so no event of another history is delivered.
+      var unused =
+          restores
+              .verify(endpoint, opened, response.getHeader(), key)
+              .whenComplete((done, failure) -> verified(response, Reply.reason(failure)));
+    } else {
+      handle(response);
+    }
+  }
+
+  private void verified(WatchResponse first, Throwable failure) {
+    if (failure == null) {
+      handle(first);
+      return;
+    }
+    synchronized (streams) {
+      if (!over) {
+        String text = endpoint.name() + " has not caught up: " + failure.getMessage();
+        abandon(text);
+        streams.lost(
+            this,
+            new RetryDecision(
+                RetryDecision.Advice.ELSEWHERE, new UnavailableException(text, failure)));
+      }
+    }
+  }
+
+  private void handle(WatchResponse response) {
+    restores.observe(opened, ResponseFacts.of(response));
+    synchronized (streams) {
+      if (over || epoch() != restores.epoch()) { // then the pool is about to replace this stream
         return;
       }
-      heard = true;
       if (response.getCreated()) {
         created(response);
       } else if (response.getCanceled()) {

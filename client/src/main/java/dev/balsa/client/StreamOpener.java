@@ -37,6 +37,11 @@ abstract class StreamOpener {
   /** Opens a stream. */
   abstract void open(Endpoint endpoint, String token);
 
+  /** Returns the token for a new stream; null if a login is needed first. */
+  String token() {
+    return calls.tokens().current();
+  }
+
   /** Whether a failed login is final, and was reported; otherwise it is tried again. */
   boolean givesUp(Throwable loginFailure) {
     return false;
@@ -49,7 +54,7 @@ abstract class StreamOpener {
     }
     opening = true;
     Endpoint endpoint = select(failed);
-    String token = calls.tokens().current();
+    String token = token();
     if (endpoint == null) {
       if (!calls.endpoints().whenReady(PATIENCE_NANOS, this::retry, this::retry)) {
         retryLater();
@@ -102,6 +107,7 @@ abstract class StreamOpener {
   final void failedOn(Endpoint endpoint) {
     failures++;
     failed = endpoint;
+    calls.restores().contactLost();
   }
 
   /** Opens the next stream after a loss: at once after the first, later after further ones. */

@@ -5,6 +5,7 @@ import dev.balsa.api.AuthenticateRequest;
 import io.grpc.Metadata;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /**
  * Caches the auth token. The client logs in when a request first needs the token, and again when a
@@ -15,12 +16,16 @@ final class TokenCache {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
   private static final String SWITCHED_OFF = "etcdserver: authentication is not enabled";
+  private static final Pattern SIMPLE_TOKEN = Pattern.compile("[A-Za-z]+\\.[0-9]+");
 
   private final ClientRuntime calls;
   private final Optional<String> user;
   private final String password;
   private volatile String token;
   private Reply<String> fetching;
+
+  /** A token that is probably still valid, until the next login replaces it; else null. */
+  private volatile String doubted;
 
   TokenCache(ClientRuntime calls, Optional<String> user, String password) {
     this.calls = calls;
@@ -38,6 +43,31 @@ final class TokenCache {
     return user.isPresent() ? token : "";
   }
 
+  /**
+   * Like {@link #current}, for requests that must not wait for a login because that needs a quorum.
+   */
+  String currentOrDoubted() {
+    String known = current();
+    String fallback = doubted;
+    if (known != null || fallback == null) {
+      return known;
+    }
+    logIn((fresh, failure) -> {});
+    return fallback;
+  }
+
+  /**
+   * Makes the next request log in again, because the cluster may have been restored. A simple token
+   * names an index of the log, and a server whose log is shorter waits for that index instead of
+   * rejecting the token.
+   */
+  synchronized void doubt() {
+    if (token != null && SIMPLE_TOKEN.matcher(token).matches()) {
+      doubted = token;
+      token = null;
+    }
+  }
+
   static void addToken(Metadata headers, String token) {
     if (!token.isEmpty()) {
       headers.put(TOKEN, token);
@@ -48,6 +78,9 @@ final class TokenCache {
   synchronized void refused(String used) {
     if (used.equals(token)) {
       token = null;
+    }
+    if (used.equals(doubted)) {
+      doubted = null;
     }
   }
 
@@ -89,6 +122,7 @@ final class TokenCache {
                   synchronized (this) {
                     fetching = null;
                     token = off ? "" : failure == null ? response.getToken() : null;
+                    doubted = token == null ? doubted : null;
                   }
                   if (failure == null || off) {
                     fetched.complete(off ? "" : response.getToken());

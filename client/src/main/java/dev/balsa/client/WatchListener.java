@@ -31,8 +31,9 @@ public interface WatchListener {
    * Called when the watch has ended for another reason than {@link Watcher#close}. It is the last
    * call.
    *
-   * @param reason {@link CompactedException} if the next events have been compacted; read the keys
-   *     again and watch from the read's revision plus one
+   * @param reason {@link CompactedException} if the next events have been compacted, or its
+   *     subclass {@link ClusterRestoredException}; read the keys again and watch from the read's
+   *     revision plus one
    */
   default void onEnd(RuntimeException reason) {}
 }

@@ -31,6 +31,9 @@ final class WatchStreamPool extends StreamOpener {
   private final Set<Watcher> all = new LinkedHashSet<>();
   private boolean closed;
 
+  /** The epoch of {@link RestoreDetector} whose earlier watches and streams have been ended. */
+  private long epoch;
+
   WatchStreamPool(ClientRuntime calls) {
     super(calls, new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000)));
   }
@@ -93,6 +96,9 @@ final class WatchStreamPool extends StreamOpener {
   @Override
   void open(Endpoint endpoint, String token) {
     SharedWatchStream stream = new SharedWatchStream(this, endpoint, token);
+    if (stream.epoch() != epoch) { // restored() is about to be called
+      return;
+    }
     streams.add(stream);
     stream.open(calls.settings().requireLeader());
     while (!stream.isOver() && !unassigned.isEmpty() && stream.size() < WATCHES_A_STREAM_MAX) {
@@ -117,6 +123,19 @@ final class WatchStreamPool extends StreamOpener {
         avoid(null);
       }
     }
+    openIfNeeded();
+  }
+
+  /** Ends the watches from before a restore, and starts the others on a new stream. */
+  synchronized void restored(RestoreDetector.Restore restore) {
+    epoch = restore.epoch();
+    for (SharedWatchStream each : List.copyOf(streams)) {
+      streams.remove(each);
+      each.watchers().forEach(Watcher::moved);
+      unassigned.addAll(each.watchers());
+      each.abandon("the cluster was restored");
+    }
+    List.copyOf(all).forEach(each -> each.restored(restore));
     openIfNeeded();
   }
 

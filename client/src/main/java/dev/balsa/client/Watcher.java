@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * A running watch. It delivers every change exactly once and in order, even if connections or
- * servers fail, until {@link #close} or until the history that it needs next is compacted.
- * Thread-safe.
+ * servers fail, until {@link #close}, until the history that it needs next is compacted, or until
+ * the cluster is restored from a backup. Thread-safe.
  *
  * <pre>{@code
  * try (Watcher watcher = client.watches().listen(Watch.key("leader"), this::show)) {
@@ -47,6 +47,7 @@ public final class Watcher implements AutoCloseable {
   private boolean over;
   private boolean disconnected;
   private long nextRevision;
+  private long epoch;
   private final List<Event> held = new ArrayList<>();
 
   /**
@@ -77,6 +78,7 @@ public final class Watcher implements AutoCloseable {
     this.listener = listener;
     this.demand = demand;
     nextRevision = watch.request().getStartRevision();
+    epoch = streams.calls.restores().epoch();
   }
 
   /**
@@ -148,6 +150,14 @@ public final class Watcher implements AutoCloseable {
     stream = newStream;
     id = newId;
     held.clear();
+  }
+
+  /** Ends this watch if its revision belongs to the history before a restore. */
+  void restored(RestoreDetector.Restore restore) {
+    if (epoch < restore.epoch() && nextRevision > 1) {
+      end(restore.reason());
+    }
+    epoch = Math.max(epoch, restore.epoch());
   }
 
   boolean isOver() {

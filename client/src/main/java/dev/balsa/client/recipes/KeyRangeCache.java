@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A local cache of a range of keys, which is loaded once and then kept up to date by a watch. It
- * always shows the range as of one revision, and never goes back to an earlier one. Thread-safe.
+ * always shows the range as of one revision, and goes back to an earlier one only if the cluster is
+ * restored from a backup. Thread-safe.
  *
  * <pre>{@code
  * try (KeyRangeCache config = KeyRangeCache.follow(client, KeyRange.prefix("config/"))) {
@@ -36,8 +37,8 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  *
  * <p>When the connection is lost, the cache keeps its content and catches up afterwards. If the
- * history that it needs for that has been compacted, it loads the range again and reports the
- * differences to listeners.
+ * history that it needs for that has been compacted, or the cluster was restored, it loads the
+ * range again and reports the differences to listeners.
  */
 public final class KeyRangeCache implements AutoCloseable {
 
@@ -62,6 +63,7 @@ public final class KeyRangeCache implements AutoCloseable {
   /** The revision up to which all changes have been reported to listeners. */
   private long told;
 
+  private long restoresAtLoad;
   private Watcher watcher;
   private boolean closed;
 
@@ -168,6 +170,9 @@ public final class KeyRangeCache implements AutoCloseable {
   }
 
   private void load() {
+    synchronized (this) {
+      restoresAtLoad = client.restoresDetected();
+    }
     loadPage(range, 0, new TreeMap<>());
   }
 
@@ -185,7 +190,8 @@ public final class KeyRangeCache implements AutoCloseable {
                         | Error e) { // thrown by a listener, or because the client is closed
                       end(e);
                     }
-                  } else if (failure instanceof CompactedException) {
+                  } else if (failure instanceof CompactedException
+                      || (at > 0 && isFuture(failure))) {
                     load();
                   } else if (isReloading() && isTemporary(failure)) {
                     CompletableFuture.delayedExecutor(
@@ -195,6 +201,16 @@ public final class KeyRangeCache implements AutoCloseable {
                     end(failure);
                   }
                 });
+  }
+
+  /** Whether the revision of the first page no longer exists, because of a restore. */
+  private static boolean isFuture(Throwable failure) {
+    return "etcdserver: mvcc: required revision is a future revision".equals(failure.getMessage());
+  }
+
+  /** Whether what was loaded may be from before a restore, which a new watch cannot notice. */
+  private synchronized boolean isLoadOutdated() {
+    return restoresAtLoad != client.restoresDetected();
   }
 
   /** Whether the cache has been loaded before, and still has its content. */
@@ -212,6 +228,8 @@ public final class KeyRangeCache implements AutoCloseable {
     if (page.more()) {
       Bytes next = loaded.lastKey().plus(Bytes.of(new byte[1]));
       loadPage(KeyRange.between(next, rest.end()), at, loaded);
+    } else if (isLoadOutdated()) {
+      load();
     } else {
       become(loaded, at);
       watch(at + 1);
@@ -237,6 +255,8 @@ public final class KeyRangeCache implements AutoCloseable {
             });
         content.clear();
         content.putAll(loaded);
+        revision = at; // lower than before after a restore
+        told = Math.min(told, at - 1);
       }
       shown(at, changes);
     }
@@ -313,11 +333,16 @@ public final class KeyRangeCache implements AutoCloseable {
           }
         };
     synchronized (this) {
-      if (!closed) {
+      if (closed) {
+        return;
+      }
+      if (!isLoadOutdated()) {
         watcher =
             client.watches().listen(Watch.range(range).fromRevision(from).withProgress(), follower);
+        return;
       }
     }
+    load();
   }
 
   /** Ends the cache, because the listener that failed has missed a change. */

@@ -2,6 +2,7 @@ package dev.balsa.tools.mirror;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
+import dev.balsa.client.ClusterRestoredException;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.Get;
 import dev.balsa.client.Header;
@@ -50,6 +51,13 @@ public final class Mirror {
           new ChangeReplicator(source, destination, plan, patience, watcher).run();
         }
         return;
+      } catch (ClusterRestoredException e) {
+        // Copying again would delete what the destination has and the source has lost.
+        throw new MirrorException(
+            "source: "
+                + e.getMessage()
+                + ". To begin anew delete the key "
+                + plan.positionKey().utf8());
       } catch (CompactedException e) {
         if (plan.firstRevision() > 0) {
           throw new MirrorException(

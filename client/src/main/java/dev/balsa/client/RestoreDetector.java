@@ -1,0 +1,175 @@
+package dev.balsa.client;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.RangeResponse;
+import dev.balsa.api.ResponseHeader;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Detects that the cluster was restored from a backup or replaced. Thread-safe.
+ *
+ * <p>Three things prove that, and a lagging member causes none of them: another cluster ID; a
+ * linearizable response with a lower revision than the client had seen before it sent the request;
+ * and a key whose state at some revision differs from what the client saw there. The last one finds
+ * a restored cluster that has already passed the client's revision.
+ *
+ * <p>Each detection starts a new epoch. Watches and leases belong to the epoch in which they began.
+ */
+final class RestoreDetector {
+
+  private final ClientRuntime calls;
+  private final List<Consumer<Restore>> listeners = new CopyOnWriteArrayList<>();
+
+  // Written under the monitor.
+  private volatile Position position = new Position(0, 0, 0);
+  private KeyState latest;
+
+  /** The latest state from before a loss of contact, until a server has confirmed it. */
+  private KeyState unconfirmed;
+
+  /**
+   * What the client has seen so far.
+   *
+   * @param epoch the number of restores detected
+   * @param clusterId 0 if not known yet
+   * @param revision the highest one in this epoch
+   */
+  record Position(long epoch, long clusterId, long revision) {}
+
+  /**
+   * A detected restore.
+   *
+   * @param epoch the epoch that it starts
+   */
+  record Restore(long epoch, ClusterRestoredException reason) {}
+
+  RestoreDetector(ClientRuntime calls) {
+    this.calls = calls;
+  }
+
+  /** Adds a listener, which is called on the timer's thread. */
+  void onRestore(Consumer<Restore> listener) {
+    listeners.add(listener);
+  }
+
+  Position position() {
+    return position;
+  }
+
+  long epoch() {
+    return position.epoch();
+  }
+
+  /**
+   * Takes note of a response.
+   *
+   * @param before the position when the request was sent
+   */
+  synchronized void observe(Position before, ResponseFacts facts) {
+    ResponseHeader header = facts.header();
+    if (before.epoch() != epoch() || header.getClusterId() == 0) {
+      return;
+    }
+    if (position.clusterId() != 0 && position.clusterId() != header.getClusterId()) {
+      restored(
+          "the cluster ID has changed from %x to %x"
+              .formatted(position.clusterId(), header.getClusterId()));
+    } else if (facts.linearizable() && isBehind(header, before)) {
+      restored("the revision went back from " + before.revision() + " to " + header.getRevision());
+    }
+    if (position.clusterId() == 0 || header.getRevision() > position.revision()) {
+      position = new Position(epoch(), header.getClusterId(), header.getRevision());
+    }
+    KeyState state = facts.latest();
+    if (state != null && (latest == null || state.revision() > latest.revision())) {
+      latest = state;
+    }
+  }
+
+  private static boolean isBehind(ResponseHeader header, Position seen) {
+    return header.getRevision() > 0 && header.getRevision() < seen.revision();
+  }
+
+  /** Notes that a restore may have happened, so that the next stream checks for it. */
+  synchronized void contactLost() {
+    if (unconfirmed == null) {
+      unconfirmed = latest;
+    }
+  }
+
+  /**
+   * Checks whether a server that has answered on a new stream continues the history that the client
+   * knows. If it does not, a new epoch has begun when the result completes. The result is complete
+   * at once unless there is a doubt, and fails if the server could not resolve the doubt for now.
+   *
+   * @param before the position when the stream was opened
+   * @param readable a key to read if the client has not read any yet
+   */
+  CompletableFuture<Void> verify(
+      Endpoint server, Position before, ResponseHeader header, ByteString readable) {
+    KeyState expected;
+    ByteString key;
+    synchronized (this) {
+      observe(before, new ResponseFacts(header, false, null));
+      if (before.epoch() != epoch()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      expected = unconfirmed;
+      key = latest == null ? readable : latest.key();
+    }
+    // Only a linearizable read tells a lagging member from a restored one; observe() judges it.
+    CompletableFuture<?> caughtUp =
+        isBehind(header, before)
+            ? read(server, RangeRequest.newBuilder().setKey(key).setCountOnly(true).build())
+            : CompletableFuture.completedFuture(null);
+    return caughtUp.thenCompose(
+        done ->
+            expected == null || before.epoch() != epoch()
+                ? CompletableFuture.completedFuture(null)
+                : read(server, expected.request())
+                    .thenAccept(found -> compare(before, expected, found)));
+  }
+
+  /** The result is null if the read is impossible, such as after a compaction. */
+  private CompletableFuture<RangeResponse> read(Endpoint server, RangeRequest request) {
+    return calls
+        .internalRead(server, KVGrpc.getRangeMethod(), request)
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof InvalidRequestException || failure instanceof NotAllowedException
+                    ? Reply.of(null)
+                    : Reply.failed(failure));
+  }
+
+  private synchronized void compare(Position before, KeyState expected, RangeResponse found) {
+    if (before.epoch() != epoch()) {
+      return;
+    }
+    if (found != null && !expected.matches(found)) {
+      restored("revision " + expected.revision() + " is not the one that this client saw");
+    } else if (expected.equals(unconfirmed)) {
+      unconfirmed = null;
+    }
+  }
+
+  private void restored(String evidence) {
+    position = new Position(epoch() + 1, 0, 0);
+    latest = null;
+    unconfirmed = null;
+    String text = "the cluster was restored from a backup or replaced: " + evidence;
+    Restore restore = new Restore(epoch(), new ClusterRestoredException(text, null));
+    calls
+        .timer()
+        .execute(
+            () -> {
+              listeners.forEach(each -> each.accept(restore));
+              System.getLogger(RestoreDetector.class.getName())
+                  .log(System.Logger.Level.WARNING, text);
+            });
+  }
+}

@@ -1,0 +1,217 @@
+package dev.balsa.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.api.LeaseGrpc;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.ClusterRestoredException;
+import dev.balsa.client.Get;
+import dev.balsa.client.HeldLock;
+import dev.balsa.client.KeyRange;
+import dev.balsa.client.Lease;
+import dev.balsa.client.Put;
+import dev.balsa.client.Watch;
+import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.EmbeddedMember;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A client drops what it remembers when its cluster is restored from a backup. Here a second
+ * cluster with the same ID and the same first writes stands for the restored one.
+ */
+class RestoredClusterTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final long LEASE_IN_BACKUP = 7;
+
+  private final List<AutoCloseable> opened = new ArrayList<>();
+  private volatile EmbeddedMember serving;
+
+  @AfterEach
+  void close() throws Exception {
+    for (int i = opened.size() - 1; i >= 0; i--) {
+      opened.get(i).close();
+    }
+  }
+
+  private <T extends AutoCloseable> T closeLater(T resource) {
+    opened.add(resource);
+    return resource;
+  }
+
+  private EmbeddedBalsa fromBackup(EmbeddedBalsa.Builder builder) {
+    EmbeddedBalsa balsa = closeLater(builder.start());
+    balsa.client().kv().put("config/limit", "saved").await();
+    ManagedChannel channel = balsa.member(0).channelBuilder().build();
+    var unused =
+        LeaseGrpc.newBlockingStub(channel)
+            .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE_IN_BACKUP).setTTL(600).build());
+    channel.shutdownNow();
+    return balsa;
+  }
+
+  private EmbeddedBalsa fromBackup() {
+    return fromBackup(EmbeddedBalsa.builder());
+  }
+
+  private BalsaClient.Builder clientOf(EmbeddedMember first) {
+    serving = first;
+    return BalsaClient.builder().endpoints("cluster").channels(name -> serving.channelBuilder());
+  }
+
+  private BalsaClient connect() {
+    return closeLater(clientOf(fromBackup().member(0)).build());
+  }
+
+  private void switchTo(EmbeddedMember next) {
+    EmbeddedMember last = serving;
+    serving = next;
+    last.stop();
+  }
+
+  private static BlockingQueue<String> changesOf(KeyRangeCache cache) {
+    BlockingQueue<String> changes = new LinkedBlockingQueue<>();
+    cache.ready().toCompletableFuture().join();
+    cache.listen(
+        (key, before, after) ->
+            changes.add(key.utf8() + after.map(kv -> "=" + kv.valueText()).orElse(" gone")));
+    return changes;
+  }
+
+  private static String next(BlockingQueue<String> changes) throws InterruptedException {
+    return changes.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aCacheShowsTheRestoredValuesAndFollowsThem() throws Exception {
+    BalsaClient client = connect();
+    client.kv().put("config/limit", "lost").await();
+    client.kv().put("config/new", "lost").await();
+    KeyRangeCache cache = closeLater(KeyRangeCache.follow(client, KeyRange.prefix("config/")));
+    BlockingQueue<String> changes = changesOf(cache);
+    changes.clear();
+
+    switchTo(fromBackup().member(0));
+
+    assertEquals("config/new gone", next(changes));
+    assertEquals("config/limit=saved", next(changes));
+    assertEquals(2, cache.revision());
+    assertFalse(cache.awaitRevision(3).toCompletableFuture().isDone());
+    client.kv().put("config/limit", "later").await();
+    assertEquals("config/limit=later", next(changes));
+  }
+
+  @Test
+  void aWatchEndsEvenIfTheRestoredClusterHasPassedItsRevision() {
+    BalsaClient client = connect();
+    Recorder seen = Recorder.of(client, Watch.prefix("config/"));
+    client.kv().put("config/limit", "lost").await();
+    seen.awaitChanges(1);
+    EmbeddedBalsa restored = fromBackup();
+    restored.client().kv().put("config/limit", "missed").await();
+    restored.client().kv().put("config/other", "from another history").await();
+
+    switchTo(restored.member(0));
+
+    assertInstanceOf(ClusterRestoredException.class, seen.awaitEnd());
+    assertEquals(List.of("config/limit=lost"), seen.changes());
+  }
+
+  @Test
+  void aWatchEndsInAClusterWithAnotherId() {
+    Recorder seen = Recorder.of(connect(), Watch.prefix("config/"));
+
+    switchTo(fromBackup(EmbeddedBalsa.builder().flag("initial-cluster-token", "new")).member(0));
+
+    assertTrue(seen.awaitEnd().getMessage().contains("cluster ID"));
+  }
+
+  @Test
+  void aLockIsLostEvenIfTheBackupHasItsLease() {
+    BalsaClient client = connect();
+    Lease lease = client.leases().keep(LEASE_IN_BACKUP).await();
+    HeldLock lock = client.locks().acquire("job", lease).await();
+    // A short lease makes the client renew soon.
+    closeLater(client.leases().grant(Duration.ofSeconds(5)).await());
+
+    switchTo(fromBackup().member(0));
+
+    assertInstanceOf(ClusterRestoredException.class, lock.lost().await(TIMEOUT).getCause());
+  }
+
+  @Test
+  void whatBeginsAfterTheRestoreIsNotAffected() {
+    BalsaClient client = connect();
+    client.kv().put("config/limit", "lost").await();
+    client.kv().put("config/limit", "lost, too").await();
+    switchTo(fromBackup().member(0));
+
+    Lease lease = client.leases().grant(Duration.ofMinutes(10)).await();
+    Recorder seen = Recorder.of(client, Watch.prefix("config/").fromRevision(3));
+    lease.put("config/limit", "later").await();
+
+    assertEquals(List.of("config/limit=later"), seen.awaitChanges(1));
+    assertTrue(lease.isAlive());
+    assertEquals(1, client.restoresDetected());
+  }
+
+  @Test
+  void aClientLogsInAgainAlthoughItsTokenIsFromTheLostPartOfTheLog() {
+    EmbeddedBalsa original = secured(fromBackup(), 20);
+    BalsaClient client = closeLater(clientOf(original.member(0)).user("root", "secret").build());
+    Recorder seen = Recorder.of(client, Watch.prefix("config/"));
+
+    switchTo(secured(fromBackup(), 0).member(0));
+
+    assertInstanceOf(ClusterRestoredException.class, seen.awaitEnd());
+    assertEquals("saved", client.kv().get("config/limit").await().orElseThrow().valueText());
+  }
+
+  private static EmbeddedBalsa secured(EmbeddedBalsa balsa, int writes) {
+    BalsaClient admin = balsa.client();
+    for (int i = 0; i < writes; i++) {
+      admin.kv().put("config/limit", "lost").await();
+    }
+    admin.auth().addUser("root", "secret").await();
+    admin.auth().addRole("root").await();
+    admin.auth().grantRole("root", "root").await();
+    admin.auth().enable().await();
+    return balsa;
+  }
+
+  @Test
+  void aLaggingMemberIsNotMistakenForARestoredCluster() throws Exception {
+    EmbeddedBalsa balsa = closeLater(EmbeddedBalsa.builder().members(3).breakable().start());
+    List<EmbeddedMember> followers = new ArrayList<>(balsa.members());
+    balsa.client().kv().put("config/limit", "old").await();
+    followers.remove(balsa.leader().orElseThrow());
+    BalsaClient client = closeLater(clientOf(followers.get(0)).requireLeader(false).build());
+    Recorder seen = Recorder.of(client, Watch.prefix("config/"));
+    balsa.faults().isolate(followers.get(1));
+    client.kv().put("config/limit", "new").await();
+    seen.awaitChanges(1);
+
+    switchTo(followers.get(1));
+    seen.awaitDisconnect();
+    var stale = client.kv().get(Get.key("config/limit").serializable()).await();
+    assertTrue(stale.revision() < seen.revisions().get(0));
+    balsa.faults().heal();
+    client.kv().put(Put.of("config/limit", "newest").idempotent()).await();
+
+    assertEquals("config/limit=newest", seen.awaitChanges(2).get(1));
+    assertEquals(0, client.restoresDetected());
+  }
+}
