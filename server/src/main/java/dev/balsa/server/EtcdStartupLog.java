@@ -1,7 +1,10 @@
 package dev.balsa.server;
 
+import dev.balsa.server.archive.BackupCommand;
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.DiscoverySettings;
+import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.IgnoredSettings;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.Setting;
@@ -17,6 +20,11 @@ import java.util.List;
 final class EtcdStartupLog {
 
   private static final Log LOG = Log.of(EtcdStartupLog.class);
+
+  /** Settings whose arguments may be tokens or passwords. */
+  private static final List<Setting<String>> COMMANDS =
+      List.of(
+          EncryptionSettings.COMMAND, EncryptionSettings.PREVIOUS_COMMAND, BackupSettings.COMMAND);
 
   private EtcdStartupLog() {}
 
@@ -41,6 +49,10 @@ final class EtcdStartupLog {
       return config.quotaBytes(); // 0 stands for the default
     }
     Object value = config.get(setting);
+    if (COMMANDS.contains(setting)) {
+      List<String> words = BackupCommand.split(String.valueOf(value));
+      return words.size() > 1 ? words.get(0) + " ..." : value;
+    }
     if (setting == DiscoverySettings.DISCOVERY_USER) {
       String user = String.valueOf(value);
       return user.contains(":") ? user.substring(0, user.indexOf(':')) : user;

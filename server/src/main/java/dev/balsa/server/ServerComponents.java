@@ -259,7 +259,7 @@ final class ServerComponents implements AutoCloseable {
   private void prepareFiles(BalsaConfig config, EtcdTakeover.Releases releases) throws IOException {
     if (platform.store() instanceof StoreDirectory directory) {
       directory.encryption().unlock(environment.secrets("encryption"));
-      if (environment.disk().exists(EtcdStub.directoryIn(config.memberDir()))) { // made by an etcd
+      if (EtcdStub.wasUsedByEtcd(environment.disk(), config.memberDir())) {
         new EtcdTakeover(
                 environment.disk(),
                 environment.clock(),
@@ -268,7 +268,7 @@ final class ServerComponents implements AutoCloseable {
                 config.walDir(),
                 Math.toIntExact(config.get(ClusterSettings.MAX_LEARNERS)),
                 releases)
-            .run();
+            .run(directory.encryption());
       }
       directory.encryption().begin();
     }

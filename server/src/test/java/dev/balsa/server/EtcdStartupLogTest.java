@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.config.BackupSettings;
+import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
+import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.logging.LogTap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +21,19 @@ class EtcdStartupLogTest {
       speaker.run();
       return String.join("\n", tap.lines);
     }
+  }
+
+  @Test
+  void theArgumentsOfCommandsAreNotLogged() {
+    BalsaConfig config =
+        BalsaConfig.builder()
+            .set(EncryptionSettings.COMMAND, "vault.sh token-1")
+            .set(EncryptionSettings.PREVIOUS_COMMAND, "vault.sh token-2")
+            .set(BackupSettings.DIRECTORY, "backups")
+            .set(BackupSettings.COMMAND, "upload.sh token-3")
+            .build();
+    String said = said(() -> EtcdStartupLog.settings(config));
+    assertTrue(said.contains("vault.sh") && !said.matches("(?s).*token-[123].*"), said);
   }
 
   @Test

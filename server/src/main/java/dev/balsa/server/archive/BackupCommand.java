@@ -1,7 +1,7 @@
 package dev.balsa.server.archive;
 
 import dev.balsa.server.env.Clock;
-import dev.balsa.server.env.UserLocale;
+import dev.balsa.server.env.UserEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +82,7 @@ public final class BackupCommand implements BackupUploader.FileUploader, AutoClo
     Path output = Files.createTempFile("balsa-backup-command", ".log");
     try {
       Process process =
-          UserLocale.restore(new ProcessBuilder(wordsFor(file)))
+          UserEnvironment.restore(new ProcessBuilder(wordsFor(file)))
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();

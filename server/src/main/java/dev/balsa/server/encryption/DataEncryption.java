@@ -30,6 +30,7 @@ import java.util.random.RandomGenerator;
  *   none            K                              enable: a new data key, existing data is rewritten
  *   wrapped by K    K                              as before
  *   wrapped by P    K, P                           re-key: a new data key, existing data is rewritten
+ *   wrapped by P    a command that unwraps them    the same data keys are wrapped by that command
  *   wrapped by P    -, P                           disable: existing data is rewritten in plain text
  *   wrapped by P    anything without P             refused; nothing has changed
  * </pre>
@@ -57,13 +58,14 @@ public final class DataEncryption implements FileKeys {
   private KeyWrapper wrapper;
   private KeyWrapper previous;
 
-  /** As stored; null if there is none. */
+  /** As stored, or as it is about to be; null if there is none. */
   private KeyRing ring;
 
   /** Null if nothing is encrypted. */
   private volatile DataKeys keys;
 
   private RecordCipher records;
+  private boolean prepared;
 
   /** Encrypts nothing before {@link #unlock}. */
   public DataEncryption(BalsaConfig config, Disk disk) {
@@ -160,6 +162,55 @@ public final class DataEncryption implements FileKeys {
   }
 
   /**
+   * Creates the data keys that the settings ask for, in memory. New files are encrypted with them,
+   * and cannot be read by a later start before {@link #storeKeys}.
+   *
+   * @throws KeyException if they cannot be wrapped
+   */
+  public void prepareKeys() throws IOException {
+    if (prepared || (ring == null && wrapper == null)) {
+      return;
+    }
+    DataKeys next = next();
+    if (!next.equals(keys)) {
+      use(next, wrapper == null ? previous : wrapper);
+    } else if (wrapper != null && !wrapper.id().equals(ring.keys().get(0).wrappedBy())) {
+      wrapWithChangedCommand();
+    }
+    prepared = true;
+  }
+
+  private void use(DataKeys next, KeyWrapper key) throws KeyException {
+    ring = next.wrap(key);
+    keys = next;
+    records = new StoreCipher(keys, random, this::forgetOldKeys);
+  }
+
+  /** A KMS unwraps with the key that has wrapped, even if the command now names another one. */
+  private void wrapWithChangedCommand() {
+    try {
+      use(keys.renewed(), wrapper);
+      LOG.info(
+          "the encryption command has changed; the data keys are wrapped with the new one",
+          "key",
+          wrapper.id());
+    } catch (KeyException e) {
+      LOG.warn(
+          "the encryption command has changed, but the data keys remain wrapped by the old one: do"
+              + " not delete the old key",
+          "error",
+          e.getMessage());
+    }
+  }
+
+  /** Makes the {@linkplain #prepareKeys prepared} keys durable. */
+  public void storeKeys() throws IOException {
+    if (ring != null) {
+      store(ring);
+    }
+  }
+
+  /**
    * Enables, continues, re-keys or disables encryption, and rewrites the log accordingly. The
    * caller owns the directories.
    *
@@ -170,13 +221,8 @@ public final class DataEncryption implements FileKeys {
       return;
     }
     try (LogLock lock = LogLock.acquire(plainDisk, walDir)) {
-      DataKeys next = next();
-      if (!next.equals(keys)) {
-        ring = next.wrap(wrapper == null ? previous : wrapper);
-        keys = next;
-        records = new StoreCipher(keys, random, this::forgetOldKeys);
-      }
-      store(ring);
+      prepareKeys();
+      storeKeys();
       if (keys.current() != NONE) {
         EncryptedLogGuard.put(plainDisk, walDir);
       }

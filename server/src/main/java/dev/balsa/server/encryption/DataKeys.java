@@ -45,11 +45,32 @@ record DataKeys(long generation, int current, boolean plainText, Map<Integer, by
     return new DataKeys(next(this), 0, true, keys);
   }
 
-  /** Wraps the keys with the operator's key. */
+  /** The same keys, for a new ring. */
+  DataKeys renewed() {
+    return new DataKeys(next(this), current, plainText, keys);
+  }
+
+  /**
+   * Wraps the keys with the operator's key.
+   *
+   * @throws KeyException unless all of them can be unwrapped again
+   */
   KeyRing wrap(KeyWrapper wrapper) throws KeyException {
     List<KeyRing.Wrapped> wrapped = new ArrayList<>();
-    for (Map.Entry<Integer, byte[]> key : keys.entrySet()) {
-      wrapped.add(new KeyRing.Wrapped(key.getKey(), wrapper.id(), wrapper.wrap(key.getValue())));
+    try {
+      for (Map.Entry<Integer, byte[]> key : keys.entrySet()) {
+        wrapped.add(new KeyRing.Wrapped(key.getKey(), wrapper.id(), wrapper.wrap(key.getValue())));
+      }
+      // Only now, because a command may have a single slot, which each wrap overwrites.
+      for (KeyRing.Wrapped key : wrapped) {
+        if (!MessageDigest.isEqual(keys.get(key.id()), wrapper.unwrap(key.key()))) {
+          throw new KeyException("unwrap returned another key than wrap was given");
+        }
+      }
+    } catch (KeyException e) {
+      throw new KeyException(
+          "cannot wrap a data key and unwrap it again, so nothing was changed: " + e.getMessage(),
+          e);
     }
     KeyRing ring = new KeyRing(generation, current, plainText, wrapped, new byte[0]);
     return ring.withCheck(check(ring, keys.get(wrapped.get(0).id())));
@@ -77,7 +98,10 @@ record DataKeys(long generation, int current, boolean plainText, Map<Integer, by
     boolean hasCurrent = ring.current() == 0 || keys.containsKey(ring.current());
     if (!MessageDigest.isEqual(expected, ring.check()) || !hasCurrent) {
       throw new KeyException(
-          "the file " + KeyRing.NAME + " was changed by another program: restore it from a copy");
+          (wrapper instanceof KeyCommand ? "the encryption command returned a wrong key, or " : "")
+              + "the file "
+              + KeyRing.NAME
+              + " was changed by another program: restore it from a copy");
     }
     return new DataKeys(ring.generation(), ring.current(), ring.plainText(), keys);
   }

@@ -1,7 +1,7 @@
 package dev.balsa.server.encryption;
 
 import dev.balsa.server.archive.BackupCommand;
-import dev.balsa.server.env.UserLocale;
+import dev.balsa.server.env.UserEnvironment;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * The operator's key behind a command, such as a call of a key management service.
@@ -25,8 +26,8 @@ import java.util.concurrent.TimeUnit;
  *                 standard output: the data key as above
  * </pre>
  *
- * <p>The command is run without a shell. Anything but exit code 0 is a failure, and the standard
- * error goes into the message.
+ * <p>The command is run without a shell. Anything but exit code 0 is a failure, and the beginning
+ * of the standard error goes into the message.
  */
 final class KeyCommand implements KeyWrapper {
 
@@ -34,6 +35,9 @@ final class KeyCommand implements KeyWrapper {
   private static final int MAX_SLICES = 3_000;
   private static final int MAX_BYTES = 64 << 10;
   private static final int MAX_SHOWN = 300;
+
+  /** 32 bytes in base64, which a traced script prints to its standard error. */
+  private static final Pattern DATA_KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
   private final List<String> words;
   private final String id;
@@ -64,7 +68,7 @@ final class KeyCommand implements KeyWrapper {
   public byte[] wrap(byte[] dataKey) throws KeyException {
     String text = Base64.getEncoder().encodeToString(dataKey) + "\n";
     byte[] wrapped = run("wrap", text.getBytes(StandardCharsets.US_ASCII));
-    if (wrapped.length == 0) {
+    if (new String(wrapped, StandardCharsets.ISO_8859_1).isBlank()) {
       throw new KeyException(words.get(0) + " wrap wrote nothing to its standard output");
     }
     return wrapped;
@@ -92,33 +96,12 @@ final class KeyCommand implements KeyWrapper {
     line.add(action);
     String name = words.get(0) + " " + action;
     try {
-      Process process = UserLocale.restore(new ProcessBuilder(line)).start();
-      try (OutputStream in = process.getOutputStream()) {
-        in.write(input);
-      } catch (IOException e) {
-        // The command has ended without reading; its exit code says whether that is a failure.
+      Process process = UserEnvironment.restore(new ProcessBuilder(line)).start();
+      try {
+        return exchange(process, name, input);
+      } finally {
+        kill(process);
       }
-      ByteArrayOutputStream output = new ByteArrayOutputStream();
-      ByteArrayOutputStream errors = new ByteArrayOutputStream();
-      boolean ended = false;
-      for (int i = 0; i < MAX_SLICES && !ended; i++) {
-        ended = process.waitFor(SLICE_MILLIS, TimeUnit.MILLISECONDS);
-        collect(process.getInputStream(), output);
-        collect(process.getErrorStream(), errors);
-      }
-      if (!ended) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        throw new KeyException(name + " did not end within a minute, and was killed");
-      }
-      byte[] result = output.toByteArray();
-      if (process.exitValue() != 0) {
-        String said = new String(errors.toByteArray(), StandardCharsets.UTF_8).strip();
-        String shown = said.substring(0, Math.min(said.length(), MAX_SHOWN)).replace('\n', ' ');
-        throw new KeyException(
-            name + " ended with " + process.exitValue() + (shown.isEmpty() ? "" : ": " + shown));
-      }
-      return result;
     } catch (KeyException e) {
       throw e;
     } catch (IOException e) {
@@ -129,14 +112,53 @@ final class KeyCommand implements KeyWrapper {
     }
   }
 
-  /** Takes what the command has written so far, so that it never waits for a reader. */
-  private static void collect(InputStream from, ByteArrayOutputStream to) throws IOException {
-    for (int ready = from.available(); ready > 0; ready = from.available()) {
-      byte[] part = from.readNBytes(ready);
-      if (to.size() + part.length > MAX_BYTES) {
-        throw new KeyException("the encryption command writes too much for a key");
+  private static byte[] exchange(Process process, String name, byte[] input)
+      throws IOException, InterruptedException {
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(input);
+    } catch (IOException e) {
+      // The command has ended without reading; its exit code says whether that is a failure.
+    }
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    boolean ended = false;
+    for (int i = 0; i < MAX_SLICES && !ended; i++) {
+      ended = process.waitFor(SLICE_MILLIS, TimeUnit.MILLISECONDS);
+      collect(process.getInputStream(), output);
+      collect(process.getErrorStream(), errors);
+      if (output.size() > MAX_BYTES) {
+        throw new KeyException(name + " wrote too much to its standard output for a key");
       }
+    }
+    if (!ended) {
+      throw new KeyException(name + " did not end within a minute, and was killed");
+    }
+    if (process.exitValue() != 0) {
+      String text = errors.toString(StandardCharsets.UTF_8).strip();
+      text = DATA_KEY.matcher(text).replaceAll("(key)");
+      String shown = text.substring(0, Math.min(text.length(), MAX_SHOWN)).replace('\n', ' ');
+      throw new KeyException(
+          name + " ended with " + process.exitValue() + (shown.isEmpty() ? "" : ": " + shown));
+    }
+    return output.toByteArray();
+  }
+
+  /**
+   * Takes what the command has written so far, so that it never waits for a reader. Discards it
+   * once the limit is exceeded.
+   */
+  private static void collect(InputStream from, ByteArrayOutputStream to) throws IOException {
+    byte[] part = from.readNBytes(from.available());
+    if (to.size() <= MAX_BYTES) {
       to.write(part);
     }
+  }
+
+  /** Ends a command that is still running, with its children, and closes its pipes. */
+  private static void kill(Process process) throws InterruptedException {
+    if (process.isAlive()) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+    }
+    process.destroyForcibly().waitFor(1, TimeUnit.SECONDS);
   }
 }

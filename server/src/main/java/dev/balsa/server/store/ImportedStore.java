@@ -2,6 +2,8 @@ package dev.balsa.server.store;
 
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.raft.SnapshotMetadata;
@@ -9,6 +11,7 @@ import dev.balsa.server.apply.ClusterSnapshot;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** Converts etcd's store to a store of a member. */
@@ -30,6 +33,7 @@ public final class ImportedStore {
    * Creates the store durably; it gets its final name when it is complete. Existing Balsa stores
    * beside etcd's are removed first, because they are unfinished or older.
    *
+   * @param cipher encrypts its records; empty for plain text
    * @param at the position of etcd's store in the log
    * @param members see {@link EtcdImport#run(SnapshotMetadata, ClusterSnapshot)}
    * @param progress receives the number of copied records from time to time
@@ -39,6 +43,7 @@ public final class ImportedStore {
   public static long make(
       Disk disk,
       Path memberDir,
+      Optional<RecordCipher> cipher,
       BoltFile from,
       SnapshotMetadata at,
       ClusterSnapshot members,
@@ -49,7 +54,10 @@ public final class ImportedStore {
     String name = StoreGenerations.incoming(at.index());
     Path directory = generations.makeEmpty(name);
     long revision;
-    RocksBackend backend = RocksBackend.open(directory);
+    Backend backend =
+        cipher.isEmpty()
+            ? RocksBackend.open(directory)
+            : new StoreBackends(() -> cipher, Runnable::run).open(directory);
     try {
       new EtcdImport(from, backend, progress).run(at, members);
       Store store = Store.open(backend, StoreConfig.DEFAULT);

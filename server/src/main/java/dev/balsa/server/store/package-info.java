@@ -16,7 +16,7 @@
  *   data-dir/member/store-INDEX         a complete received snapshot
  *   data-dir/member/copy-NUMBER         a snapshot of this member's store while it is sent
  *   data-dir/member/removed-NAME        a directory that is being removed
- *   data-dir/member/snap/db             only if taken over from etcd: its store, or EtcdStub in its place
+ *   data-dir/member/snap                only if it comes from etcd: etcd's directory, or EtcdStub in its place
  *                                       INDEX is the snapshot's index in the log, 16 hexadecimal digits
  * </pre>
  *

@@ -5,7 +5,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Reply;
-import dev.balsa.server.env.UserLocale;
+import dev.balsa.server.env.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class LockCommand extends CtlCommand {
   }
 
   private int run(HeldLock lock, List<String> command) {
-    ProcessBuilder builder = UserLocale.restore(new ProcessBuilder(command).inheritIO());
+    ProcessBuilder builder = UserEnvironment.restore(new ProcessBuilder(command).inheritIO());
     builder.environment().put("ETCD_LOCK_KEY", lock.key().toString());
     builder.environment().put("ETCD_LOCK_REV", Long.toString(lock.fence()));
     try {

@@ -10,7 +10,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.WatchBatch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchListener;
-import dev.balsa.server.env.UserLocale;
+import dev.balsa.server.env.UserEnvironment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +127,7 @@ final class WatchPrinter implements WatchListener {
   }
 
   private void run(long revision, WatchEvent event) {
-    ProcessBuilder builder = UserLocale.restore(new ProcessBuilder(command).inheritIO());
+    ProcessBuilder builder = UserEnvironment.restore(new ProcessBuilder(command).inheritIO());
     builder.environment().put("ETCD_WATCH_REVISION", Long.toString(revision));
     builder.environment().put("ETCD_WATCH_EVENT_TYPE", RawBytes.quoted(event.type().toString()));
     builder.environment().put("ETCD_WATCH_KEY", quoted(event.kv().key().toByteArray()));

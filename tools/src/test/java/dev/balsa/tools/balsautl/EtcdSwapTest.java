@@ -67,7 +67,7 @@ class EtcdSwapTest extends OwnDirectory {
       state.put("a", "balsa", 0);
     }
     Path store = data.resolve("member/snap/db");
-    Files.delete(store); // this file would stop the etcd before it creates a store
+    Files.delete(store.getParent()); // this file would stop the etcd before it creates a store
     assertThrows(IOException.class, () -> start(data).close());
     assertTrue(Files.exists(store));
     String refused =

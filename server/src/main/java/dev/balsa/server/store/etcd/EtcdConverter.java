@@ -15,7 +15,6 @@ import dev.balsa.wal.Recovered;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.WalMetadata;
-import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
@@ -69,21 +68,30 @@ public final class EtcdConverter {
   public record Result(long memberId, String etcdRelease, long revision, long entriesToApply) {}
 
   /**
+   * Undoes the start of an etcd by mistake, and completes a takeover that was interrupted at its
+   * last steps. Call it before the log is read or decrypted.
+   */
+  public static void repair(Disk disk, Path memberDir, Path walDir) throws IOException {
+    MistakenEtcdStart.undo(disk, memberDir, walDir);
+    if (!EtcdStub.isEtcds(disk, memberDir)) {
+      new LogReplacement(disk, walDir).install();
+    }
+  }
+
+  /**
    * Converts the directory.
    *
    * @param progress receives the number of bytes written to etcd's store
    * @throws StartException if the log was not created by etcd, or a server is using it
    */
   public Result run(LongConsumer progress) throws IOException {
-    MistakenEtcdStart.undo(disk, memberDir, config.walDir());
+    repair(disk, memberDir, config.walDir());
     if (EtcdStub.isEtcds(disk, memberDir)) {
       throw new StartException("the data directory " + config.dataDir() + " is an etcd's already");
     }
     if (!Wal.exists(disk, config.walDir())) {
       throw new StartException("there is no log in " + config.walDir());
     }
-    new LogReplacement(disk, config.walDir())
-        .install(); // completes a takeover that was interrupted at its last step
     Recovered log = Wal.open(disk, config.walDir(), WalConfig.DEFAULT);
     Result result;
     try (Wal wal = log.wal();
@@ -117,7 +125,7 @@ public final class EtcdConverter {
   /** Writes etcd's files, except for the last rename. */
   private SnapshotMetadata write(Store store, String version, LongConsumer progress)
       throws IOException {
-    Directories.createDurably(disk, EtcdStub.directoryIn(memberDir));
+    EtcdStub.unseal(disk, memberDir);
     try (EtcdSnapshot snapshot = EtcdSnapshot.of(store.snapshot(), version)) {
       try (DiskFile file = create(inSnap(UNFINISHED))) {
         long written = 0;

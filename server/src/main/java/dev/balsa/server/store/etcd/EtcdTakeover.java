@@ -1,6 +1,7 @@
 package dev.balsa.server.store.etcd;
 
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.HardState;
 import dev.balsa.raft.SnapshotMetadata;
@@ -9,6 +10,8 @@ import dev.balsa.server.apply.EtcdMembers;
 import dev.balsa.server.apply.EtcdRelease;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.apply.MemberRegistry;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.encryption.DataEncryption;
 import dev.balsa.server.env.Clock;
 import dev.balsa.server.logging.Log;
 import dev.balsa.server.node.StartException;
@@ -91,15 +94,28 @@ public final class EtcdTakeover {
    * @throws IOException if a file is damaged or cannot be read or written
    */
   public void run() throws IOException {
+    run(new DataEncryption(BalsaConfig.builder().build(), memberDir, walDir, disk));
+  }
+
+  /**
+   * As {@link #run()}, and writes nothing in plain text if the member has a key.
+   *
+   * @param encryption is unlocked; this takeover uses its disk
+   */
+  public void run(DataEncryption encryption) throws IOException {
     LogReplacement log = new LogReplacement(disk, walDir);
     MistakenEtcdStart.undo(disk, memberDir, walDir);
     if (EtcdStub.isEtcds(disk, memberDir)) {
-      takeOver(log);
+      takeOver(log, encryption);
     }
     removeUnfinishedConversion();
     if (EtcdStub.isInstalled(disk, memberDir)) {
       log.install();
-      removeSnapFiles();
+      EtcdStub.seal(disk, memberDir);
+    }
+    Path kept = EtcdStub.keptFilesIn(memberDir);
+    if (encryption.records().filter(RecordCipher::encrypts).isPresent() && disk.exists(kept)) {
+      LOG.warn("files from etcd's time are not encrypted: move or delete them", "directory", kept);
     }
   }
 
@@ -114,7 +130,7 @@ public final class EtcdTakeover {
     }
   }
 
-  private void takeOver(LogReplacement replacement) throws IOException {
+  private void takeOver(LogReplacement replacement, DataEncryption encryption) throws IOException {
     if (!Wal.exists(disk, walDir)) {
       throw new StartException(
           "the data directory "
@@ -134,13 +150,14 @@ public final class EtcdTakeover {
                 EtcdStub.storePath(memberDir),
                 inSnap(EtcdSnapFile.receivedStore(log.snapshot())),
                 log.snapshot().index())) {
-      takeOver(log, store, replacement);
+      takeOver(log, store, replacement, encryption);
     } catch (MvccException e) {
       throw new StartException("the etcd's store cannot be taken over: " + e.getMessage(), e);
     }
   }
 
-  private void takeOver(LogContents log, EtcdStore store, LogReplacement replacement)
+  private void takeOver(
+      LogContents log, EtcdStore store, LogReplacement replacement, DataEncryption encryption)
       throws IOException {
     long applied = store.appliedIndex();
     long last = log.snapshot().index() + log.entries().size();
@@ -179,15 +196,18 @@ public final class EtcdTakeover {
     SnapshotMetadata at =
         new SnapshotMetadata(
             applied, termAt(log, applied), MemberRegistry.of(facts).configuration());
+    encryption.prepareKeys();
     long revision =
         ImportedStore.make(
             disk,
             memberDir,
+            encryption.records(),
             store.file(),
             at,
             facts,
             progress.of("taking over the etcd's store", "records", size.records()));
     writeLog(log, at, release, replacement);
+    encryption.storeKeys(); // last, so that an abandoned takeover leaves a directory without keys
     EtcdStub.put(disk, memberDir);
     LOG.info(
         "took over the data directory of an etcd",
@@ -293,14 +313,5 @@ public final class EtcdTakeover {
 
   private Path inSnap(String name) {
     return EtcdStub.directoryIn(memberDir).resolve(name);
-  }
-
-  /** Removes etcd's other files beside its store, which are no longer needed. */
-  private void removeSnapFiles() throws IOException {
-    for (String name : disk.list(EtcdStub.directoryIn(memberDir))) {
-      if (name.matches("[0-9a-f]{16}(-[0-9a-f]{16}\\.snap|\\.snap\\.db)")) {
-        disk.delete(inSnap(name));
-      }
-    }
   }
 }

@@ -22,6 +22,7 @@
  *   3 the log is made in wal/balsa-log         the same
  *   4 the stub replaces snap/db                Balsa's: the next start continues with step 5
  *   5 the new log replaces the old one         Balsa's
+ *   6 the stub replaces the directory snap     Balsa's
  * </pre>
  *
  * <p>Entries that etcd's store has not applied are not applied here. They are in the new log with

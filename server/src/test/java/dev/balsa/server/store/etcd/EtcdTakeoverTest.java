@@ -294,6 +294,7 @@ class EtcdTakeoverTest {
     Scratch.delete(data);
     EtcdFiles.make(data, puts, puts);
     takeOver(new FileDisk());
+    EtcdStub.unseal(new FileDisk(), member);
     try (Store empty = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
       Files.write(member.resolve("snap/db"), EtcdFiles.file(empty));
     }
@@ -337,6 +338,7 @@ class EtcdTakeoverTest {
     Scratch.delete(data);
     EtcdFiles.make(data, PUTS, PUTS);
     takeOver(new FileDisk());
+    EtcdStub.unseal(new FileDisk(), member);
     try (Store empty = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
       Files.write(member.resolve("snap/db"), EtcdFiles.file(empty));
     }

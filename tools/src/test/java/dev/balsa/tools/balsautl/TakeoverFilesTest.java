@@ -1,0 +1,92 @@
+package dev.balsa.tools.balsautl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.OnPath;
+import dev.balsa.programs.ServerProcess;
+import dev.balsa.server.BalsaServer;
+import dev.balsa.server.config.EncryptionSettings;
+import dev.balsa.server.config.MemberSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What remains of etcd's files after Balsa has taken over its data directory. */
+class TakeoverFilesTest extends OwnDirectory {
+
+  private static final String MARK = "mArKeD";
+
+  private final Path data = directory.resolve("data");
+  private final Path snap = data.resolve("member/snap");
+
+  private ServerProcess etcd() throws Exception {
+    return ServerProcess.etcd(data, "--heartbeat-interval=10", "--election-timeout=100");
+  }
+
+  @BeforeEach
+  void runEtcd() throws Exception {
+    OnPath.assume("etcdctl");
+    try (ServerProcess etcd = etcd()) {
+      Etcdctl.said(etcd.clientPort(), "put", "a", MARK);
+      etcd.terminate();
+    }
+  }
+
+  /** Even {@code cp -a} and {@code rsync -a} fail: there is no link or directory of that name. */
+  private void assertNoStoreToCopy() {
+    assertFalse(Files.exists(snap.resolve("db"), LinkOption.NOFOLLOW_LINKS));
+  }
+
+  @Test
+  void aCopyOfEtcdsStoreFailsAndSoDoesEtcdUntilTheDirectoryIsConverted() throws Exception {
+    Files.writeString(snap.resolve("db.bak"), "the operator's");
+    Balsa.start(data).close();
+    assertNoStoreToCopy();
+    assertEquals("the operator's", Files.readString(data.resolve("member/snap.etcd/db.bak")));
+    assertThrows(IOException.class, () -> etcd().close());
+    assertNoStoreToCopy();
+
+    // As earlier releases left it.
+    Path marker = Files.move(snap, data.resolve("marker"));
+    Files.move(marker, Files.createDirectory(snap).resolve("db"));
+    Balsa.start(data).close();
+    assertNoStoreToCopy();
+
+    UtlRun.ok("convert-to-etcd --data-dir", data);
+    try (ServerProcess etcd = etcd()) {
+      assertEquals("a\n" + MARK, Etcdctl.said(etcd.clientPort(), "get", "a").strip());
+    }
+  }
+
+  @Test
+  void aTakeoverWithAKeyWritesNoPlainTextAndLeavesNone() throws Exception {
+    String key = Files.writeString(directory.resolve("key"), "ab".repeat(32)).toString();
+    for (String leftOver : List.of("db.tmp.123456", "tmp654321")) {
+      Files.copy(snap.resolve("db"), snap.resolve(leftOver));
+    }
+    // A refusal leaves the directory to etcd, or to a takeover without a key.
+    String elsewhere = directory.resolve("no-log").toString();
+    var refused =
+        Balsa.config(data)
+            .set(EncryptionSettings.KEY_FILE, key)
+            .set(MemberSettings.WAL_DIR, elsewhere);
+    assertThrows(IOException.class, () -> BalsaServer.start(refused.build()).close());
+    assertFalse(Files.exists(data.resolve("member/encryption-keys")));
+
+    var config = Balsa.config(data).set(EncryptionSettings.KEY_FILE, key).build();
+    try (BalsaServer balsa = BalsaServer.start(config)) {
+      assertEquals("a\n" + MARK, Etcdctl.said(balsa.clientPort(), "get", "a").strip());
+    }
+    assertEquals(List.of(), List.copyOf(new MarkSearch(data, MARK).find()));
+    String checked = UtlRun.ok("check", data, "--balsa-encryption-key-file", key);
+    assertTrue(checked.contains("1 keys"), checked);
+  }
+}
