@@ -6,9 +6,11 @@
 #   snapshot.db   a snapshot
 #   backups       a backup directory: a backup from the middle and, if the release archives it, the log behind it
 #   answers.txt   what the release answered about all of this
-# and NAME-encrypted.zip with those of them that the release encrypts, if any, and their keys.
+# and NAME-encrypted.zip with those of them that the release encrypts, if any, and their keys. If the release takes over etcd's
+# directories, NAME-from-etcd.zip has the same as NAME.zip for a member that began as etcd: the program in $ETCD, by default etcd.
 set -eu
 release=$(cd "$1" && pwd)
+balsa=$release/server/bin/balsa
 name=$2
 here=$(cd "$(dirname "$0")" && pwd)
 port=${PORT:-23790} # and the next one
@@ -22,12 +24,14 @@ recipient=age1rrzj275jmly4q9f7wccu5xevef8550c8l4k53fkt0al63fcecf7snnez67
 identity=AGE-SECRET-KEY-1TXTEDMF2L2H6CHD2H7MRZRCCAUZHY5SUGCUDPZSGKQ8CNXSY6YAQ0AQFX6
 data_key=ZK5Gx9R0n2l6b8xXo1m3cJ7uYq4vTtWfPzHsDaEeBkg=
 
-has() { "$release/server/bin/balsa" --help 2>&1 | grep -q -e "$1"; }
+has() { "$balsa" --help 2>&1 | grep -q -e "$1"; }
 
 ctl() { "${CTL:-$release/tools/bin/balsactl}" --endpoints "127.0.0.1:$port" ${user:+--user="$user"} "$@"; }
 
-start() {
-  "$release/server/bin/balsa" --data-dir "$work/data" --bcrypt-cost 4 \
+start() { # PROGRAM FLAG...
+  program=$1
+  shift
+  "$program" --data-dir "$work/data" --bcrypt-cost 4 \
     --listen-client-urls "http://127.0.0.1:$port" --advertise-client-urls "http://127.0.0.1:$port" \
     --listen-peer-urls "http://127.0.0.1:$((port + 1))" "$@" >"$work/log" 2>&1 &
   server=$!
@@ -110,7 +114,7 @@ make() { # NAME, with the variables below
   rm -f "$file"
   user=
   # shellcheck disable=SC2086
-  start $data_flags
+  start "$founder" $data_flags
   change first
   ctl user add root:root
   ctl role add root
@@ -119,7 +123,7 @@ make() { # NAME, with the variables below
   end TERM
   user=root:root
   # shellcheck disable=SC2086
-  start $data_flags --balsa-backup-dir "$work/backups" $backup_flags
+  start "$balsa" $data_flags --balsa-backup-dir "$work/backups" $backup_flags
   until ls "$work"/backups/*.db*; do sleep 0.2; done
   compacted=$(revision)
   change second
@@ -137,11 +141,18 @@ make() { # NAME, with the variables below
   ls -l "$file"
 }
 
+founder=$balsa
 unencrypted=
 data_flags=
 backup_flags='--balsa-backup-interval 1s --balsa-backup-retention 1'
 ! has --balsa-backup-lag || backup_flags='--balsa-backup-lag 1s'
 make "$name"
+
+if [ "$name" != 238e671 ] && [ "$name" != 468d72b ]; then # these cannot take over
+  founder=${ETCD:-etcd}
+  make "$name-from-etcd"
+  founder=$balsa
+fi
 
 if has --balsa-backup-recipient; then
   echo "$identity" >"$work/identity.txt"
