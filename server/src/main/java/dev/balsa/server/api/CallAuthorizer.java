@@ -64,6 +64,22 @@ record CallAuthorizer(Replica replica) {
     }
   }
 
+  /**
+   * Runs a step if the call is permitted by the current users and roles of the cluster. For changes
+   * that are not checked again when they are applied: a member that lags may not know yet that a
+   * role was revoked, or that authentication was enabled.
+   */
+  void authorizeAfterCatchUp(UnaryCall call, Authority.AccessRule rule, Runnable step) {
+    Runnable check =
+        () -> {
+          call.noteUser();
+          if (!call.isEnded() && isPermitted(call, rule)) {
+            step.run();
+          }
+        };
+    afterCatchUp(() -> call.continueOnLoop(check), call::fail);
+  }
+
   /** Whether the token was issued by a log entry that this member has not applied yet. */
   boolean isBehind(Credentials credentials) {
     long index = replica.authority().knownFrom(credentials);

@@ -117,7 +117,8 @@ final class ClusterService {
       Function<CommandOutcome.MembersChanged, WireMessage> answer) {
     context
         .authorizer()
-        .authorize(call, CallAuthorizer.ROOT, () -> changeMembers(change, call, answer));
+        .authorizeAfterCatchUp(
+            call, CallAuthorizer.ROOT, () -> changeMembers(change, call, answer));
   }
 
   private void changeMembers(

@@ -25,10 +25,7 @@ record DowngradeCalls(ApiContext context) {
     DowngradeRequest request = DowngradeRequest.parseFrom(bytes);
     context
         .authorizer()
-        .authorize(
-            call,
-            CallAuthorizer.ROOT,
-            () -> context.authorizer().afterCatchUp(() -> decide(request, call), call::fail));
+        .authorizeAfterCatchUp(call, CallAuthorizer.ROOT, () -> decide(request, call));
   }
 
   /** Runs after this member has applied everything that was acknowledged before. */

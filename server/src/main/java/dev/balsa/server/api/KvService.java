@@ -16,6 +16,7 @@ import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.CommandOutcome;
 import dev.balsa.server.apply.OpCount;
 import dev.balsa.server.apply.OpDecoder;
+import dev.balsa.server.apply.RequestParser;
 import dev.balsa.server.apply.TxnCost;
 import dev.balsa.server.auth.Authority;
 import dev.balsa.server.errors.EtcdError;
@@ -29,8 +30,8 @@ import java.util.function.Consumer;
 /**
  * {@code etcdserverpb.KV}.
  *
- * <p>The request bytes of a write go into the log unchanged. Reads are answered from a view: short
- * ones on the thread that received the view, long ones on the replica's background threads.
+ * <p>The request bytes of a usual write go into the log unchanged. Reads are answered from a view:
+ * short ones on the thread that received the view, long ones on the replica's background threads.
  */
 final class KvService {
 
@@ -186,13 +187,15 @@ final class KvService {
   }
 
   private void unusualTxn(byte[] bytes, UnaryCall call) throws IOException {
-    TxnRequest request = RequestChecks.parseTxn(bytes);
+    TxnRequest request = RequestParser.parse(TxnRequest.parser(), bytes);
     EtcdError fault = RequestChecks.txn(request, context.settings().maxTxnOps());
     if (!WriteCall.hasRoom(context, TxnCost.puts(request), call) || !call.isValid(fault)) {
       return;
     }
+    // The original bytes may have unknown fields that are nested too deeply for other decoders.
+    byte[] checked = request.toByteArray();
     if (isReadOnly(request)) {
-      Op.Txn txn = (Op.Txn) OpDecoder.ofParsed(CommandKind.TXN, request.toByteArray());
+      Op.Txn txn = (Op.Txn) OpDecoder.ofParsed(CommandKind.TXN, checked);
       reads.run(
           isSerializable(request),
           ReadPath.isShort(txn),
@@ -201,7 +204,7 @@ final class KvService {
           view -> answerTxn(view, txn));
     } else {
       WriteCall.propose(
-          context, CommandKind.TXN, bytes, call, PermissionCheck.txn(request), this::executed);
+          context, CommandKind.TXN, checked, call, PermissionCheck.txn(checked), this::executed);
     }
   }
 

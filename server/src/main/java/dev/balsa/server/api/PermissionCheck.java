@@ -4,11 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.server.apply.RequestParser;
 import dev.balsa.server.auth.AuthSnapshot;
 import dev.balsa.server.auth.Authority;
 import dev.balsa.server.auth.Caller;
 import dev.balsa.server.auth.RequiredPermissions;
-import java.io.IOException;
 import java.util.List;
 
 /**
@@ -34,7 +34,7 @@ final class PermissionCheck {
   static Authority.AccessRule put(byte[] request) {
     return (now, caller) -> {
       try {
-        return of(now, caller).put(PutRequest.parseFrom(request));
+        return of(now, caller).put(RequestParser.parse(PutRequest.parser(), request));
       } catch (InvalidProtocolBufferException e) {
         throw new IllegalStateException("a request that was read once cannot be read again", e);
       }
@@ -54,8 +54,8 @@ final class PermissionCheck {
   static Authority.AccessRule txn(byte[] request) {
     return (now, caller) -> {
       try {
-        return of(now, caller).txn(RequestChecks.parseTxn(request));
-      } catch (IOException e) {
+        return of(now, caller).txn(RequestParser.parse(TxnRequest.parser(), request));
+      } catch (InvalidProtocolBufferException e) {
         throw new IllegalStateException("a request that was read once cannot be read again", e);
       }
     };

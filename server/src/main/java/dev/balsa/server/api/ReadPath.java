@@ -117,9 +117,17 @@ record ReadPath(ApiContext context, LongReads longReads) {
       return;
     }
     if (isShort) {
-      answer(call, view, read);
+      attempt(call, () -> call.answerRead(() -> read.apply(view), again -> attempt(call, again)));
     } else {
-      call.readInBackground(longReads, () -> answerInBackground(call, view, read));
+      Runnable first = () -> call.answerRead(() -> read.apply(view), again -> repeat(call, again));
+      call.readInBackground(longReads, () -> attemptInBackground(call, first));
+    }
+  }
+
+  /** Repeats a long read that has had its turn, and for whose response room is now reserved. */
+  private void repeat(UnaryCall call, Runnable read) {
+    if (!context.replica().executeLongRead(() -> attemptInBackground(call, read))) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
 
@@ -132,22 +140,21 @@ record ReadPath(ApiContext context, LongReads longReads) {
     context.replica().linearize(ReadReply.of(ready, failed));
   }
 
-  private static void answerInBackground(
-      UnaryCall call, View view, Function<View, WireMessage> read) {
+  private static void attemptInBackground(UnaryCall call, Runnable read) {
     long since = call.startWork();
     try {
-      answer(call, view, read);
+      attempt(call, read);
     } finally {
       call.stopWork(since);
     }
   }
 
-  private static void answer(UnaryCall call, View view, Function<View, WireMessage> read) {
+  private static void attempt(UnaryCall call, Runnable read) {
     if (call.isEnded()) {
       return;
     }
     try {
-      call.answer(read.apply(view));
+      read.run();
     } catch (RuntimeException e) {
       call.fail(StatusMapper.of(e));
     }

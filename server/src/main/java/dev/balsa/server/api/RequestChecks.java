@@ -1,6 +1,5 @@
 package dev.balsa.server.api;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -12,7 +11,6 @@ import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.mvcc.Op;
 import dev.balsa.server.errors.EtcdError;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 
@@ -22,12 +20,6 @@ import java.util.Objects;
  */
 final class RequestChecks {
 
-  /**
-   * The message nesting allowed in a transaction: two levels for each of at most {@code
-   * max-txn-ops} nested transactions, plus some room.
-   */
-  private static final int MAX_MESSAGE_DEPTH = 400;
-
   private RequestChecks() {}
 
   /**
@@ -36,15 +28,6 @@ final class RequestChecks {
   static void verify(Parser<? extends MessageLite> type, byte[] bytes)
       throws InvalidProtocolBufferException {
     Objects.requireNonNull(type.parseFrom(bytes));
-  }
-
-  /** Parses a transaction, which may be nested more deeply than protobuf allows by default. */
-  static TxnRequest parseTxn(byte[] bytes) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(bytes);
-    in.setRecursionLimit(MAX_MESSAGE_DEPTH);
-    TxnRequest request = TxnRequest.parseFrom(in);
-    in.checkLastTagWas(0);
-    return request;
   }
 
   static EtcdError range(RangeRequest request) {

@@ -104,11 +104,15 @@ public final class StatusMapper {
             + ")");
   }
 
-  /** The status for a response that does not fit behind the unread responses of the client. */
-  static Status tooMuchUnread(long bytes) {
-    return Status.RESOURCE_EXHAUSTED.withDescription(
-        "grpc: trying to send message of "
+  /**
+   * The status for an executed request whose response cannot be sent. Clients take this code for an
+   * unknown outcome, not for a refusal, and do not repeat the request.
+   */
+  static Status responseDropped(long bytes, String reason) {
+    return Status.UNKNOWN.withDescription(
+        "balsa: the request was executed, but its response of "
             + bytes
-            + " bytes to a client that is behind in reading");
+            + " bytes was dropped: "
+            + reason);
   }
 }

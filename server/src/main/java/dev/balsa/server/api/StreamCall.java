@@ -1,6 +1,7 @@
 package dev.balsa.server.api;
 
 import com.google.protobuf.MessageLite;
+import dev.balsa.server.audit.AuditedCaller;
 import dev.balsa.server.audit.AuditedRequest;
 import dev.balsa.server.audit.MethodAudit;
 import dev.balsa.server.audit.UsageMeter;
@@ -45,6 +46,9 @@ final class StreamCall {
   private boolean headersSent;
   private Runnable onEnd = () -> {};
 
+  /** Null if calls of the method are not in the audit log. */
+  private final AuditedCaller caller;
+
   /** The audit log entry of the client's last message; null if it is not logged. */
   private volatile AuditedRequest audited;
 
@@ -63,6 +67,7 @@ final class StreamCall {
     this.trace = meter.trace(headers);
     this.maxReceiveBytes = maxReceiveBytes;
     this.bundles = call instanceof BatchSink taker ? taker : null;
+    this.caller = meter.audit() == null ? null : meter.audit().caller(credentials());
   }
 
   /** The client's credentials. */
@@ -169,13 +174,13 @@ final class StreamCall {
    * ended.
    */
   private boolean log(MethodAudit audit, byte[] message) {
-    AuditedRequest next = audit.request(message, ReplyLoop.clientOf(call.getAttributes()));
+    AuditedRequest next = audit.request(message, caller, ReplyLoop.clientOf(call.getAttributes()));
     audited = next;
     if (!next.reserve()) {
       end(StatusMapper.NOT_LOGGABLE);
       return false;
     }
-    next.ended(credentials(), "OK", null, null, meter.now(), -1);
+    next.ended("OK", null, null, meter.now(), -1);
     return true;
   }
 
@@ -188,7 +193,7 @@ final class StreamCall {
     AuditedRequest last = audited;
     if (last != null) {
       String result = StatusNames.of(code);
-      last.ended(credentials(), result, error, null, meter.now(), nanos);
+      last.ended(result, error, null, meter.now(), nanos);
     }
   }
 

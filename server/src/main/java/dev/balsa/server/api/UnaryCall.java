@@ -1,6 +1,7 @@
 package dev.balsa.server.api;
 
 import com.google.protobuf.MessageLite;
+import dev.balsa.server.audit.AuditedCaller;
 import dev.balsa.server.audit.AuditedRequest;
 import dev.balsa.server.audit.MethodAudit;
 import dev.balsa.server.audit.UsageSample;
@@ -13,12 +14,12 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The server side of one unary call. The first event that ends it counts (a response, a failure, a
@@ -40,7 +41,7 @@ final class UnaryCall {
 
   private final CallMeter meter;
   private final long startedNanos;
-  private final Stages stages = new Stages();
+  private final CallStages stages = new CallStages();
 
   /** Null if the call is not traced. */
   private final CallTrace trace;
@@ -64,11 +65,13 @@ final class UnaryCall {
 
   private long requestBytes;
 
-  /**
-   * The call's entry in the audit log; null if it is not logged, or if {@link #audited()} creates
-   * it at the end.
-   */
+  /** The call's entry in the audit log, and its user; null if the method is not logged. */
   private AuditedRequest audited;
+
+  private AuditedCaller caller;
+
+  /** Null unless the call has waited for its client to read responses. */
+  private volatile UnreadResponseLimit.Waiter waiter;
 
   /** Measures the cost of the call; null if it is not sampled. */
   private UsageSample sample;
@@ -96,30 +99,25 @@ final class UnaryCall {
     requestBytes = message.length;
     request = message.length <= SlowCalls.MAX_KEPT_BYTES ? message : null;
     MethodAudit audit = meter.audit();
-    if (audit != null && (request == null || audit.isNeededOnArrival(message))) {
-      audited = audit.request(message, loop.clientOf(call));
+    if (audit != null) {
+      caller = audit.caller(credentials());
+      audited = audit.request(message, caller, loop.clientOf(call));
     }
     sample = meter.sample(message, startedNanos);
   }
 
   /** Writes the call's line in the audit log, if it is logged. */
   private void log(Status.Code code, String error, WireMessage response, long nanos) {
-    AuditedRequest logged = audited();
-    if (logged != null) {
-      Credentials shown = logged.needsCredentials() ? credentials() : Credentials.NONE;
-      logged.ended(shown, StatusNames.of(code), error, response, startedNanos + nanos, nanos);
+    if (audited != null) {
+      audited.ended(StatusNames.of(code), error, response, startedNanos + nanos, nanos);
     }
   }
 
-  /**
-   * The call's entry in the audit log; null if it is not logged. Most entries are created when they
-   * are written, because an object from the call's arrival is no longer in the processor's caches.
-   */
-  private AuditedRequest audited() {
-    MethodAudit audit = meter.audit();
-    return audited != null || audit == null || request == null
-        ? audited
-        : audit.endedRequest(request, loop.clientOf(call));
+  /** Notes the user for the audit log, whom this member may not have known on arrival. */
+  void noteUser() {
+    if (caller != null) {
+      caller.identify();
+    }
   }
 
   /** A thread starts working on the call; returns the start time. */
@@ -244,9 +242,33 @@ final class UnaryCall {
     return ended.get();
   }
 
-  /** Whether the client has so many unread responses that it may not send more requests. */
+  /** Whether the client has so many unread responses that its next requests wait. */
   boolean isClientBehind() {
     return unread != null && unread.isFull();
+  }
+
+  /** Continues on the connection's event loop when the client has read enough responses. */
+  void afterClientCatchesUp(Runnable step) {
+    await(0, step);
+  }
+
+  /** Runs a step when a response of this size has room, which is then reserved for it. */
+  private void await(long responseBytes, Runnable step) {
+    UnreadResponseLimit.Waiter next =
+        new UnreadResponseLimit.Waiter(
+            requestBytes,
+            responseBytes,
+            () -> {
+              own(responseBytes);
+              if (!isEnded()) {
+                // Room is freed in a callback of the transport, which has to return first.
+                loop.runAfterReading(() -> continueOnLoop(step));
+              }
+            });
+    waiter = next;
+    if (!unread.await(next)) {
+      fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
   }
 
   /** Sends a generated message as the response, and ends the call. */
@@ -254,34 +276,84 @@ final class UnaryCall {
     answer(WireMessage.of(response));
   }
 
-  /** Sends the response and ends the call. */
+  /**
+   * Sends the response of a request that has been executed, and ends the call. The request may have
+   * had an effect, so no error may look like a refusal.
+   */
   void answer(WireMessage response) {
     long bytes = response.size();
     if (bytes > Integer.MAX_VALUE) {
+      drop(response, "it is too large for any client");
+    } else if (!isCounted(bytes)) {
+      deliver(response, bytes);
+    } else if (unread.addExecuted(bytes)) {
+      own(bytes);
+      deliver(response, bytes);
+    } else {
+      drop(response, "the client is too far behind in reading responses");
+    }
+  }
+
+  /**
+   * Runs a read, sends its response and ends the call. A response that has no room is discarded, so
+   * that it takes no memory, and the read is repeated when there is room.
+   *
+   * @param read returns the same response each time
+   * @param repeat runs the repetition on a suitable thread
+   */
+  void answerRead(Supplier<WireMessage> read, Consumer<Runnable> repeat) {
+    WireMessage response = read.get();
+    long bytes = response.size();
+    if (bytes > Integer.MAX_VALUE) {
       fail(StatusMapper.tooLargeToSend(bytes));
-    } else if (!hasRoom(bytes)) {
-      fail(StatusMapper.tooMuchUnread(bytes));
-    } else if (end(Status.Code.OK, null, response, bytes)) {
+    } else if (!isCounted(bytes)) {
+      deliver(response, bytes);
+    } else if (unread.add(bytes)) {
+      own(bytes);
+      deliver(response, bytes);
+    } else {
+      await(bytes, () -> repeat.accept(() -> answerInReservedRoom(read)));
+    }
+  }
+
+  private void answerInReservedRoom(Supplier<WireMessage> read) {
+    WireMessage response = read.get();
+    deliver(response, response.size());
+  }
+
+  private boolean isCounted(long bytes) {
+    return unread != null && bytes >= UnreadResponseLimit.COUNTED_BYTES;
+  }
+
+  /** Takes over bytes that the limit has counted, until the call is completed. */
+  private void own(long bytes) {
+    if (!UNREAD_BYTES.compareAndSet(this, 0, bytes)) {
+      unread.remove(bytes); // the call was cancelled or has been answered
+    }
+  }
+
+  private void deliver(WireMessage response, long bytes) {
+    if (end(Status.Code.OK, null, response, bytes)) {
       meter.sent(1, bytes);
       send(response);
     }
   }
 
-  private boolean hasRoom(long bytes) {
-    if (unread == null || bytes < UnreadResponseLimit.COUNTED_BYTES) {
-      return true;
-    } else if (!unread.add(bytes)) {
-      return false;
+  /** Ends the call without its response; the audit log has its effect all the same. */
+  private void drop(WireMessage response, String reason) {
+    Status status = StatusMapper.responseDropped(response.size(), reason);
+    if (end(status.getCode(), status.getDescription(), response, 0)) {
+      close(status);
     }
-    if (!UNREAD_BYTES.compareAndSet(this, 0, bytes)) {
-      unread.remove(bytes); // the call was cancelled or has been answered
-    }
-    return true;
   }
 
   /** The transport holds no data of this call any more. */
   void completed() {
     if (unread != null) {
+      UnreadResponseLimit.Waiter waiting = waiter;
+      if (waiting != null) {
+        unread.cancel(waiting);
+      }
       long bytes = UNREAD_BYTES.getAndSet(this, OVER);
       if (bytes > 0) {
         unread.remove(bytes);
@@ -332,6 +404,7 @@ final class UnaryCall {
    */
   private void fail(Status status, String error) {
     if (end(status.getCode(), error, null, 0)) {
+      completed();
       close(status);
     }
   }
@@ -381,73 +454,5 @@ final class UnaryCall {
       trace.ended(code, nanos);
     }
     return true;
-  }
-
-  /**
-   * When a unary call reached each stage, to explain slow calls. Written by the threads that serve
-   * the call, one after another; 0 means not reached. The last stage ends with the response, and so
-   * includes the way back to the connection's event loop.
-   */
-  static final class Stages {
-
-    private volatile long proposedNanos;
-    private volatile long committedNanos;
-    private volatile long confirmedNanos;
-
-    /** The node has proposed the command. */
-    void proposed(long nanos) {
-      proposedNanos = nanos;
-    }
-
-    /** A majority has the command on disk. */
-    void committed(long nanos) {
-      committedNanos = nanos;
-    }
-
-    /** A linearizable read knows the index that it needs, and this member has applied it. */
-    void confirmed(long nanos) {
-      confirmedNanos = nanos;
-    }
-
-    /** The duration of each stage, as log fields. */
-    List<Object> fields(long startedNanos, long endedNanos) {
-      List<Object> fields = new ArrayList<>();
-      long last = startedNanos;
-      last = add(fields, "queued", last, proposedNanos);
-      last = add(fields, "replicated", last, committedNanos);
-      if (last == committedNanos && last != 0) {
-        add(fields, "applied", last, endedNanos);
-      }
-      if (confirmedNanos != 0) {
-        last = add(fields, "confirmed", startedNanos, confirmedNanos);
-        add(fields, "read", last, endedNanos);
-      }
-      return fields;
-    }
-
-    private static long add(List<Object> fields, String name, long from, long to) {
-      if (to == 0) {
-        return from;
-      }
-      fields.add(name);
-      fields.add(Duration.ofNanos(to - from));
-      return to;
-    }
-
-    /** Adds the stages to the trace, as events of its span. */
-    void tell(CallTrace trace, long startedNanos, long endedNanos) {
-      tell(trace, "proposed", startedNanos, proposedNanos);
-      tell(trace, "committed", startedNanos, committedNanos);
-      if (committedNanos != 0) {
-        tell(trace, "applied", startedNanos, endedNanos);
-      }
-      tell(trace, "confirmed", startedNanos, confirmedNanos);
-    }
-
-    private static void tell(CallTrace trace, String stage, long startedNanos, long nanos) {
-      if (nanos != 0) {
-        trace.reached(stage, nanos - startedNanos);
-      }
-    }
   }
 }

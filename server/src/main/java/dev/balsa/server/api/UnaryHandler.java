@@ -70,9 +70,20 @@ record UnaryHandler(
     if (refusal != null) {
       call.fail(refusal);
     } else if (call.isClientBehind()) {
-      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-    } else if (!gate.isAuthDisabled() && gate.isBehind(call.credentials())) {
-      gate.afterCatchUp(() -> serve(request, call), call::fail);
+      call.afterClientCatchesUp(() -> serveWithCurrentToken(request, call));
+    } else {
+      serveWithCurrentToken(request, call);
+    }
+  }
+
+  private void serveWithCurrentToken(byte[] request, UnaryCall call) {
+    if (!gate.isAuthDisabled() && gate.isBehind(call.credentials())) {
+      gate.afterCatchUp(
+          () -> {
+            call.noteUser();
+            serve(request, call);
+          },
+          call::fail);
     } else {
       serve(request, call);
     }

@@ -1,9 +1,11 @@
 package dev.balsa.server.api;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import dev.balsa.api.AuthEnableResponse;
+import dev.balsa.server.apply.RequestParser;
 import dev.balsa.server.audit.AuditedRequest;
 import dev.balsa.server.audit.JsonLine;
-import dev.balsa.server.audit.MethodAudit;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -60,7 +62,19 @@ interface WireMessage extends AuditedRequest.Answer {
       if (header != null) {
         header.describe(line);
       } else {
-        MethodAudit.describeHeader(rest, line);
+        long revision = revision();
+        if (revision != 0) {
+          line.revision(revision);
+        }
+      }
+    }
+
+    /** Every response with a header starts like the one that has nothing else. */
+    private long revision() {
+      try {
+        return RequestParser.parse(AuthEnableResponse.parser(), rest).getHeader().getRevision();
+      } catch (InvalidProtocolBufferException e) {
+        throw new IllegalStateException("a response cannot be parsed", e);
       }
     }
   }

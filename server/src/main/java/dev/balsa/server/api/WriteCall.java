@@ -1,8 +1,10 @@
 package dev.balsa.server.api;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.server.apply.CommandCodec;
 import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.CommandOutcome;
+import dev.balsa.server.apply.RequestParser;
 import dev.balsa.server.auth.Authority;
 import dev.balsa.server.auth.CallIdentity;
 import dev.balsa.server.errors.EtcdError;
@@ -77,7 +79,15 @@ final class WriteCall implements CommandReply {
       UnaryCall call,
       Authority.AccessRule question,
       Function<CommandOutcome, WireMessage> response) {
-    new WriteCall(context, kind, body, call, question, response).propose();
+    byte[] logged;
+    try {
+      // Members of etcd stop at an entry that their parser rejects.
+      logged = context.replica().isEtcdLog() ? RequestParser.canonical(kind, body) : body;
+    } catch (InvalidProtocolBufferException e) {
+      call.fail(StatusMapper.malformed(e));
+      return;
+    }
+    new WriteCall(context, kind, logged, call, question, response).propose();
   }
 
   private void propose() {
@@ -112,6 +122,7 @@ final class WriteCall implements CommandReply {
             call,
             question,
             () -> {
+              call.noteUser();
               CallIdentity identity =
                   new CallIdentity(context.replica().authority(), call.credentials());
               if (call.isOutcomeLoggable()) {

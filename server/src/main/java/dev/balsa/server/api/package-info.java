@@ -39,7 +39,7 @@
  * dev.balsa.server.api.CallAuthorizer}. A read is authorized once its view is available; a write is
  * authorized before it is proposed and again when it is applied.
  *
- * <p>{@code UnaryCall.Stages} reports when a unary call reached each stage, for traces ({@link
- * dev.balsa.server.tracing.Tracing}) and for the log line about a slow call.
+ * <p>{@link dev.balsa.server.api.CallStages} reports when a unary call reached each stage, for
+ * traces ({@link dev.balsa.server.tracing.Tracing}) and for the log line about a slow call.
  */
 package dev.balsa.server.api;

@@ -80,7 +80,9 @@ public final class OpDecoder {
   /** Decodes a request that the generated classes have written. */
   public static Op ofParsed(CommandKind kind, byte[] request) {
     try {
-      return new OpDecoder(request).op(kind);
+      CodedInputStream in = CodedInputStream.newInstance(request);
+      in.setRecursionLimit(Integer.MAX_VALUE); // the parser has limited nested unknown fields
+      return new OpDecoder(request, in).op(kind);
     } catch (IOException e) {
       throw new IllegalArgumentException("a request got past the checks", e);
     }

@@ -41,6 +41,7 @@ public final class VarintNormalizer {
     this.plain = message;
     this.endless = endless;
     this.in = CodedInputStream.newInstance(message);
+    in.setRecursionLimit(MAX_DEPTH); // for unknown groups
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.balsa.server.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Selects the requests to log, by method, key and user. In each list an exclamation mark before an
@@ -29,26 +30,26 @@ public record AuditFilter(List<String> methods, List<String> keys, List<String> 
    *
    * @throws ConfigException if a method does not exist
    */
-  void check(RequestShapes shapes) {
+  void check(Set<String> names) {
     for (String word : methods) {
       String name = word.startsWith("!") ? word.substring(1) : word;
       boolean known =
           List.of("writes", "reads", "all").contains(name.toLowerCase(Locale.ROOT))
-              || shapes.all().keySet().stream().anyMatch(name::equalsIgnoreCase);
+              || names.stream().anyMatch(name::equalsIgnoreCase);
       if (!known) {
-        List<String> names = new ArrayList<>(List.of("writes", "reads", "all"));
-        names.addAll(shapes.all().keySet());
+        List<String> choices = new ArrayList<>(List.of("writes", "reads", "all"));
+        choices.addAll(names);
         throw new ConfigException(
             "--balsa-audit-methods: there is no method \""
                 + name
                 + "\"; there are "
-                + String.join(", ", names));
+                + String.join(", ", choices));
       }
     }
   }
 
   /** Whether a method is logged; the last item that matches it decides. */
-  boolean logs(RequestShapes.Method method) {
+  boolean logs(AuditedMethod method) {
     boolean onlyLeavesOut = methods.stream().allMatch(word -> word.startsWith("!"));
     boolean logged = onlyLeavesOut && method.writes();
     for (String word : methods) {
@@ -70,7 +71,7 @@ public record AuditFilter(List<String> methods, List<String> keys, List<String> 
 
   /** Whether read-only transactions are logged, which count as reads. */
   boolean logsReads() {
-    return logs(new RequestShapes.Method("", false, MessageShape.NOTHING));
+    return logs(new AuditedMethod("", false));
   }
 
   /** Whether requests of a caller are logged; both names may be missing. */

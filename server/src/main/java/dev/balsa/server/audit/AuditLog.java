@@ -8,6 +8,7 @@ import dev.balsa.server.env.Clock;
 import dev.balsa.server.logging.LineQueue;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /** The audit log of one member. Thread-safe; never blocks on the file. */
 public final class AuditLog implements AutoCloseable {
@@ -23,7 +24,7 @@ public final class AuditLog implements AutoCloseable {
   private final boolean strict;
   private final Clock clock;
   private final LineQueue queue;
-  private final RequestShapes shapes = new RequestShapes();
+  private final Map<String, AuditedMethod> methods = AuditedMethod.all();
   private final ThreadLocal<LineWriter> writers;
 
   /**
@@ -35,7 +36,7 @@ public final class AuditLog implements AutoCloseable {
    *     exist
    */
   public AuditLog(AuditFilter filter, boolean strict, Clock clock, WritableByteChannel target) {
-    filter.check(shapes);
+    filter.check(methods.keySet());
     this.filter = filter;
     this.keys = KeyFilter.of(filter.keys());
     this.strict = strict;
@@ -63,7 +64,7 @@ public final class AuditLog implements AutoCloseable {
   public MethodAudit of(String service, String method, Authority authority) {
     // Another service has a method Watch, too.
     String name = service.startsWith("grpc.health.") ? "Health" + method : method;
-    RequestShapes.Method known = shapes.all().get(name);
+    AuditedMethod known = methods.get(name);
     boolean logged = known != null && filter.logs(known);
     return logged ? new MethodAudit(this, known, authority) : null;
   }
@@ -77,8 +78,7 @@ public final class AuditLog implements AutoCloseable {
   public void refused(
       String method, Authority authority, Credentials caller, AuditedClient client, String result) {
     if (filter.logsReads()) {
-      new MethodAudit(
-              this, new RequestShapes.Method(method, false, MessageShape.NOTHING), authority)
+      new MethodAudit(this, new AuditedMethod(method, false), authority)
           .refused(caller, client, result, clock.nanoTime());
     }
   }
@@ -86,12 +86,12 @@ public final class AuditLog implements AutoCloseable {
   /** Logs a command of the member itself: it revokes expired leases and compacts the history. */
   public void logServerCommand(CommandKind kind, byte[] body, CommandOutcome outcome) {
     String name = kind == CommandKind.COMPACTION ? "Compact" : kind.etcdName();
-    RequestShapes.Method method = shapes.all().get(name);
+    AuditedMethod method = methods.get(name);
     long revision = revisionOf(outcome);
     if (method == null || !filter.logs(method) || revision == 0) {
       return;
     }
-    writer().command(name, method.shape(), body, revision);
+    writer().command(name, body, revision);
   }
 
   /** The revision of an outcome; 0 for a failed command. */

@@ -1,7 +1,5 @@
 package dev.balsa.server.audit;
 
-import dev.balsa.server.auth.Credentials;
-
 /** A request in the audit log, from its arrival to its end. */
 public final class AuditedRequest {
 
@@ -24,7 +22,6 @@ public final class AuditedRequest {
    */
   record Ended(
       AuditedRequest request,
-      Credentials caller,
       String result,
       String error,
       Answer answer,
@@ -34,13 +31,10 @@ public final class AuditedRequest {
 
   private final MethodAudit method;
 
-  /**
-   * The request's bytes; if it was described on arrival, its part of the line instead, or null if
-   * it is not logged.
-   */
-  private final byte[] content;
+  /** The request's part of the line; null if the request is not logged. */
+  private final byte[] fields;
 
-  private final boolean described;
+  private final AuditedCaller caller;
   private final AuditedClient client;
 
   /** Whether a strict log has reserved room for the next line. */
@@ -49,10 +43,10 @@ public final class AuditedRequest {
   /** Whether there is room for a line about the outcome, in case the call ends before. */
   private boolean outcomeReserved;
 
-  AuditedRequest(MethodAudit method, byte[] content, boolean described, AuditedClient client) {
+  AuditedRequest(MethodAudit method, byte[] fields, AuditedCaller caller, AuditedClient client) {
     this.method = method;
-    this.content = content;
-    this.described = described;
+    this.fields = fields;
+    this.caller = caller;
     this.client = client;
   }
 
@@ -60,14 +54,12 @@ public final class AuditedRequest {
     return method;
   }
 
-  /** Adds the request's fields to a line; false if the request is not logged. */
-  boolean describe(JsonLine line, RequestReader reader) {
-    if (!described) {
-      return method.describe(content, reader);
-    } else if (content != null) {
-      line.raw(content);
-    }
-    return content != null;
+  byte[] fields() {
+    return fields;
+  }
+
+  String user() {
+    return caller.user();
   }
 
   AuditedClient client() {
@@ -92,12 +84,12 @@ public final class AuditedRequest {
   }
 
   private boolean needsRoom() {
-    return method.log().isStrict() && content != null;
+    return method.log().isStrict() && fields != null;
   }
 
-  /** The room for a line in a strict log, which describes every request on arrival. */
+  /** The room for a line in a strict log. */
   private int lineBytes() {
-    return content.length + FRAME_BYTES;
+    return fields.length + FRAME_BYTES;
   }
 
   /** The outcome is known: a line about it is not needed any more, or is the next one. */
@@ -110,29 +102,26 @@ public final class AuditedRequest {
     outcomeReserved = false;
   }
 
-  /** Whether {@link #ended} needs the client's credentials. */
-  public boolean needsCredentials() {
-    return method.needsCredentials();
-  }
-
   /**
    * Writes the line.
    *
-   * @param caller required if authentication is enabled
    * @param result the name of the status
    * @param error the error message, always one of the server's own texts; null for none
    * @param answer null if there is none
    * @param endedNanos the end of the call, by the clock's {@code nanoTime}
    * @param nanos the duration of the call; negative for a message of a stream that goes on
    */
-  public void ended(
-      Credentials caller, String result, String error, Answer answer, long endedNanos, long nanos) {
+  public void ended(String result, String error, Answer answer, long endedNanos, long nanos) {
+    if (fields == null) {
+      return;
+    }
+    caller.identify();
     AuditLog log = method.log();
     boolean reserved = lineReserved;
     if (reserved) {
       log.queue().release(lineBytes());
       lineReserved = false;
     }
-    log.writer().add(new Ended(this, caller, result, error, answer, endedNanos, nanos, reserved));
+    log.writer().add(new Ended(this, result, error, answer, endedNanos, nanos, reserved));
   }
 }

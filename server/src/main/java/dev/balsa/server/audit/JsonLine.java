@@ -56,10 +56,6 @@ public final class JsonLine {
     keyChange = change;
   }
 
-  boolean isKeyChange() {
-    return keyChange;
-  }
-
   /** Starts a new object. */
   void clear() {
     length = 0;
@@ -127,6 +123,11 @@ public final class JsonLine {
    */
   public void revision(long value, boolean made) {
     number(made ? REVISION : AT_REVISION, value);
+  }
+
+  /** Adds the revision of a response that does not show whether the request created it. */
+  public void revision(long value) {
+    revision(value, keyChange);
   }
 
   /** Adds a boolean. */

@@ -1,5 +1,6 @@
 package dev.balsa.server.audit;
 
+import dev.balsa.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,61 +28,37 @@ record KeyFilter(List<byte[]> wanted, List<byte[]> unwanted) implements KeyVisit
 
   /** Whether a key is logged, or any key of a range. */
   @Override
-  public boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
+  public boolean visit(byte[] key, byte[] end) {
     if (wanted.isEmpty() && unwanted.isEmpty()) {
       return true;
     }
-    return (wanted.isEmpty()
-            || wanted.stream()
-                .anyMatch(each -> touches(each, in, keyAt, keyBytes, endAt, endBytes)))
-        && unwanted.stream().noneMatch(each -> holds(each, in, keyAt, keyBytes, endAt, endBytes));
+    return (wanted.isEmpty() || wanted.stream().anyMatch(each -> touches(each, key, end)))
+        && unwanted.stream().noneMatch(each -> holds(each, key, end));
   }
 
-  private static boolean touches(
-      byte[] prefix, byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
-    if (startsWith(prefix, in, keyAt, keyBytes)) {
+  private static boolean touches(byte[] prefix, byte[] key, byte[] end) {
+    if (startsWith(prefix, key)) {
       return true;
     }
     // The range starts before the prefix and ends after it or is unbounded.
-    return endBytes > 0
-        && compare(in, keyAt, keyBytes, prefix) < 0
-        && (isUnbounded(in, endAt, endBytes) || compare(in, endAt, endBytes, prefix) > 0);
+    return end.length > 0
+        && Arrays.compareUnsigned(key, prefix) < 0
+        && (isUnbounded(end) || Arrays.compareUnsigned(end, prefix) > 0);
   }
 
-  private static boolean holds(
-      byte[] prefix, byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
-    if (!startsWith(prefix, in, keyAt, keyBytes)) {
-      return false;
-    }
-    return endBytes == 0
-        || startsWith(prefix, in, endAt, endBytes)
-        || (!isUnbounded(in, endAt, endBytes) && isEndOf(prefix, in, endAt, endBytes));
+  private static boolean holds(byte[] prefix, byte[] key, byte[] end) {
+    return startsWith(prefix, key)
+        && (end.length == 0
+            || (!isUnbounded(end)
+                && (startsWith(prefix, end) || Arrays.equals(end, KeyRange.prefix(prefix).end()))));
   }
 
-  /** Whether these bytes are the end of the range of all keys with the prefix. */
-  private static boolean isEndOf(byte[] prefix, byte[] in, int at, int count) {
-    int last = prefix.length - 1;
-    while (last >= 0 && prefix[last] == (byte) 0xff) {
-      last--;
-    }
-    if (last < 0) {
-      return false;
-    }
-    byte[] end = Arrays.copyOf(prefix, last + 1);
-    end[last]++;
-    return compare(in, at, count, end) == 0;
+  private static boolean isUnbounded(byte[] end) {
+    return end.length == 1 && end[0] == 0;
   }
 
-  private static boolean isUnbounded(byte[] in, int endAt, int endBytes) {
-    return endBytes == 1 && in[endAt] == 0;
-  }
-
-  private static boolean startsWith(byte[] prefix, byte[] in, int at, int count) {
-    return count >= prefix.length
-        && Arrays.equals(prefix, 0, prefix.length, in, at, at + prefix.length);
-  }
-
-  private static int compare(byte[] in, int at, int count, byte[] other) {
-    return Arrays.compareUnsigned(in, at, at + count, other, 0, other.length);
+  private static boolean startsWith(byte[] prefix, byte[] key) {
+    return key.length >= prefix.length
+        && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
   }
 }

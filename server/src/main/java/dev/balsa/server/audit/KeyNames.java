@@ -32,33 +32,29 @@ final class KeyNames implements KeyVisitor {
   final List<KeyRange> ranges = new ArrayList<>(1);
 
   @Override
-  public boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
+  public boolean visit(byte[] key, byte[] rangeEnd) {
     if (hasEnough()) {
       return true;
     }
     List<ByteString> levels = new ArrayList<>(MAX_LEVELS);
-    int common = endBytes == 0 ? keyBytes : common(in, keyAt, keyBytes, endAt, endBytes);
+    int common = rangeEnd.length == 0 ? key.length : common(key, rangeEnd);
     int end = Math.min(common, MAX_BYTES);
     for (int i = 1;
         i < end && levels.size() < MAX_LEVELS;
         i++) { // a leading / does not end a prefix: /a/b is below /a/
-      byte octet = in[keyAt + i];
+      byte octet = key[i];
       if (octet == '/' || octet == ':') {
-        levels.add(ByteString.copyFrom(in, keyAt, i + 1));
+        levels.add(ByteString.copyFrom(key, 0, i + 1));
       }
     }
-    ByteString whole = ByteString.copyFrom(in, keyAt, end);
-    if (endBytes == 0) {
+    ByteString whole = ByteString.copyFrom(key, 0, end);
+    if (rangeEnd.length == 0) {
       keys.add(whole);
     } else if (levels.isEmpty() || !levels.get(levels.size() - 1).equals(whole)) {
       levels.add(whole);
     }
     prefixes.add(levels);
-    ranges.add(
-        cut(
-            KeyRange.of(
-                Arrays.copyOfRange(in, keyAt, keyAt + keyBytes),
-                Arrays.copyOfRange(in, endAt, endAt + endBytes))));
+    ranges.add(cut(KeyRange.of(key, rangeEnd)));
     return true;
   }
 
@@ -90,16 +86,15 @@ final class KeyNames implements KeyVisitor {
   }
 
   /** Length of the common prefix of all keys in a range. */
-  private static int common(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
-    if (endBytes == 1 && in[endAt] == 0) {
+  private static int common(byte[] key, byte[] end) {
+    if (end.length == 1 && end[0] == 0) {
       return 0; // all keys from the first one on
     }
     int same = 0;
-    while (same < keyBytes && same < endBytes && in[keyAt + same] == in[endAt + same]) {
+    while (same < key.length && same < end.length && key[same] == end[same]) {
       same++;
     }
-    boolean next =
-        same == endBytes - 1 && same == keyBytes - 1 && in[endAt + same] == in[keyAt + same] + 1;
-    return next ? keyBytes : same; // all keys that start with the first one
+    boolean next = same == end.length - 1 && same == key.length - 1 && end[same] == key[same] + 1;
+    return next ? key.length : same; // all keys that start with the first one
   }
 }

@@ -7,10 +7,10 @@ interface KeyVisitor {
   /**
    * Receives a key or a range.
    *
-   * @param endBytes 0 for a single key
+   * @param end empty for a single key
    * @return whether it matches the visitor's filter
    */
-  boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes);
+  boolean visit(byte[] key, byte[] end);
 
   /** Whether the further operations of a transaction are of no interest. */
   default boolean hasEnough() {

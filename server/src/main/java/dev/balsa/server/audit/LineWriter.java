@@ -61,7 +61,7 @@ final class LineWriter {
 
   private int lastStart;
 
-  private final RequestReader reader;
+  private final RequestDescriber describer;
 
   /** The requests that have ended in this turn. */
   private final List<Ended> ended = new ArrayList<>();
@@ -89,7 +89,7 @@ final class LineWriter {
     this.strict = strict;
     this.clock = clock;
     this.queue = queue;
-    this.reader = new RequestReader(line, keys);
+    this.describer = new RequestDescriber(line, keys);
   }
 
   /** Logs a request, with the others that end in this turn. */
@@ -135,7 +135,7 @@ final class LineWriter {
   private void write(Ended ended) {
     AuditedRequest request = ended.request();
     MethodAudit method = request.method();
-    String user = method.userOf(ended.caller());
+    String user = request.user();
     if (!filter.logsUser(user, request.client().commonName())) {
       return;
     }
@@ -145,10 +145,7 @@ final class LineWriter {
       line.text(USER, user);
     }
     line.raw(request.client().fields());
-    if (!request.describe(line, reader)) {
-      line.truncate(start);
-      return;
-    }
+    line.raw(request.fields());
     last = method;
     lastStart = start;
     if (ended.answer() != null) {
@@ -195,21 +192,21 @@ final class LineWriter {
   byte[] describe(MethodAudit method, byte[] message) {
     int start = line.length();
     try {
-      return method.describe(message, reader) ? line.toArray(start) : null;
+      return method.describe(message, describer) ? line.toArray(start) : null;
     } finally {
       line.truncate(start);
     }
   }
 
   /** Logs a command of the member itself. */
-  void command(String name, MessageShape shape, byte[] body, long revision) {
+  void command(String name, byte[] body, long revision) {
     long now = clock.nanoTime();
     int start = line.length();
     try {
       begin(now);
       line.text(MethodAudit.METHOD, name);
       line.text(BY, "server");
-      reader.write(shape, body);
+      describer.describe(name, body);
       line.number(REVISION, revision);
       end();
     } catch (RuntimeException | Error e) { // the thread that applies the log must go on

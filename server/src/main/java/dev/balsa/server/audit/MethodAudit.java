@@ -1,8 +1,6 @@
 package dev.balsa.server.audit;
 
-import dev.balsa.server.auth.AuthSnapshot;
 import dev.balsa.server.auth.Authority;
-import dev.balsa.server.auth.Caller;
 import dev.balsa.server.auth.Credentials;
 import java.util.Set;
 
@@ -15,17 +13,11 @@ public final class MethodAudit {
   private static final Set<String> KEY_CHANGES =
       Set.of("LeaseRevoke", "Lock", "Unlock", "Campaign", "Proclaim", "Resign");
 
-  /**
-   * The size up to which a request is kept until its line is written. Of a larger one only the
-   * loggable fields are kept, because waiting writes would otherwise be in memory twice.
-   */
-  private static final int MAX_KEPT_BYTES = 1 << 10;
-
   /** Stands for a request that was refused before it was read, whatever it was about. */
   private static final byte[] UNREAD = {};
 
   private final AuditLog log;
-  private final MessageShape shape;
+  private final String method;
   private final Authority authority;
   private final byte[] name;
 
@@ -35,54 +27,35 @@ public final class MethodAudit {
   /** Whether read-only transactions are not logged. */
   private final boolean writesOnly;
 
-  MethodAudit(AuditLog log, RequestShapes.Method method, Authority authority) {
+  MethodAudit(AuditLog log, AuditedMethod method, Authority authority) {
     this.log = log;
-    this.shape = method.shape();
+    this.method = method.name();
     this.authority = authority;
     JsonLine field = new JsonLine();
     field.text(METHOD, method.name());
     this.name = field.toArray();
     this.changesKeys = KEY_CHANGES.contains(method.name());
-    this.writesOnly = shape == RequestShapes.TXN && !log.filter().logsReads();
+    this.writesOnly = method.name().equals("Txn") && !log.filter().logsReads();
+  }
+
+  /** Notes the user of a call that arrives. */
+  public AuditedCaller caller(Credentials credentials) {
+    return new AuditedCaller(authority, credentials);
   }
 
   /**
-   * Whether {@link #request} must be called when a request arrives; otherwise it can be called when
-   * the request has ended.
-   */
-  public boolean isNeededOnArrival(byte[] message) {
-    return message.length > MAX_KEPT_BYTES || log.isStrict();
-  }
-
-  /**
-   * Starts the entry of a request.
+   * Starts the entry of a request that arrives. It keeps only the loggable fields, because waiting
+   * writes would otherwise be in memory twice.
    *
    * @param message the request's bytes
    */
-  public AuditedRequest request(byte[] message, AuditedClient client) {
-    boolean described = isNeededOnArrival(message);
-    byte[] content = described ? log.writer().describe(this, message) : message;
-    return new AuditedRequest(this, content, described, client);
-  }
-
-  /**
-   * Creates the entry of a request that has ended, if {@link #isNeededOnArrival} was false.
-   *
-   * @param message the request's bytes
-   */
-  public AuditedRequest endedRequest(byte[] message, AuditedClient client) {
-    return new AuditedRequest(this, message, false, client);
+  public AuditedRequest request(byte[] message, AuditedCaller caller, AuditedClient client) {
+    return new AuditedRequest(this, log.writer().describe(this, message), caller, client);
   }
 
   /** Logs a request that was refused before it was read. */
   public void refused(Credentials caller, AuditedClient client, String result, long nowNanos) {
-    request(UNREAD, client).ended(caller, result, null, null, nowNanos, -1);
-  }
-
-  /** Adds the revision from the header of an encoded response. */
-  public static void describeHeader(byte[] response, JsonLine line) {
-    new RequestReader(line, KeyFilter.ALL)
-        .write(line.isKeyChange() ? RequestShapes.CHANGED : RequestShapes.ANSWERED, response);
+    request(UNREAD, caller(caller), client).ended(result, null, null, nowNanos, -1);
   }
 
   AuditLog log() {
@@ -98,24 +71,12 @@ public final class MethodAudit {
     return changesKeys;
   }
 
-  /** Whether calls have users, which is so if authentication is enabled. */
-  boolean needsCredentials() {
-    return authority.isEnabled();
-  }
-
   /** Writes the fields of a request; false if the request is not logged. */
-  boolean describe(byte[] message, RequestReader reader) {
+  boolean describe(byte[] message, RequestDescriber describer) {
     if (message == UNREAD) {
       return true;
     }
-    reader.write(shape, message);
-    return reader.matches() && (!writesOnly || reader.writes());
-  }
-
-  /** The authenticated user; empty if there is none. */
-  String userOf(Credentials credentials) {
-    AuthSnapshot now = authority.snapshot();
-    Caller caller = now.isEnabled() ? authority.identify(credentials, now) : null;
-    return caller == null ? "" : caller.user();
+    describer.describe(method, message);
+    return describer.matches() && (!writesOnly || describer.writes());
   }
 }

@@ -58,4 +58,9 @@ final class Sampler {
     passed = 0;
     return weight;
   }
+
+  /** Counts the last sample as so many more, because it took that much longer to measure. */
+  void charge(int samples) {
+    taken += samples;
+  }
 }

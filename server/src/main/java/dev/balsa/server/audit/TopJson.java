@@ -144,11 +144,8 @@ public record TopJson(UsageReport.Order order, int limit) {
 
   private static Set<ByteString> prefixesOf(KeyRange range) {
     byte[] end = range.isSingle() ? new byte[0] : range.isUnbounded() ? NO_END : range.end();
-    byte[] both = new byte[range.key().length + end.length];
-    System.arraycopy(range.key(), 0, both, 0, range.key().length);
-    System.arraycopy(end, 0, both, range.key().length, end.length);
     KeyNames names = new KeyNames();
-    names.visit(both, 0, range.key().length, range.key().length, end.length);
+    names.visit(range.key(), end);
     Set<ByteString> prefixes = new LinkedHashSet<>(names.prefixes.get(0));
     prefixes.addAll(names.keys);
     return prefixes;

@@ -24,7 +24,9 @@ public final class UsageMeter {
   /** A report covers one to two windows. */
   private static final long WINDOW_NANOS = 5_000_000_000L;
 
-  private final RequestShapesHolder shapes = new RequestShapesHolder();
+  /** Parsing this many operations of a transaction costs about as much as a usual sample. */
+  private static final int OPERATIONS_PER_SAMPLE = 16;
+
   private final Authority authority;
   private final LongSupplier nanoTime;
   private final ThreadLocal<SampledThread> threads;
@@ -95,7 +97,7 @@ public final class UsageMeter {
     /** Describes the requests, too; only their keys are used. */
     private final JsonLine line = new JsonLine();
 
-    private final RequestReader reader = new RequestReader(line, this);
+    private final RequestDescriber describer = new RequestDescriber(line, this);
     private KeyNames keys;
 
     SampledThread(long seed) {
@@ -103,8 +105,8 @@ public final class UsageMeter {
     }
 
     @Override
-    public boolean visit(byte[] in, int keyAt, int keyBytes, int endAt, int endBytes) {
-      return keys.visit(in, keyAt, keyBytes, endAt, endBytes);
+    public boolean visit(byte[] key, byte[] end) {
+      return keys.visit(key, end);
     }
 
     @Override
@@ -112,26 +114,12 @@ public final class UsageMeter {
       return keys.hasEnough();
     }
 
-    void readKeys(MessageShape shape, byte[] request, KeyNames target) {
+    void readKeys(String method, byte[] request, KeyNames target) {
       keys = target;
       line.clear();
-      reader.write(shape, request);
+      describer.describe(method, request);
+      sampler.charge(describer.operations() / OPERATIONS_PER_SAMPLE);
       keys = null;
-    }
-  }
-
-  /** Creates the shapes with the first request, to keep the start fast. */
-  private static final class RequestShapesHolder {
-    private volatile RequestShapes shapes;
-
-    MessageShape of(String method) {
-      RequestShapes made = shapes;
-      if (made == null) {
-        made = new RequestShapes();
-        shapes = made;
-      }
-      RequestShapes.Method known = made.all().get(method);
-      return known == null ? MessageShape.NOTHING : known.shape();
     }
   }
 
@@ -153,7 +141,7 @@ public final class UsageMeter {
     }
     UsageSample sample = new UsageSample(this, method, weight);
     sample.addBytes(request.length);
-    thread.readKeys(shapes.of(method), request, sample.keys());
+    thread.readKeys(method, request, sample.keys());
     return sample;
   }
 

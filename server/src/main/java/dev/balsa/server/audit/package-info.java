@@ -2,8 +2,8 @@
  * The audit log: who requested what, one JSON line per request.
  *
  * <pre>
- *   call begins   AuditedRequest   keeps the request, or its loggable fields  event loop
- *   call ends     AuditedRequest   keeps caller, result, duration, response   event loop
+ *   call begins   AuditedRequest   keeps the user and the loggable fields     event loop
+ *   call ends     AuditedRequest   keeps result, duration, response           event loop
  *   end of turn   LineWriter       writes the lines of all calls that ended   event loop
  *   50 ms later   LineQueue        many lines in one write                    the queue's thread
  *
@@ -11,8 +11,8 @@
  *  "key":"app/","range_end":"app0","revision":57,"deleted":12,"result":"OK","duration_ms":0.412}
  * </pre>
  *
- * <p>{@link dev.balsa.server.audit.RequestShapes} lists the fields that are logged. Other fields,
- * such as values and passwords, never get into the log.
+ * <p>{@link dev.balsa.server.audit.RequestDescriber} chooses the fields that are logged, from the
+ * request as the server parses it.
  *
  * <p>A key in valid UTF-8 is a normal JSON string. Other keys are written as {@code key_escaped},
  * with {@code \xff} for bytes outside of valid characters and {@code \\} for a backslash, so that

@@ -75,7 +75,10 @@ record ConsoleAudit(Map<String, MethodAudit> methods, Clock clock) {
       return;
     }
     AuditedRequest logged =
-        method.request(range == null ? new byte[0] : bytes(range), client(request));
+        method.request(
+            range == null ? new byte[0] : bytes(range),
+            method.caller(credentials),
+            client(request));
     if (!logged.reserve()) {
       reply.accept(ConsoleAnswer.error(503, 14, "the audit log cannot be written"));
       return;
@@ -84,7 +87,7 @@ record ConsoleAudit(Map<String, MethodAudit> methods, Clock clock) {
     call.accept(
         answer -> {
           long now = clock.nanoTime();
-          logged.ended(credentials, StatusNames.of(answer.result()), null, null, now, now - began);
+          logged.ended(StatusNames.of(answer.result()), null, null, now, now - began);
           reply.accept(answer);
         });
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.LockRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
@@ -79,6 +80,17 @@ class AuditLogTest {
         assertThrows(ConfigException.class, () -> logged(filter("Push", "")))
             .getMessage()
             .startsWith("--balsa-audit-methods: there is no method \"Push\"; there are writes,"));
+  }
+
+  @Test
+  void aLockIsLoggedIfItsKeysAreBelowAChosenPrefix() throws Exception {
+    try (AuditedApi server = new AuditedApi(filter("writes", "app/"), false)) {
+      for (String name : List.of("app", "apple")) {
+        send(server, "Lock", LockRequest.newBuilder().setName(bytes(name)).build());
+      }
+      assertEquals(
+          List.of("Lock:app"), server.lines().stream().map(AuditLogTest::summary).toList());
+    }
   }
 
   @Test

@@ -5,15 +5,23 @@ import com.google.gson.JsonParser;
 import dev.balsa.server.audit.AuditFilter;
 import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.env.SystemEnvironment;
+import dev.balsa.server.http.ClientPort;
+import dev.balsa.server.http.ListenSettings;
 import dev.balsa.server.metrics.Metrics;
+import dev.balsa.server.pages.HttpPages;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,14 +30,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The services of a member with an audit log, called without a transport. */
+/** The services of a member with an audit log, called without a transport or over a port. */
 final class AuditedApi implements AutoCloseable {
 
   /** Part of the token that calls carry. */
   static final String SECRET = "S3cr3t";
 
-  final DirectReplica replica = new DirectReplica();
+  final DirectReplica replica;
   final List<ServerMethodDefinition<byte[], WireMessage>> methods = new ArrayList<>();
+
+  /** The token that calls without a transport carry. */
+  volatile String token = SECRET + ".1";
 
   /** Whether the disk of the audit log is full. */
   volatile boolean full;
@@ -39,13 +50,24 @@ final class AuditedApi implements AutoCloseable {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final AuditLog log;
+  private final ApiServices api;
+
+  /** Null until {@link #channel} opens them. */
+  private ClientPort port;
+
+  private ManagedChannel channel;
+
+  AuditedApi(AuditFilter filter, boolean strict) {
+    this(new DirectReplica(), filter, strict);
+  }
 
   @SuppressWarnings("unchecked") // all methods of the services take bytes
-  AuditedApi(AuditFilter filter, boolean strict) {
+  AuditedApi(DirectReplica replica, AuditFilter filter, boolean strict) {
+    this.replica = replica;
     log =
         new AuditLog(
             filter, strict, SystemEnvironment.SYSTEM_CLOCK, Channels.newChannel(new Disk()));
-    ApiServices api =
+    api =
         new ApiServices(
             replica,
             ApiSettings.DEFAULT,
@@ -65,12 +87,35 @@ final class AuditedApi implements AutoCloseable {
         .orElseThrow();
   }
 
+  /** Opens a client port and connects to it; once at most. */
+  Channel channel() throws IOException {
+    port =
+        ClientPort.open(
+            ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+            api,
+            new HttpPages(replica, ApiSettings.DEFAULT, new Metrics()));
+    channel = NettyChannelBuilder.forAddress(port.addresses().get(0)).usePlaintext().build();
+    return channel;
+  }
+
+  private Metadata headers() {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    return headers;
+  }
+
+  /** Opens a stream. */
+  ServerCall.Listener<byte[]> open(ServerMethodDefinition<byte[], WireMessage> method) {
+    return method
+        .getServerCallHandler()
+        .startCall(new Call(method.getMethodDescriptor()), headers());
+  }
+
   /** Starts a call without waiting for its end. */
   CompletableFuture<Status> start(
       ServerMethodDefinition<byte[], WireMessage> method, byte[] request) {
     Call call = new Call(method.getMethodDescriptor());
-    ServerCall.Listener<byte[]> listener =
-        method.getServerCallHandler().startCall(call, new Metadata());
+    ServerCall.Listener<byte[]> listener = method.getServerCallHandler().startCall(call, headers());
     listener.onMessage(request);
     listener.onHalfClose();
     return call.closed;
@@ -79,9 +124,7 @@ final class AuditedApi implements AutoCloseable {
   /** The status of a call; null for one that may stay open. */
   Status call(ServerMethodDefinition<byte[], WireMessage> method, byte[] request) throws Exception {
     Call call = new Call(method.getMethodDescriptor());
-    Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), SECRET + ".1");
-    ServerCall.Listener<byte[]> listener = method.getServerCallHandler().startCall(call, headers);
+    ServerCall.Listener<byte[]> listener = method.getServerCallHandler().startCall(call, headers());
     listener.onMessage(request);
     listener.onHalfClose();
     String name = method.getMethodDescriptor().getBareMethodName();
@@ -123,6 +166,10 @@ final class AuditedApi implements AutoCloseable {
 
   @Override
   public void close() {
+    if (port != null) {
+      channel.shutdownNow();
+      port.close();
+    }
     replica.close();
     log.close();
   }

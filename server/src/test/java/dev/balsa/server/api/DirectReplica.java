@@ -370,7 +370,7 @@ public class DirectReplica implements Replica, AutoCloseable {
   }
 
   /** Runs a task while no command is applied. */
-  void paused(Runnable during) {
+  public void paused(Runnable during) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     apply.execute(over::join);
     try {

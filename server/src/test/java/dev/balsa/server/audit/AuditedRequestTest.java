@@ -47,8 +47,12 @@ class AuditedRequestTest {
         .toByteArray();
   }
 
+  private AuditedRequest start(MethodAudit method, byte[] message) {
+    return method.request(message, method.caller(Credentials.NONE), client);
+  }
+
   private static void end(AuditedRequest request, AuditedRequest.Answer answer) {
-    request.ended(Credentials.NONE, "OK", null, answer, System.nanoTime(), 1_000);
+    request.ended("OK", null, answer, System.nanoTime(), 1_000);
   }
 
   private List<JsonObject> lines() {
@@ -62,7 +66,7 @@ class AuditedRequestTest {
   private void logOverwritten(boolean strict, int valueBytes) {
     try (AuditLog log = open(strict)) {
       byte[] message = put("app/a", valueBytes);
-      AuditedRequest request = puts(log).request(message, client);
+      AuditedRequest request = start(puts(log), message);
       Arrays.fill(message, (byte) 0);
       assertTrue(request.reserve() && request.reserveOutcome());
       request.outcomeKnown(false);
@@ -87,14 +91,14 @@ class AuditedRequestTest {
   void aLineThatCannotBeWrittenIsReportedAndTheOthersOfItsTurnAreComplete() {
     try (AuditLog log = open(false)) {
       MethodAudit puts = puts(log);
-      end(puts.request(put("first", 1), client), ANSWER);
+      end(start(puts, put("first", 1)), ANSWER);
       end(
-          puts.request(put("second", 1), client),
+          start(puts, put("second", 1)),
           line -> {
             line.revision(58, true);
             throw new IllegalStateException("for the test");
           });
-      end(puts.request(put("third", 1), client), ANSWER);
+      end(start(puts, put("third", 1)), ANSWER);
       endOfTurn.forEach(Runnable::run);
     }
     assertEquals("first", lines().get(0).get("key").getAsString());
@@ -106,9 +110,9 @@ class AuditedRequestTest {
   @Test
   void aCommandOfTheMemberThatCannotBeLoggedIsReportedAndDoesNotStopItsThread() {
     try (AuditLog log = open(false)) {
-      MessageShape none = null; // so that it cannot be written
-      log.writer().command("LeaseRevoke", none, new byte[] {8, 1}, 57);
-      log.writer().command("LeaseRevoke", MessageShape.NOTHING, new byte[0], 58);
+      byte[] none = null; // so that it cannot be written
+      log.writer().command("LeaseRevoke", none, 57);
+      log.writer().command("LeaseRevoke", new byte[0], 58);
     }
     assertEquals(1, lines().get(0).get("dropped_lines").getAsInt());
     assertEquals(58, lines().get(1).get("revision").getAsInt());

@@ -12,6 +12,7 @@ import dev.balsa.api.TxnRequest;
 import dev.balsa.server.api.DirectReplica;
 import dev.balsa.server.auth.Credentials;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,20 @@ class UsageMeterTest {
   }
 
   @Test
+  void longTransactionsAreSampledLessOftenBecauseTheyAreParsed() {
+    RequestOp op = RequestOp.newBuilder().setRequestPut(put("app/a")).build();
+    byte[] txn =
+        TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, op)).build().toByteArray();
+    int sampled = 0;
+    for (int i = 0; i < 20_000; i++) {
+      nanos += 500_000; // 2,000 requests per second
+      sampled += ask("Txn", txn, "10.0.0.1", 0) ? 1 : 0;
+    }
+    assertTrue(sampled < 1_000, "sampled " + sampled);
+    assertEquals(2_000, meter.report().total().requests(), 100);
+  }
+
+  @Test
   void fewRequestsAreAllCountedAndForgottenAfterSeconds() {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (String key : List.of("a/b/1", "a/b/2")) {
@@ -113,21 +128,20 @@ class UsageMeterTest {
 
   @Test
   void theLineOfADeeplyNestedTransactionStaysShortButIsLoggedAsAWrite() {
-    // Empty range operations of two bytes each, every one of which is logged with all its branches.
-    byte[] empty = new byte[100_000];
-    for (int i = 0; i < empty.length; i += 2) {
-      empty[i] = 0x0a;
-    }
-    ByteString operation = ByteString.copyFrom(empty);
+    // Empty range operations of four bytes each, every one of which is logged with all its
+    // branches.
+    ByteString txn =
+        ByteString.copyFrom(Collections.nCopies(50_000, message(2, message(1, ByteString.EMPTY))));
     for (int depth = 0; depth < 100; depth++) {
-      operation = message(4, message(2, operation));
+      txn = message(2, message(4, txn));
     }
     JsonLine line = new JsonLine();
-    byte[] txn = message(2, operation).toByteArray();
-    RequestReader reader = new RequestReader(line, KeyFilter.of(List.of("app/")));
-    reader.write(RequestShapes.TXN, txn);
-    assertTrue(line.length() < 4 << 20, "a line of " + line.length() + " bytes");
-    assertTrue(reader.writes() && reader.matches(), "what is left out may write to any key");
+    RequestDescriber describer = new RequestDescriber(line, KeyFilter.of(List.of("app/")));
+    describer.describe("Txn", txn.toByteArray());
+    assertTrue(
+        line.length() > 3 << 20 && line.length() < 4 << 20,
+        "a line of " + line.length() + " bytes");
+    assertTrue(describer.writes() && describer.matches(), "what is left out may write to any key");
   }
 
   /** A message with one field. */

@@ -1,19 +1,26 @@
 package dev.balsa.server.http;
 
+import static dev.balsa.server.api.Calls.bytes;
 import static dev.balsa.server.api.Calls.putOf;
 import static dev.balsa.server.api.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.DeleteRangeResponse;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import dev.balsa.api.RequestOp;
+import dev.balsa.api.TxnRequest;
 import dev.balsa.server.api.ApiServices;
 import dev.balsa.server.api.ApiSettings;
 import dev.balsa.server.api.DirectReplica;
 import dev.balsa.server.api.UnreadResponseLimit;
 import dev.balsa.server.env.SystemEnvironment;
+import dev.balsa.server.errors.EtcdError;
 import dev.balsa.server.metrics.Metrics;
 import dev.balsa.server.pages.HttpPages;
 import io.grpc.CallOptions;
@@ -30,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,12 +45,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that send requests and do not read the responses. */
+/** Clients that read their responses late or never. */
 class UnreadAnswersTest {
 
   private static final long LIMIT_BYTES = 17 << 20; // eight responses, and eight more
   private static final int VALUE_BYTES = 1 << 20;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final DirectReplica replica = new DirectReplica();
   private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(LIMIT_BYTES);
@@ -68,6 +76,7 @@ class UnreadAnswersTest {
   private ManagedChannel channel() {
     return NettyChannelBuilder.forAddress(port.addresses().get(0))
         .usePlaintext()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
         .flowControlWindow(65_535) // and no more, however fast the connection
         .build();
   }
@@ -109,51 +118,130 @@ class UnreadAnswersTest {
   }
 
   private static void until(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() - deadline < 0);
       Thread.onSpinWait();
     }
   }
 
+  private void putLargeValues(int count) {
+    for (int i = 0; i < count; i++) {
+      KVGrpc.newBlockingStub(reader).put(putOf("list/" + i, "x".repeat(VALUE_BYTES)).build());
+    }
+  }
+
+  private static RangeRequest list() {
+    return rangeOf("list/").setRangeEnd(bytes("list0")).build();
+  }
+
+  private static List<Status> take(int count, BlockingQueue<Status> ends) throws Exception {
+    List<Status> taken = new ArrayList<>();
+    while (taken.size() < count) {
+      Status end = ends.poll(60, TimeUnit.SECONDS);
+      assertNotNull(end, () -> "only " + taken);
+      taken.add(end);
+    }
+    return taken;
+  }
+
   @Test
-  void rangesThatNobodyReadsAreRefusedBeyondABoundAndOthersAreServed() throws Exception {
+  void readsWaitUntilTheirClientHasReadAndOtherClientsAreServed() throws Exception {
     BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
     List<ClientCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       calls.add(ask(KVGrpc.getRangeMethod(), get(), ends));
     }
-    for (int i = 0; i < 40 - 8; i++) { // half of the limit is this connection's
-      Status end = ends.poll(60, TimeUnit.SECONDS);
-      assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.getCode(), end.toString());
-    }
-    assertTrue(unread.bytes() > 0 && unread.bytes() <= LIMIT_BYTES / 2, "" + unread.bytes());
+    until(() -> unread.bytes() > 8 * VALUE_BYTES); // half of the limit is this connection's
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(reader);
     kv.put(putOf("b", "").build());
-    assertEquals(1, kv.range(get()).getCount(), "an answer of 1 MiB, too");
+    assertEquals(1, kv.range(get()).getCount(), "a response of 1 MiB, too");
+    until(() -> unread.bytes() <= LIMIT_BYTES / 2);
 
-    // The responses that have started fill the connection's flow-control window, so all have to be
-    // read.
     calls.forEach(call -> call.request(2));
-    for (int i = 0; i < 8; i++) {
-      Status read = ends.poll(60, TimeUnit.SECONDS);
-      assertTrue(read.isOk(), read.toString());
-    }
-    sleeper.shutdownNow();
+    take(40, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
     until(() -> unread.bytes() == 0);
   }
 
   @Test
-  void answersOfWritesCountToo() throws Exception {
+  void aClientThatReadsGetsListsAndADeleteThatEachExceedItsLimit() throws Exception {
+    putLargeValues(10);
+    KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(reader);
+    RangeRequest list = list().toBuilder().setRevision(replica.view().revision()).build();
+    List<Future<RangeResponse>> lists = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      lists.add(kv.range(list));
+    }
+    Future<DeleteRangeResponse> delete =
+        kv.deleteRange(
+            DeleteRangeRequest.newBuilder()
+                .setKey(list.getKey())
+                .setRangeEnd(list.getRangeEnd())
+                .setPrevKv(true)
+                .build());
+    assertEquals(10, delete.get(60, TimeUnit.SECONDS).getPrevKvsCount());
+    for (Future<RangeResponse> each : lists) {
+      assertEquals(10, each.get(60, TimeUnit.SECONDS).getKvsCount());
+    }
+  }
+
+  @Test
+  void writesOfAClientThatReadsLateAreAllAnswered() throws Exception {
     BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    List<ClientCall<?, ?>> calls = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      calls.add(
+          ask(
+              KVGrpc.getPutMethod(),
+              putOf("a", "").setIgnoreValue(true).setPrevKv(true).build(),
+              ends));
+    }
+    until(() -> unread.bytes() > 8 * VALUE_BYTES);
+    calls.forEach(call -> call.request(2));
+    take(20, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
+  }
+
+  @Test
+  void writesOfAClientThatNeverReadsAreRefusedBeforeTheyAreApplied() throws Exception {
+    putLargeValues(10);
+    BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    ask(KVGrpc.getRangeMethod(), list(), ends);
+    until(() -> unread.bytes() > 10 * VALUE_BYTES);
+    long revision = replica.view().revision();
     for (int i = 0; i < 20; i++) {
       ask(KVGrpc.getPutMethod(), put(true), ends);
     }
-    for (int i = 0; i < 20 - 8; i++) {
-      Status end = ends.poll(60, TimeUnit.SECONDS);
-      assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.getCode(), end.toString());
+    for (Status end : take(20 - 8, ends)) { // eight wait
+      assertEquals(EtcdError.REQUEST_TOO_MANY_REQUESTS.text(), end.getDescription());
     }
-    assertTrue(unread.bytes() <= LIMIT_BYTES / 2, "" + unread.bytes());
+    assertTrue(unread.waitingBytes() <= LIMIT_BYTES / 2, "" + unread.waitingBytes());
+    assertEquals(revision, replica.view().revision());
     KVGrpc.newBlockingStub(reader).put(putOf("b", "").build());
+    sleeper.shutdownNow();
+    until(() -> unread.bytes() == 0 && unread.waitingBytes() == 0);
+  }
+
+  @Test
+  void responsesOfAppliedWritesAreDroppedBeyondTwiceTheLimitButNotAsRefusals() throws Exception {
+    putLargeValues(10);
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestPut(putOf("b", "")))
+            .addSuccess(RequestOp.newBuilder().setRequestRange(list()))
+            .build();
+    BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    replica.paused(
+        () -> {
+          for (int i = 0; i < 8; i++) {
+            ask(KVGrpc.getTxnMethod(), txn, ends);
+          }
+          KVGrpc.newBlockingStub(sleeper).range(rangeOf("none").build()); // the others have arrived
+        });
+    for (Status end : take(8 - 4, ends)) {
+      assertEquals(Status.Code.UNKNOWN, end.getCode(), end.toString());
+      assertTrue(end.getDescription().contains("the request was executed"), end.toString());
+    }
+    assertTrue(unread.bytes() < 2 * LIMIT_BYTES + 11 * VALUE_BYTES, "" + unread.bytes());
+    assertEquals(2, KVGrpc.newBlockingStub(reader).txn(txn).getResponsesCount());
   }
 }
