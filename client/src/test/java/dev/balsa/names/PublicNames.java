@@ -15,8 +15,11 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -27,12 +30,9 @@ import java.util.stream.Stream;
  */
 public final class PublicNames {
 
-  private final List<String> packages;
   private final SortedSet<String> lines = new TreeSet<>();
 
-  private PublicNames(List<String> packages) {
-    this.packages = packages.stream().map(each -> each.replace('.', '/')).toList();
-  }
+  private PublicNames() {}
 
   /**
    * Lists the public names of packages and of all packages below them.
@@ -40,11 +40,37 @@ public final class PublicNames {
    * @param places a class from each module or jar to search
    */
   public static SortedSet<String> of(List<String> packages, Class<?>... places) {
-    PublicNames names = new PublicNames(packages);
-    for (Class<?> place : places) {
-      names.addFrom(place);
-    }
+    return of(classNames(packages, places));
+  }
+
+  /** Lists the public names of classes; none for a class that does not exist. */
+  public static SortedSet<String> of(Collection<String> classNames) {
+    PublicNames names = new PublicNames();
+    classNames.forEach(name -> find(name).ifPresent(names::add));
     return names.lines;
+  }
+
+  /**
+   * Lists the classes of packages and of all packages below them.
+   *
+   * @param places a class from each module or jar to search
+   */
+  public static SortedSet<String> classNames(List<String> packages, Class<?>... places) {
+    SortedSet<String> names = new TreeSet<>();
+    for (Class<?> place : places) {
+      addFrom(place, packages, names);
+    }
+    return names;
+  }
+
+  /** Loads a class if it exists and programs can refer to it. */
+  public static Optional<Class<?>> find(String className) {
+    try {
+      Class<?> type = Class.forName(className, false, PublicNames.class.getClassLoader());
+      return isVisible(type) ? Optional.of(type) : Optional.empty();
+    } catch (ClassNotFoundException missing) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -54,23 +80,25 @@ public final class PublicNames {
    */
   public static List<String> missing(Class<?> test, String list, SortedSet<String> now)
       throws IOException {
+    return released(test, list).stream().filter(name -> !now.contains(name)).toList();
+  }
+
+  /** Reads a list of released names, which is a resource next to the class. */
+  public static List<String> released(Class<?> test, String list) throws IOException {
     try (InputStream released = test.getResourceAsStream(list)) {
-      return new String(released.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(name -> !now.contains(name))
-          .toList();
+      return new String(released.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     }
   }
 
-  private void addFrom(Class<?> one) {
+  private static void addFrom(Class<?> one, List<String> packages, Set<String> names) {
     try {
       Path place = Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
       if (Files.isDirectory(place)) {
-        addClasses(place);
+        addClasses(place, packages, names);
       } else {
         try (FileSystem jar =
             FileSystems.newFileSystem(URI.create("jar:" + place.toUri()), Map.of())) {
-          addClasses(jar.getPath("/"));
+          addClasses(jar.getPath("/"), packages, names);
         }
       }
     } catch (IOException e) {
@@ -80,31 +108,24 @@ public final class PublicNames {
     }
   }
 
-  private void addClasses(Path root) throws IOException {
+  private static void addClasses(Path root, List<String> packages, Set<String> names)
+      throws IOException {
     for (String each : packages) {
-      Path directory = root.resolve(each);
+      Path directory = root.resolve(each.replace('.', '/'));
       if (Files.isDirectory(directory)) {
         try (Stream<Path> files = Files.walk(directory)) {
           files
               .map(file -> root.relativize(file).toString().replace('\\', '/'))
               .filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))
               .map(name -> name.substring(0, name.length() - 6).replace('/', '.'))
-              .forEach(this::add);
+              .forEach(names::add);
         }
       }
     }
   }
 
-  private void add(String className) {
-    Class<?> type;
-    try {
-      type = Class.forName(className, false, PublicNames.class.getClassLoader());
-    } catch (ClassNotFoundException e) {
-      throw new IllegalStateException(e);
-    }
-    if (!isVisible(type)) {
-      return;
-    }
+  private void add(Class<?> type) {
+    String className = type.getName();
     lines.add(className);
     for (Executable each : type.getDeclaredConstructors()) {
       add(type, each, "new", "");

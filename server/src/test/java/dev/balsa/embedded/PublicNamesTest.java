@@ -2,11 +2,7 @@ package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.balsa.client.BalsaClient;
 import dev.balsa.names.PublicNames;
-import dev.balsa.server.config.Setting;
-import dev.balsa.server.config.SettingGroup;
-import dev.balsa.server.config.Settings;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedSet;
@@ -17,16 +13,13 @@ class PublicNamesTest {
 
   @Test
   void everyNameThatWasOnceReleasedIsThere() throws IOException {
-    SortedSet<String> now =
-        PublicNames.of(
-            List.of("dev.balsa.client", "dev.balsa.embedded", "dev.balsa.testkit"),
-            BalsaClient.class,
-            EmbeddedBalsa.class);
-    for (SettingGroup group : Settings.groups()) {
-      for (Setting<?> setting : group.settings()) {
-        now.add("balsa --" + setting.name());
-      }
-    }
+    // By the released classes: one that no signature exposes any more is still promised.
+    List<String> classes =
+        PublicNames.released(PublicNamesTest.class, "public-names.txt").stream()
+            .filter(line -> line.matches("[\\w.$]+"))
+            .toList();
+    SortedSet<String> now = PublicNames.of(classes);
+    now.addAll(PromisedNames.flags());
     assertEquals(
         List.of(),
         PublicNames.missing(PublicNamesTest.class, "public-names.txt", now),
