@@ -12,10 +12,13 @@ final class ForwardedProposals {
   /**
    * Proposes forwarded entries and returns the rejected ones to their sender, with the reason. The
    * sender then knows that this copy is in no log and, because a message does not arrive twice,
-   * never will be. It can safely propose the entries again.
+   * never will be. It can safely propose the entries again. A proposal that names a term is
+   * accepted only in that term.
    */
   static void take(Message message, MemberRole role, MemberState member) {
-    boolean leads = role.name() == RaftRole.LEADER;
+    boolean leads =
+        role.name() == RaftRole.LEADER
+            && (message.logTerm() == 0 || message.logTerm() == member.term());
     EnumMap<ProposalResult, List<Entry>> refused = new EnumMap<>(ProposalResult.class);
     for (Entry each : message.entries()) {
       ProposalResult result =
@@ -25,7 +28,6 @@ final class ForwardedProposals {
       }
     }
     refused.forEach(
-        (why, entries) ->
-            member.outbox.send(Message.proposeRefused(member.id, message.from(), why, entries)));
+        (why, entries) -> member.outbox.send(Message.proposeRefused(message, why, entries)));
   }
 }

@@ -19,8 +19,8 @@ import java.util.Objects;
  *  VOTE, PRE_VOTE    yes   last entry's     last entry's               1: forced by a transfer
  *  VOTE_REPLY, ...   yes   term at commit                     yes              reject
  *  SNAPSHOT          yes                                                        snapshot
- *  PROPOSE                                                                      entries (type, data)
- *  PROPOSE_REFUSED                                                     why      entries (type, data)
+ *  PROPOSE                 valid in, or 0                                       entries (type, data)
+ *  PROPOSE_REFUSED         the proposal's                              why      entries (type, data)
  *  READ_INDEX              the sender's                                yes
  *  READ_INDEX_REPLY  yes                    read at it                 yes
  *  TRANSFER_LEADER                                                     the successor's id
@@ -164,9 +164,20 @@ public record Message(
     return new Message(MessageType.PROPOSE, from, to, 0, 0, 0, entries, 0, false, 0, 0, null);
   }
 
-  static Message proposeRefused(long from, long to, ProposalResult why, List<Entry> entries) {
+  static Message proposeRefused(Message proposal, ProposalResult why, List<Entry> entries) {
     return new Message(
-        MessageType.PROPOSE_REFUSED, from, to, 0, 0, 0, entries, 0, true, 0, why.number(), null);
+        MessageType.PROPOSE_REFUSED,
+        proposal.to,
+        proposal.from,
+        0,
+        proposal.logTerm,
+        0,
+        entries,
+        0,
+        true,
+        0,
+        why.number(),
+        null);
   }
 
   /** Why the entries of a PROPOSE_REFUSED were not taken. */
@@ -206,6 +217,12 @@ public record Message(
   public Message withSnapshot(SnapshotMetadata mark) {
     return new Message(
         type, from, to, term, logTerm, index, entries, commit, reject, rejectHint, context, mark);
+  }
+
+  /** This message with another log term; for a PROPOSE, the only term in which it is accepted. */
+  public Message withLogTerm(long other) {
+    return new Message(
+        type, from, to, term, other, index, entries, commit, reject, rejectHint, context, snapshot);
   }
 
   /** This message with other entries. */

@@ -242,6 +242,17 @@ class SuccessionTest {
   }
 
   @Test
+  void aProposalThatNamesATermIsAcceptedOnlyInThatTerm() {
+    Group group = Group.of(3).elect(1);
+    long term = group.core(1).term();
+    group.core(1).step(proposal(3, 1, "late").withLogTerm(term - 1));
+    group.core(1).step(proposal(3, 1, "timely").withLogTerm(term));
+    group.settle();
+    assertEquals(term - 1, group.sentBy(1, MessageType.PROPOSE_REFUSED).get(0).logTerm());
+    assertEquals(List.of("timely"), group.applied(1));
+  }
+
+  @Test
   void onlyWhatALeaderHasNoRoomForComesBack() {
     Group group = Group.of(3, settings -> settings.maxUncommittedBytes(4)).elect(1);
     group.isolate(1);

@@ -34,8 +34,14 @@ public final class BalsaServer implements AutoCloseable {
 
   private static final Log LOG = Log.of(BalsaServer.class);
 
-  /** How long a stopping leader waits for another member to take over. */
-  private static final long HAND_OVER_MILLIS = 500;
+  /**
+   * The longest that a stopping leader waits for another member to take over. Raft gives up by
+   * itself after an election timeout, which is usually shorter.
+   */
+  private static final long HAND_OVER_MILLIS = 3_000;
+
+  /** How often a stopping member extends the grace period of calls while writes are pending. */
+  private static final int MAX_DRAIN_EXTENSIONS = 10;
 
   private final ServerComponents parts;
   private final Member member;
@@ -204,8 +210,19 @@ public final class BalsaServer implements AutoCloseable {
     close(
         () -> {
           transferLeadership();
-          clientEndpoints.drain();
+          drainWrites();
         });
+  }
+
+  /** Accepts no new calls, and lets pending writes finish as long as a leader can commit them. */
+  private void drainWrites() {
+    int extensions = 0;
+    while (!clientEndpoints.drain()
+        && member.pendingRequests() > 0
+        && replica().status().hasLeader()
+        && extensions < MAX_DRAIN_EXTENSIONS) {
+      extensions++;
+    }
   }
 
   /** Stops without transferring leadership, for when the whole cluster is stopped. */

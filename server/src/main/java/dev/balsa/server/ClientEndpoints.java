@@ -94,15 +94,16 @@ final class ClientEndpoints implements AutoCloseable {
     return port == null ? List.of() : port.endpoints();
   }
 
-  /** Begins to stop; calls in progress get a short time to finish. Idempotent. */
-  void drain() {
+  /**
+   * Begins to stop; calls in progress get a short time to finish. Idempotent.
+   *
+   * @return whether all calls have ended
+   */
+  boolean drain() {
     pages.stop();
-    if (port != null) {
-      port.drain();
-    }
-    if (inProcess != null) {
-      inProcess.drain();
-    }
+    boolean portDrained = port == null || port.drain();
+    boolean inProcessDrained = inProcess == null || inProcess.drain();
+    return portDrained && inProcessDrained;
   }
 
   /** Closes all connections without sending a response. Idempotent. */

@@ -37,6 +37,8 @@ final class PeerQuirks {
     }
     return switch (message.type()) {
       case PROPOSE_REFUSED -> seams.sendsRefusalsToEtcds() ? message : null;
+      // A member that takes etcd for one of its own kind: etcd does not check the term.
+      case PROPOSE -> seams.sendsRefusalsToEtcds() ? message.withLogTerm(0) : message;
       case COMMIT -> as(MessageType.APPEND, message, message.to());
       default -> message;
     };

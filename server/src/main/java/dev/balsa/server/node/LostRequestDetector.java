@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Answers clients early when their requests were lost with an old leader. Node agent only.
+ * Finds requests that were lost with an old leader. Node agent only.
  *
  * <p>A new leader's first entry follows everything that is left of earlier terms. So once that
  * entry has been applied here, a request that this member proposed before the change and that has
- * not been applied was lost on its way to the old leader, or with it. Waiting for its timeout would
- * only keep the client from retrying. The member does not retry it itself, and answers that the
+ * not been applied was lost on its way to the old leader, or with it. If it was bound to its term
+ * ({@link ProposalFence}), it is proposed again. Otherwise the client is told early that the
  * outcome is unknown: the message to the old leader may still be under way, and that member may be
  * leader again when it arrives. Requests that were not proposed yet go to the new leader, see
  * {@link ProposalFlow}.
@@ -28,6 +28,13 @@ final class LostRequestDetector {
 
   private final PendingRequests pending;
   private final Consumer<WaitingReads.Round> whenApplied;
+
+  private final Consumer<List<NodeInbox.Proposal>> retry;
+
+  /** The term of an entry that has been applied. Written by the apply agent. */
+  private volatile long appliedTerm;
+
+  private long retriedTerm;
 
   private final int graceTicks;
 
@@ -61,9 +68,14 @@ final class LostRequestDetector {
 
   /**
    * @param whenApplied runs a reply when an index has been applied
+   * @param retry takes the proposals that can be made again
    */
   LostRequestDetector(
-      PendingRequests pending, int electionTicks, Consumer<WaitingReads.Round> whenApplied) {
+      PendingRequests pending,
+      int electionTicks,
+      Consumer<WaitingReads.Round> whenApplied,
+      Consumer<List<NodeInbox.Proposal>> retry) {
+    this.retry = retry;
     this.pending = pending;
     this.patienceTicks = electionTicks;
     this.graceTicks = 1 + electionTicks / GRACE_PART;
@@ -96,8 +108,12 @@ final class LostRequestDetector {
     }
   }
 
-  /** Fails requests whose grace period is over. Called at each tick. */
+  /** Retries lost requests, and fails those whose grace period is over. Called at each tick. */
   void tick() {
+    if (retriedTerm != appliedTerm) {
+      retriedTerm = appliedTerm;
+      retry.accept(pending.takeLost(retriedTerm));
+    }
     if (brokenEpoch != 0 && --patienceLeft <= 0) {
       pending.failBefore(brokenEpoch, EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
       brokenEpoch = brokeAgain ? pending.nextEpoch() : 0;
@@ -126,7 +142,8 @@ final class LostRequestDetector {
    * requests that were under way before the transfer began; their outcome will never be seen here.
    */
   void installsSnapshotAt(long index) {
-    giveUp(index, copyEpoch);
+    pending.forbidRetries();
+    giveUp(index, 0, copyEpoch);
   }
 
   /** Notes that these entries are on their way to the apply agent. */
@@ -135,14 +152,18 @@ final class LostRequestDetector {
       return;
     }
     term = NOTHING;
-    giveUp(entries.get(entries.size() - 1).index(), epoch);
+    Entry last = entries.get(entries.size() - 1);
+    giveUp(last.index(), last.term(), epoch);
   }
 
   /** Once that index is applied, requests proposed before an epoch are lost. */
-  private void giveUp(long index, int lost) {
+  private void giveUp(long index, long entryTerm, int lost) {
     ReadReply give =
         ReadReply.of(
-            view -> lostEpoch = Math.max(lostEpoch, lost),
+            view -> {
+              appliedTerm = Math.max(appliedTerm, entryTerm);
+              lostEpoch = Math.max(lostEpoch, lost);
+            },
             error -> {
               // the member stops, and all clients are answered
             });

@@ -44,6 +44,7 @@ final class Node implements Agent {
   private final Consumer<Throwable> onFailure;
 
   private final ProposalFlow proposals;
+  private final ProposalFence fence;
   private final ReadFlow reads;
   private final LostRequestDetector lost;
   private final FirstElection firstElection;
@@ -105,7 +106,8 @@ final class Node implements Agent {
     this.leadership = leadership;
     this.peers = peers;
     this.publisher = publisher;
-    this.proposals = new ProposalFlow(core, inbox, pending, clock, apply::appliedIndex);
+    this.fence = new ProposalFence(core);
+    this.proposals = new ProposalFlow(core, inbox, pending, clock, fence, apply::appliedIndex);
     this.removedMemberExit =
         new RemovedMemberExit(
             core.memberId(),
@@ -119,7 +121,9 @@ final class Node implements Agent {
             environment.random("reads").nextLong(),
             this::confirmed);
     this.nextTickNanos = environment.clock().nanoTime() + config.tickNanos();
-    this.lost = new LostRequestDetector(pending, config.electionTicks(), this::whenApplied);
+    this.lost =
+        new LostRequestDetector(
+            pending, config.electionTicks(), this::whenApplied, proposals::lost);
     this.firstElection = new FirstElection(core, peers, config);
     this.transfers = new LeaderTransfer(core, peers, config.electionTicks());
     // Half of the time leaves the other half to the change that follows.
@@ -289,6 +293,7 @@ final class Node implements Agent {
       } else if (fromPeer.message().type() == MessageType.PROPOSE) {
         proposals.passedOn(fromPeer.message());
       } else {
+        fence.received(fromPeer.message());
         core.step(fromPeer.message());
       }
     } else if (event instanceof NodeInbox.Event.Undelivered undelivered) {
@@ -380,7 +385,7 @@ final class Node implements Agent {
       toApply(apply.stamped(ready.committed())); // first, because clients wait for it
       lost.committed(ready.committed());
     }
-    peers.send(snapshots.deliver(history.stamp(ready.sendNow())));
+    peers.send(snapshots.deliver(history.stamp(fence.apply(ready.sendNow()))));
     log.accept(ready, core, sender);
     ready.readStates().forEach(reads::answered);
   }

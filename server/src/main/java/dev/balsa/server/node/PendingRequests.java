@@ -1,7 +1,10 @@
 package dev.balsa.server.node;
 
+import dev.balsa.raft.EntryType;
 import dev.balsa.server.apply.CommandOutcome;
 import dev.balsa.server.errors.EtcdError;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +42,15 @@ final class PendingRequests {
      */
     volatile int epoch = NOT_PROPOSED;
 
+    /** The term to which its newest proposal is bound ({@link ProposalFence}). Node agent. */
+    long term = ProposalFence.NONE;
+
+    /** What to propose again if it is lost with that term; null if nothing. Node agent. */
+    NodeInbox.Proposal retry;
+
+    /** Orders the retries. Node agent. */
+    long sequence;
+
     /** Whether it has taken effect and only its answer is held back. Apply agent. */
     volatile boolean settled;
 
@@ -58,6 +70,8 @@ final class PendingRequests {
 
   /** Incremented at each change of leader, among others; written by the node agent only. */
   private volatile int epoch;
+
+  private long proposals;
 
   /**
    * @param maxRequests the most requests under way at once
@@ -98,16 +112,55 @@ final class PendingRequests {
   /**
    * Notes that the request is about to be proposed, in the current epoch. Node agent.
    *
+   * @param term the term to which the proposal is bound, or {@link ProposalFence#NONE}
    * @return false if no client waits for it any more; then it should not be proposed
    */
-  boolean markProposed(long requestId) {
-    Waiting entry = waiting.get(requestId);
+  boolean markProposed(NodeInbox.Proposal proposal, long term) {
+    Waiting entry = waiting.get(proposal.requestId());
     if (entry == null) {
       return false;
     }
     entry.epoch = epoch;
+    entry.term = term;
+    // A membership change is answered some time after it was applied, so it may only seem lost.
+    entry.retry =
+        term != ProposalFence.NONE && proposal.type() == EntryType.NORMAL ? proposal : null;
+    entry.sequence = proposals++;
     entry.reply.proposed();
     return true;
+  }
+
+  /**
+   * Whether a proposal that came back is the request's newest one, and not one that has been
+   * repeated since. Node agent.
+   *
+   * @param term the term to which it was bound
+   */
+  boolean isNewestProposal(long requestId, long term) {
+    Waiting entry = waiting.get(requestId);
+    return entry != null && entry.epoch != NOT_PROPOSED && entry.term == term;
+  }
+
+  /**
+   * Returns the proposals that were lost with their terms, in their order, and marks them as not
+   * proposed. Node agent.
+   *
+   * @param appliedTerm the term of an entry that has been applied and answered
+   */
+  List<NodeInbox.Proposal> takeLost(long appliedTerm) {
+    List<Waiting> lost =
+        waiting.values().stream()
+            .filter(each -> each.retry != null && each.term < appliedTerm)
+            .filter(each -> each.epoch != NOT_PROPOSED && !each.settled)
+            .sorted(Comparator.comparingLong(each -> each.sequence))
+            .toList();
+    lost.forEach(each -> each.epoch = NOT_PROPOSED);
+    return lost.stream().map(each -> each.retry).toList();
+  }
+
+  /** Rules out retries of what is proposed, because a snapshot may contain it. Node agent. */
+  void forbidRetries() {
+    waiting.values().forEach(each -> each.retry = null);
   }
 
   /** The source of a request; the member itself if the request is no longer pending. Node agent. */

@@ -25,18 +25,19 @@ import java.util.function.LongSupplier;
  *   forwarded, and refused by the receiver -> proposed again at the next tick, or once there is a leader
  *   not sent: no connection to the leader  -> the same
  *   a membership change during another one -> proposed again at the next tick
- *   forwarded, and then no answer          -> the client is told that the outcome is unknown: as soon as
+ *   lost with its term (ProposalFence)     -> proposed again to the new leader
+ *   forwarded without a fence, no answer   -> the client is told that the outcome is unknown: as soon as
  *                                             a new leader shows that it is lost (LostRequestDetector),
  *                                             else at its timeout
  * </pre>
  *
  * <p>No command is applied twice. The log does not detect the same command in two entries, so a
  * command is proposed again only if its earlier copy is certainly in no log and never will be. That
- * is the case if it did not leave this member, or if the member that received it reports that it
- * did not append it: messages between members do not arrive twice ({@link PeerLink#send}), and
- * members do not forward a proposal a second time. A proposal whose outcome is unknown is never
- * repeated. Once a client has been answered, its request is no longer in {@link PendingRequests},
- * and a proposal that comes back is dropped.
+ * is the case if it did not leave this member, if it was bound to a term that is over, or if the
+ * member that received it reports that it did not append it: messages between members do not arrive
+ * twice ({@link PeerLink#send}), and members do not forward a proposal a second time. A proposal
+ * whose outcome is unknown is never repeated. Once a client has been answered, its request is no
+ * longer in {@link PendingRequests}, and a proposal that comes back is dropped.
  */
 final class ProposalFlow {
 
@@ -53,6 +54,7 @@ final class ProposalFlow {
   private final PendingRequests pending;
   private final EntryClock clock;
   private final LongSupplier applied;
+  private final ProposalFence fence;
   private final ProposalPacer pacer = new ProposalPacer();
 
   /** Proposals of this member's clients, and those of each other member, which count as one. */
@@ -97,7 +99,9 @@ final class ProposalFlow {
       NodeInbox inbox,
       PendingRequests pending,
       EntryClock clock,
+      ProposalFence fence,
       LongSupplier applied) {
+    this.fence = fence;
     this.applied = applied;
     this.clock = clock;
     this.core = core;
@@ -180,7 +184,7 @@ final class ProposalFlow {
         step(alone);
       } else if (isOutdated(next)) {
         pending.complete(next.requestId(), new CommandOutcome.Failed(EtcdError.NOT_LEADER));
-      } else if (pending.markProposed(next.requestId())) {
+      } else if (pending.markProposed(next, fence.term())) {
         ProposalResult result = propose(next);
         if (result == ProposalResult.CONF_CHANGE_PENDING) {
           waitForChange(next);
@@ -306,10 +310,19 @@ final class ProposalFlow {
     takeBack(message, ProposalResult.NO_LEADER);
   }
 
+  /** Takes back proposals of this member that will never be committed. */
+  void lost(List<NodeInbox.Proposal> proposals) {
+    again.addAll(proposals);
+    againIsDue = true;
+  }
+
   private void takeBack(Message message, ProposalResult why) {
     for (Entry entry : message.entries()) {
       try {
         long requestId = requestIdOf(entry);
+        if (!pending.isNewestProposal(requestId, message.logTerm())) {
+          continue;
+        }
         if (why == ProposalResult.CONF_CHANGE_PENDING) {
           waitForChange(new NodeInbox.Proposal(requestId, entry.type(), entry.data()));
         } else if (why == ProposalResult.NO_LEADER || why == ProposalResult.LEADER_TRANSFERRING) {

@@ -118,16 +118,16 @@ class ClusterTest {
   }
 
   @Test
-  void aWriteThatTheOldLeaderTookWithItIsGivenUpAsSoonAsThatIsSure() throws Exception {
+  void aWriteThatTheOldLeaderTookWithItIsProposedAgainAsSoonAsThatIsSure() throws Exception {
     int old = cluster.leader();
     int follower = follower();
     cluster.crash(old);
     long beforeNanos = cluster.machine(follower).environment.clock().nanoTime();
     cluster.put(follower, "k", answers::add);
-    assertEquals(new CommandOutcome.Failed(EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL), answer());
+    assertInstanceOf(CommandOutcome.Executed.class, answer());
     long waitedNanos = cluster.machine(follower).environment.clock().nanoTime() - beforeNanos;
     assertTrue(waitedNanos < 5_000_000_000L, "waited " + waitedNanos);
-    assertInstanceOf(CommandOutcome.Executed.class, put(follower, "k"));
+    assertEquals(2, cluster.replica(follower).view().revision());
   }
 
   @Test

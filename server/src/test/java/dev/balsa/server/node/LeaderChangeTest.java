@@ -92,6 +92,64 @@ class LeaderChangeTest {
     assertTrue(gapNanos <= ELECTION_NANOS * 3 / 2, "seed " + seed + " gap " + gapNanos);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void writesThroughOtherMembersSucceedOnceWhenTheLeaderStopsRightAfterItsTransfer(long seed)
+      throws Exception {
+    SimulatedCluster cluster = formed(seed);
+    cluster.pass(ELECTION_NANOS / 4);
+    int old = cluster.leader();
+    int survivor = (old + 1) % 3;
+    List<Object> transferred = new ArrayList<>();
+    cluster.replica(old).moveLeader(0, transferred::add);
+    int proposed = 0;
+    while (transferred.isEmpty()) {
+      cluster.put((old + 1 + proposed % 2) % 3, "k" + proposed++, answers::add);
+      cluster.turns(3);
+    }
+    cluster.crash(old);
+
+    assertEachAppliedOnce(cluster, survivor, proposed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void writesThatADeposedLeaderCouldNotCommitAreProposedAgain(long seed) throws Exception {
+    SimulatedCluster cluster = formed(seed);
+    int old = cluster.leader();
+    for (long other : cluster.ids) {
+      cluster.network.cut(cluster.ids.get(old), other);
+    }
+    for (int i = 0; i < 5; i++) {
+      cluster.put(old, "k" + i, answers::add);
+    }
+    cluster.turnUntil(() -> cluster.leader() >= 0 && cluster.leader() != old, "another leader");
+    cluster.network.heal();
+
+    assertEachAppliedOnce(cluster, old, 5);
+  }
+
+  private void assertEachAppliedOnce(SimulatedCluster cluster, int at, int count) throws Exception {
+    cluster.turnUntil(() -> answers.size() == count, "all answers");
+    cluster.pass(ELECTION_NANOS);
+    for (int i = 0; i < count; i++) {
+      assertInstanceOf(CommandOutcome.Executed.class, answers.get(i), answers::toString);
+      assertEquals(1, versionOf(cluster, at, "k" + i));
+    }
+  }
+
+  @Test
+  void aWriteForwardedToALeaderOfAnOlderReleaseIsNotProposedAgain() throws Exception {
+    SimulatedCluster cluster = new SimulatedCluster(7, 3);
+    cluster.network.olderLeader = true;
+    cluster.start().agree();
+    int follower = (cluster.leader() + 1) % 3;
+    cluster.crash(cluster.leader());
+    cluster.put(follower, "k", answers::add);
+    cluster.turnUntil(() -> !answers.isEmpty(), "an answer");
+    assertEquals(List.of(new CommandOutcome.Failed(EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL)), answers);
+  }
+
   private static long nanos(SimulatedCluster cluster, int at) {
     return cluster.machine(at).environment.clock().nanoTime();
   }

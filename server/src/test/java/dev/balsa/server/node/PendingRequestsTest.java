@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.raft.EntryType;
 import dev.balsa.server.apply.CommandOutcome;
 import dev.balsa.server.errors.EtcdError;
 import java.util.ArrayList;
@@ -60,7 +61,9 @@ class PendingRequestsTest {
   void whatHasTakenEffectIsNeitherTooLateNorLostWhileItsAnswerIsHeldBack() {
     PendingRequests pending = new PendingRequests(10, 1_000);
     assertTrue(pending.register(1, outcomes::add, 100, 10));
-    assertTrue(pending.markProposed(1));
+    assertTrue(
+        pending.markProposed(
+            new NodeInbox.Proposal(1, EntryType.NORMAL, new byte[0]), ProposalFence.NONE));
     pending.markSettled(1);
     assertEquals(0, pending.expire(101));
     pending.failBefore(pending.nextEpoch(), EtcdError.LEADER_CHANGED);

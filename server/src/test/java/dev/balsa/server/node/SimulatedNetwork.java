@@ -27,6 +27,9 @@ final class SimulatedNetwork {
   /** How many snapshots of its store each member has sent. */
   final TreeMap<Long, Integer> snapshots = new TreeMap<>();
 
+  /** Whether heartbeats and entries arrive as an older release sends them, without a history ID. */
+  boolean olderLeader;
+
   /** The most turns that a message may take. */
   private static final int MAX_DELAY = 30;
 
@@ -73,7 +76,25 @@ final class SimulatedNetwork {
       }
       return;
     }
-    host.receive(message);
+    boolean fromLeader =
+        message.type() == MessageType.HEARTBEAT || message.type() == MessageType.APPEND;
+    host.receive(olderLeader && fromLeader ? withoutHistoryId(message) : message);
+  }
+
+  private static Message withoutHistoryId(Message sent) {
+    return new Message(
+        sent.type(),
+        sent.from(),
+        sent.to(),
+        sent.term(),
+        sent.logTerm(),
+        sent.index(),
+        sent.entries(),
+        sent.commit(),
+        false,
+        0,
+        sent.context(),
+        null);
   }
 
   private void send(PeerHost from, Message message) {
