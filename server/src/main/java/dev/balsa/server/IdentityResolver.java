@@ -153,7 +153,7 @@ final class IdentityResolver {
     LOG.error(
         "this member has run before, and its data are gone: add it anew",
         "command",
-        RestoredDataCheck.rebuild(found.members(), self, config.dataDir()));
+        RestoredDataCheck.rebuild(found.members(), self));
     return new StartException(
         "member " + Long.toHexString(self.id()) + " has already been bootstrapped");
   }

@@ -101,18 +101,20 @@ final class RestoredDataCheck implements OriginCheck {
     if (!expected.isStarted()) {
       return moveAway() + ", and start it with --initial-cluster-state existing";
     }
-    return moveAway() + " && " + rebuild(running.members(), expected, config.dataDir());
+    return moveAway() + " && " + rebuild(running.members(), expected);
   }
 
-  /** The command that adds a member again that has lost its data. */
-  static String rebuild(List<MemberInfo> members, MemberInfo lost, Path dataDir) {
+  /**
+   * The command that adds a member again that has lost its data. It names no directory, so it works
+   * on any machine and without the member's encryption key.
+   */
+  static String rebuild(List<MemberInfo> members, MemberInfo lost) {
     String endpoints =
         members.stream()
             .filter(member -> member.id() != lost.id())
             .flatMap(member -> member.clientUrls().stream())
             .collect(Collectors.joining(","));
-    return "balsactl --endpoints %s member rebuild --name %s --data-dir %s"
-        .formatted(endpoints, lost.name(), dataDir);
+    return "balsactl --endpoints %s member rebuild --name %s".formatted(endpoints, lost.name());
   }
 
   private String moveAway() {

@@ -68,6 +68,14 @@ record ClusterChange(BalsaCtl ctl) {
     if (identity.isPresent() && identity.get().clusterId() != response.getHeader().getClusterId()) {
       throw new UserError(UserError.FAILED, "the directory is of a member of another cluster");
     }
+    for (Member each : response.getMembersList()) {
+      boolean owns = identity.isPresent() && each.getID() == identity.get().nodeId();
+      if (owns && name != null && !each.getName().equals(name)) {
+        throw new UserError(
+            UserError.FAILED,
+            "the directory belongs to member " + each.getName() + "; " + elsewhere(name));
+      }
+    }
     return response.getMembersList().stream()
         .filter(each -> identity.isEmpty() || each.getID() == identity.get().nodeId())
         .filter(each -> name == null || each.getName().equals(name))
@@ -77,6 +85,11 @@ record ClusterChange(BalsaCtl ctl) {
                 new UserError(
                     UserError.FAILED,
                     "the cluster has no such member (any more): balsactl member add makes one"));
+  }
+
+  /** The advice for a directory that may be another member's. */
+  static String elsewhere(String name) {
+    return "if member " + name + " is on another machine, leave out --data-dir";
   }
 
   void refuseIfAnswering(Member member) {

@@ -4,6 +4,8 @@ import dev.balsa.api.Member;
 import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.tools.balsautl.EncryptionFlags;
 import dev.balsa.tools.balsautl.StoppedMemberDirectories;
+import dev.balsa.tools.output.FailureText;
+import dev.balsa.tools.output.ShellWords;
 import dev.balsa.wal.WalMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,8 +37,7 @@ final class RebuildCommand extends CtlCommand {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      required = true,
-      description = "The member's data directory.")
+      description = "The member's data directory. On another machine, give --name instead.")
   private Path dataDir;
 
   @Option(
@@ -48,44 +49,80 @@ final class RebuildCommand extends CtlCommand {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "Which member it is, where the directory is gone or cannot tell.")
+      description =
+          "The member's name, if there is no --data-dir or it does not identify the member.")
   private String name;
 
   @Mixin private EncryptionFlags encryption;
 
-  private StoppedMemberDirectories stopped;
   private ClusterChange cluster;
 
   @Override
   public Integer call() {
+    if (dataDir == null && (name == null || walDir != null)) {
+      throw new UserError(
+          UserError.BAD_ARGS,
+          walDir == null
+              ? "member rebuild needs --data-dir or --name"
+              : "--wal-dir needs --data-dir");
+    }
     cluster = new ClusterChange(ctl());
     try {
-      stopped = StoppedMemberDirectories.in(dataDir, walDir, encryption);
-      RebuildPlan plan;
-      List<Member> members;
-      DirectoryLock lock = stopped.lockToRead();
-      try (lock) { // ends before the move, because Windows cannot rename what is open
-        plan = plan();
-        cluster.remove(plan.id());
-        members = cluster.add(plan);
-      }
-      moveAside(plan);
-      RebuildPlan.remove(dataDir);
-      terminal().printError("Start it with its other flags as before (addresses, TLS), and with:");
-      terminal().println(startWith(plan, members));
+      String flags = dataDir == null ? rebuildByName() : rebuildDirectory();
+      terminal()
+          .printError(
+              (dataDir == null ? "On its machine, start it on an empty data directory" : "Start it")
+                  + " with its other flags as before (addresses, TLS, encryption), and with:");
+      terminal().println(RawBytes.of(flags));
       return 0;
     } catch (IOException e) {
-      throw new UserError(UserError.FAILED, e.getMessage());
+      throw new UserError(UserError.FAILED, FailureText.of(e));
     }
   }
 
-  private RebuildPlan plan() throws IOException {
-    Optional<RebuildPlan> interrupted = RebuildPlan.load(dataDir);
+  /** Changes only the cluster; the plan is kept in the working directory meanwhile. */
+  private String rebuildByName() throws IOException {
+    Path place =
+        Path.of("balsa-member-%08x".formatted((ctl().flags().endpoints() + name).hashCode()));
+    RebuildPlan plan = plan(place, Optional.empty());
+    cluster.remove(plan.id());
+    List<Member> members = cluster.add(plan);
+    RebuildPlan.remove(place);
+    return startWith(plan, members);
+  }
+
+  private String rebuildDirectory() throws IOException {
+    StoppedMemberDirectories stopped;
+    DirectoryLock lock;
+    try {
+      stopped = StoppedMemberDirectories.in(dataDir, walDir, encryption);
+      lock = stopped.lockToRead();
+    } catch (IOException e) {
+      String hint = name == null ? "" : "; " + ClusterChange.elsewhere(name);
+      throw new UserError(UserError.FAILED, FailureText.of(e) + hint);
+    }
+    RebuildPlan plan;
+    List<Member> members;
+    try (lock) { // ends before the move, because Windows cannot rename what is open
+      plan = plan(dataDir, stopped.identity());
+      cluster.remove(plan.id());
+      members = cluster.add(plan);
+    }
+    moveAside(plan, stopped.identity());
+    RebuildPlan.remove(dataDir);
+    return startWith(plan, members);
+  }
+
+  /**
+   * @param place the path beside which the plan is stored
+   */
+  private RebuildPlan plan(Path place, Optional<WalMetadata> identity) throws IOException {
+    Optional<RebuildPlan> interrupted = RebuildPlan.load(place);
     if (interrupted.isPresent()) {
       terminal().printError("Going on with the rebuild of " + interrupted.get().name());
       return interrupted.get();
     }
-    Member member = cluster.find(stopped.identity(), name);
+    Member member = cluster.find(identity, name);
     cluster.refuseIfAnswering(member);
     cluster.refuseWithoutQuorum(member);
     RebuildPlan plan =
@@ -94,7 +131,7 @@ final class RebuildCommand extends CtlCommand {
             member.getName(),
             String.join(",", member.getPeerURLsList()),
             member.getIsLearner());
-    plan.save(dataDir);
+    plan.save(place);
     return plan;
   }
 
@@ -102,8 +139,7 @@ final class RebuildCommand extends CtlCommand {
    * Moves the directories away; skips those that an interrupted attempt has moved or that were
    * created since.
    */
-  private void moveAside(RebuildPlan plan) throws IOException {
-    Optional<WalMetadata> whose = stopped.identity();
+  private void moveAside(RebuildPlan plan, Optional<WalMetadata> whose) throws IOException {
     if (whose.isPresent() && whose.get().nodeId() != plan.id()) {
       return;
     }
@@ -125,12 +161,17 @@ final class RebuildCommand extends CtlCommand {
       each.getPeerURLsList()
           .forEach(url -> all.add((its ? plan.name() : each.getName()) + "=" + url));
     }
-    return String.join(
-        " ",
-        "--name " + plan.name(),
-        "--data-dir " + dataDir + (walDir == null ? "" : " --wal-dir " + walDir),
-        "--initial-advertise-peer-urls " + plan.peerUrls(),
-        "--initial-cluster-state existing",
-        "--initial-cluster " + String.join(",", all));
+    List<String> flags = new ArrayList<>(List.of("--name", plan.name()));
+    if (dataDir != null) {
+      flags.addAll(List.of("--data-dir", dataDir.toString()));
+    }
+    if (walDir != null) {
+      flags.addAll(List.of("--wal-dir", walDir.toString()));
+    }
+    flags.addAll(encryption.arguments());
+    flags.addAll(List.of("--initial-advertise-peer-urls", plan.peerUrls()));
+    flags.addAll(List.of("--initial-cluster-state", "existing"));
+    flags.addAll(List.of("--initial-cluster", String.join(",", all)));
+    return ShellWords.join(flags);
   }
 }

@@ -5,6 +5,7 @@ import dev.balsa.mvcc.SavedIndex;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.apply.ClusterState;
 import dev.balsa.server.store.DirectoryLock;
+import dev.balsa.tools.output.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -66,7 +67,9 @@ final class CheckFilesCommand implements Callable<Integer> {
       PrintWriter err = output.err();
       err.println("What to do: this directory must not be served any more.");
       err.println("  One of several members, which the others then bring up to date:");
-      err.println("    balsactl --endpoints OTHER-MEMBERS member rebuild --data-dir " + dataDir);
+      err.println(
+          "    balsactl --endpoints OTHER-MEMBERS member rebuild "
+              + ShellWords.join(flags.arguments(dataDir)));
       err.println("  The only member, from its last backup:");
       err.println("    balsautl snapshot restore BACKUP --data-dir NEW-DIRECTORY");
       err.flush();

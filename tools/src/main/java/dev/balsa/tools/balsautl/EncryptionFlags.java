@@ -8,6 +8,8 @@ import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The flags with the key of an encrypted data directory, named like those of the server. */
@@ -24,6 +26,18 @@ public final class EncryptionFlags {
       paramLabel = "CMD",
       description = "The command that has the key, likewise.")
   private String command = "";
+
+  /** The flags that were given, for a command that the user runs next. */
+  public List<String> arguments() {
+    List<String> arguments = new ArrayList<>();
+    if (!keyFile.isEmpty()) {
+      arguments.add("--balsa-encryption-key-file=" + keyFile);
+    }
+    if (!command.isEmpty()) {
+      arguments.add("--balsa-encryption-command=" + command);
+    }
+    return arguments;
+  }
 
   /**
    * Reads the keys of a stopped member.

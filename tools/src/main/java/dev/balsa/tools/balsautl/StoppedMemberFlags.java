@@ -2,6 +2,8 @@ package dev.balsa.tools.balsautl;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -23,6 +25,16 @@ final class StoppedMemberFlags {
    */
   StoppedMemberDirectories in(Path dataDir) throws IOException {
     return StoppedMemberDirectories.in(dataDir, walDir, encryption).withLog();
+  }
+
+  /** The flags with which another command finds and opens the same directories. */
+  List<String> arguments(Path dataDir) {
+    List<String> arguments = new ArrayList<>(List.of("--data-dir", dataDir.toString()));
+    if (walDir != null) {
+      arguments.addAll(List.of("--wal-dir", walDir.toString()));
+    }
+    arguments.addAll(encryption.arguments());
+    return arguments;
   }
 
   EncryptionFlags encryption() {

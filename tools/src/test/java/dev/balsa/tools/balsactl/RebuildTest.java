@@ -87,6 +87,7 @@ class RebuildTest {
             "--name",
             damaged.name());
     assertTrue(elsewhere.err().contains("is running and answers"), elsewhere.toString());
+    assertTrue(refused("--name", other.name()).contains("leave out --data-dir"));
   }
 
   @Test
@@ -116,7 +117,10 @@ class RebuildTest {
     String urls = row.split(", ", -1)[3];
     RebuildPlan plan = new RebuildPlan(damaged.id(), damaged.name(), urls, false);
     plan.save(data); // interrupted before the first change
-    Output done = rebuild("--command-timeout=60s");
+    String key = "--balsa-encryption-key-file=" + directory.resolve("the key");
+    Files.writeString(directory.resolve("the key"), "ab".repeat(32));
+    Output done = rebuild("--command-timeout=60s", key);
+    assertTrue(done.out().contains(" '" + key + "'"), done.toString());
     assertEquals(0, done.exit(), done.toString());
     assertTrue(done.out().contains("--initial-cluster-state existing"), done.out());
     assertTrue(done.out().contains(damaged.name() + "=" + urls), done.out());
@@ -129,11 +133,38 @@ class RebuildTest {
     String before = members();
     Files.move(aside, data);
     plan.save(data); // interrupted before the last change
-    Output again = rebuild("--command-timeout=60s");
+    Output again = rebuild("--command-timeout=60s", key);
     assertEquals(0, again.exit(), again.toString());
     assertEquals(done.out(), again.out());
     assertEquals(before, members(), "it was added once");
     assertTrue(Files.isDirectory(aside));
     assertFalse(Files.exists(data));
+  }
+
+  @Test
+  @Order(0)
+  void aMemberOnAnotherMachineIsRebuiltByItsNameAlone() {
+    try (EmbeddedBalsa three =
+        EmbeddedBalsa.builder()
+            .members(3)
+            .flag("strict-reconfig-check", "false")
+            .listen()
+            .start()) {
+      EmbeddedMember lost = three.member(2);
+      String old = Long.toHexString(lost.id());
+      lost.stop();
+      Ctl elsewhere = new Ctl(three.member(0).endpoint());
+      assertTrue(
+          elsewhere.balsactl("", "member", "rebuild").err().contains("--data-dir or --name"));
+      Output done =
+          elsewhere.balsactl(
+              "", "member", "rebuild", "--name", lost.name(), "--command-timeout=60s");
+      assertEquals(0, done.exit(), done.toString());
+      assertFalse(done.out().contains("--data-dir"), done.out());
+      assertTrue(done.err().contains("empty data directory"), done.err());
+      String members = elsewhere.balsactl("", "member", "list", "--command-timeout=60s").out();
+      assertFalse(members.contains(old), members);
+      assertEquals(3, members.lines().count(), members);
+    }
   }
 }

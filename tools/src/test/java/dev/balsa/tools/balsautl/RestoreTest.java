@@ -214,6 +214,10 @@ class RestoreTest extends OwnDirectory {
     assertFalse(store.out().contains("another process"), store.out());
     assertTrue(store.err().contains("member rebuild --data-dir " + data), store.err());
     assertTrue(store.err().contains("balsautl snapshot restore BACKUP"), store.err());
+    String key =
+        "--balsa-encryption-key-file=" + Files.writeString(directory.resolve("k"), "ab".repeat(32));
+    String advice = UtlRun.of("check", data, key, "--wal-dir", data.resolve("member/wal")).err();
+    assertTrue(advice.contains(" --wal-dir " + data.resolve("member/wal") + " " + key), advice);
     Path wal = data.resolve("member/wal/0000000000000000-0000000000000000.wal");
     byte[] log = Files.readAllBytes(wal);
     log[60] ^= 1;
