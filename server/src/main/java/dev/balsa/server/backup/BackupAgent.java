@@ -16,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -63,6 +65,9 @@ public final class BackupAgent implements Agent {
   private long indexOfWriting;
 
   private long termOfWriting;
+
+  /** The members that had been removed from the cluster when {@link #writing} started. */
+  private Set<Long> removedMembers = Set.of();
 
   /** The earliest time of the next attempt after a failure. */
   private long notBeforeNanos;
@@ -158,6 +163,7 @@ public final class BackupAgent implements Agent {
     BackendSnapshot moment = pin.get();
     indexOfWriting = number(moment, "consistent_index");
     termOfWriting = number(moment, "term");
+    removedMembers = removedMembers(moment);
     StateFile state = new StateFile(moment, plan.version());
     try {
       writing = directory.begin(name, state, plan.recipients());
@@ -166,6 +172,16 @@ public final class BackupAgent implements Agent {
         state.close();
       }
     }
+  }
+
+  private static Set<Long> removedMembers(BackendSnapshot moment) {
+    Set<Long> ids = new TreeSet<>();
+    try (BackendSnapshot.Cursor cursor = moment.cursor(Space.MEMBERS_REMOVED)) {
+      while (cursor.next()) {
+        ids.add(Long.parseUnsignedLong(new String(cursor.key(), StandardCharsets.US_ASCII), 16));
+      }
+    }
+    return ids;
   }
 
   private static long number(BackendSnapshot moment, String record) {
@@ -199,7 +215,8 @@ public final class BackupAgent implements Agent {
   private List<String> removeOld() {
     try {
       BackupRetention.Result result =
-          new BackupRetention(environment.disk(), plan.directory(), memberId, plan.retention())
+          new BackupRetention(
+                  environment.disk(), plan.directory(), memberId, plan.retention(), removedMembers)
               .run(
                   new BackupRetention.Taken(name, lineOfWriting, indexOfWriting),
                   name.at().minusNanos(2 * plan.intervalNanos()));

@@ -19,11 +19,14 @@ import java.util.TreeSet;
 /**
  * Removes a member's old backups. Their age is determined by revision, so that a wrong clock does
  * no harm. Backups of other members are kept, and so are those of another cluster's member with the
- * same ID.
+ * same ID. Those of a member that was removed from the cluster go once this member has a full set
+ * of newer ones.
  *
  * @param count the number of backups to keep; 0 for all
+ * @param removedMembers the IDs of the members that were removed from the cluster
  */
-record BackupRetention(Disk disk, Path directory, long memberId, long count) {
+record BackupRetention(
+    Disk disk, Path directory, long memberId, long count, Set<Long> removedMembers) {
 
   private static final Log LOG = Log.of(BackupRetention.class);
 
@@ -53,10 +56,8 @@ record BackupRetention(Disk disk, Path directory, long memberId, long count) {
   Result run(Taken taken, Instant alive) throws IOException {
     Archive archive = Archive.of(new ArchiveDirectory(disk, directory));
     Instant now = taken.name().at();
-    List<ArchivedCluster> own =
-        archive.clusters(Archive.MemberLookup.NONE, now).stream()
-            .filter(cluster -> cluster.memberIds().contains(memberId))
-            .toList();
+    List<ArchivedCluster> clusters = archive.clusters(Archive.MemberLookup.NONE, now);
+    List<ArchivedCluster> own = clustersOf(memberId, clusters);
     ArchivedCluster cluster =
         own.stream()
             .filter(each -> each.lines().contains(taken.line()))
@@ -71,7 +72,12 @@ record BackupRetention(Disk disk, Path directory, long memberId, long count) {
     backups.remove(taken.name());
     List<BackupName> old = count == 0 ? List.of() : old(backups, now);
     backups.removeAll(old);
+    List<BackupName> kept = new ArrayList<>(List.of(taken.name()));
+    backups.stream().filter(backup -> backup.memberId() == memberId).forEach(kept::add);
+    List<BackupName> orphans = orphans(clusters, cluster, kept);
+    backups.removeAll(orphans);
     List<String> removed = remove(old);
+    removed.addAll(remove(orphans));
     Set<String> needed = new TreeSet<>();
     for (BackupName backup : backups) {
       if (backup.memberId() == memberId || isAlive(backup.memberId(), backups, alive)) {
@@ -79,6 +85,38 @@ record BackupRetention(Disk disk, Path directory, long memberId, long count) {
       }
     }
     return new Result(removed, archive.unneeded(cluster, needed, taken.line(), taken.index()));
+  }
+
+  private static List<ArchivedCluster> clustersOf(long member, List<ArchivedCluster> clusters) {
+    return clusters.stream().filter(cluster -> cluster.memberIds().contains(member)).toList();
+  }
+
+  /** The backups of removed members that are older than all that this member keeps. */
+  private List<BackupName> orphans(
+      List<ArchivedCluster> clusters, ArchivedCluster own, List<BackupName> kept) {
+    if (count == 0 || kept.size() < count) {
+      return List.of();
+    }
+    List<BackupName> orphans = new ArrayList<>();
+    for (long member : removedMembers) {
+      // Once the log after them is gone, they form a group without a cluster ID. If another
+      // cluster has a member with this ID, they may be that member's.
+      List<ArchivedCluster> groups = clustersOf(member, clusters);
+      if (member != memberId
+          && groups.size() == 1
+          && (groups.get(0).equals(own) || groups.get(0).id() == 0)) {
+        groups.get(0).ways().stream()
+            .map(Archive.RestorePath::backup)
+            .filter(backup -> backup.memberId() == member)
+            .filter(backup -> kept.stream().allMatch(each -> isOlder(backup, each)))
+            .forEach(orphans::add);
+      }
+    }
+    return orphans;
+  }
+
+  private static boolean isOlder(BackupName backup, BackupName other) {
+    return backup.revision() <= other.revision() && backup.at().isBefore(other.at());
   }
 
   /** Logs why no backup is removed, if there are more than this member should keep. */

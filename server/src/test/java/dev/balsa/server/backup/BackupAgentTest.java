@@ -9,6 +9,7 @@ import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.archive.BackupCoordination;
 import dev.balsa.server.archive.BackupMount;
 import dev.balsa.server.archive.Recipients;
@@ -171,6 +172,51 @@ class BackupAgentTest {
     assertWhole(content("balsa-abcd-19700101T030001Z-r5.db"));
     assertEquals(4, metrics.taken.get());
     assertEquals(10_801, metrics.newestTimestampSeconds.get());
+  }
+
+  private void removeMember(String id) {
+    store.beginBatch();
+    store.putAux(Space.MEMBERS_REMOVED, id.getBytes(UTF_8), "removed".getBytes(UTF_8));
+    store.commitBatch(++entries, 1);
+  }
+
+  private void takeBackups(BackupAgent agent, int count) {
+    for (int i = 0; i < count; i++) {
+      environment.advance(INTERVAL_NANOS);
+      put();
+      run(agent);
+    }
+  }
+
+  @Test
+  void backupsOfARemovedMemberGoOnceThisMemberHasAFullSetOfNewerOnes() throws Exception {
+    String removed = "balsa-dead-19700101T000000Z-r1.db";
+    List<String> kept =
+        List.of(
+            "balsa-beef-19700101T000000Z-r1.db", // of a member that was not removed
+            "balsa-dead-19700101T000001Z-r99.db", // has changes that this member's backups lack
+            "balsa-f00d-19700101T000000Z-r2.db", // two clusters had a member with this ID
+            "balsa-f00d-19700101T000001Z-r1.db");
+    strange(removed);
+    for (String each : kept) {
+      strange(each);
+    }
+    removeMember("dead");
+    removeMember("f00d");
+    BackupAgent agent = agent(3);
+    takeBackups(agent, 2);
+    assertTrue(disk.exists(DIRECTORY.resolve(removed)));
+    takeBackups(agent, 1);
+    assertFalse(disk.exists(DIRECTORY.resolve(removed)));
+    assertTrue(disk.list(DIRECTORY).containsAll(kept), disk.list(DIRECTORY).toString());
+  }
+
+  @Test
+  void aRetentionOfZeroKeepsTheBackupsOfRemovedMembers() throws Exception {
+    strange("balsa-dead-19700101T000000Z-r1.db");
+    removeMember("dead");
+    takeBackups(agent(0), 2);
+    assertEquals(3, disk.list(DIRECTORY).size());
   }
 
   @Test
