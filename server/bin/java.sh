@@ -45,6 +45,24 @@ done
 # What the user has set, also in the variables that the JVM reads before its command line, which must not override them.
 asked="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $user_options ${_JAVA_OPTIONS:-}"
 
+# Whether one of these options matches one of the patterns. Each is tested by itself, so that a * never spans two options.
+has_option() { # patterns...
+  set -f
+  for option in $asked; do
+    for pattern; do
+      # shellcheck disable=SC2254
+      case ${option#[\"\']} in
+        $pattern | $pattern[\"\']) set +f && return 0 ;;
+      esac
+    done
+  done
+  set +f
+  return 1
+}
+has_collector() {
+  has_option -XX:+UseSerialGC -XX:+UseParallelGC -XX:+UseG1GC -XX:+UseZGC -XX:+UseShenandoahGC -XX:+UseEpsilonGC
+}
+
 # /tmp, which containers may lack or forbid to write to, or else the first of these places that can be used.
 temporary=
 [ -w /tmp ] || for dir in "${TMPDIR:-}" /var/tmp /dev/shm; do
@@ -105,6 +123,10 @@ start_java() { # name training-class options main-class arguments...
     classpath=${classpath:+$classpath:}$jar
   done
 
+  # The JVM accepts no second archive.
+  has_archive=
+  ! has_option '-XX:AOT*' '-XX:SharedArchiveFile=*' '-XX:+AutoCreateSharedArchive' '-XX:ArchiveClassesAtExit=*' '-Xshare*' || has_archive=yes
+
   set -f
   # shellcheck disable=SC2086
   set -- $user_options -cp "$classpath" "$@"
@@ -123,9 +145,6 @@ start_java() { # name training-class options main-class arguments...
     tail -n 5 "$room/log" >&2
     exit 1
   fi
-  case $asked in
-    *-XX:AOT* | *-XX:*SharedArchive* | *-XX:*ArchiveClasses* | *-Xshare*) ;; # the JVM accepts no second archive
-    *) [ ! -r "$archive" ] || set -- "$use=$archive" "$@" ;;
-  esac
+  [ -n "$has_archive" ] || [ ! -r "$archive" ] || set -- "$use=$archive" "$@"
   exec "$java" "$@"
 }

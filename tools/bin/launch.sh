@@ -26,10 +26,8 @@ if [ -n "${benchmark:-}" ]; then # a class among the tests, with dependencies of
 fi
 
 # Of two collectors, the JVM would take none and end.
-case $asked in
-  *-XX:+Use*GC*) collector= ;;
-  *) collector=-XX:+UseSerialGC ;;
-esac
+collector=
+has_collector || collector=-XX:+UseSerialGC
 # With the archive at the address for which it was made, the JVM reads only the pages that it needs.
 start_java $name dev.balsa.tools.balsactl.CommandTraining "$collector ${compiler:--XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4} \
   -XX:-UsePerfData -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false \

@@ -97,6 +97,19 @@ class LauncherTest {
     assertFalse(optionsWith("-Xmx128m").contains(LARGE_PAGES));
   }
 
+  @Test
+  void optionsThatOnlyResembleAHeapSizeOrACollectorChangeNothing() throws Exception {
+    List<String> usual = collectorsOf(optionsWith(""));
+    for (String own :
+        List.of(
+            "-XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=/PROGRAMS/x-Xmx",
+            "-XX:+UseContainerSupport -XX:+DisableExplicitGC",
+            "-XX:+UseGCOverheadLimit",
+            "-Xmixed -XX:CompileThreshold=9 -Dname=NewSize")) {
+      assertEquals(usual, collectorsOf(optionsWith(own)), own);
+    }
+  }
+
   /** A fixed young generation would leave no space for anything else in a small heap. */
   @Test
   void whoSetsTheHeapOrACollectorGetsNoYoungSpaceBesides() throws Exception {

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -63,6 +64,16 @@ public final class SystemEnvironment implements Environment {
   private final Clock clock;
   private final Disk disk;
   private final ThreadFactory threads;
+
+  /** The priority of all threads except readers: that of the thread that created this object. */
+  private final int usualPriority = Thread.currentThread().getPriority();
+
+  /**
+   * Starts threads on behalf of readers. On Linux a thread inherits the niceness of the one that
+   * starts it, and only root can lower it again.
+   */
+  private final ThreadPoolExecutor starter;
+
   private final ThreadPoolExecutor tasks;
   private final ThreadPoolExecutor longReads;
   private final ThreadPoolExecutor bulkReads;
@@ -89,14 +100,18 @@ public final class SystemEnvironment implements Environment {
     this.name = name;
     this.clock = clock;
     this.disk = disk;
-    this.threads = threads;
+    this.threads = withPriority(threads, usualPriority);
+    this.starter = background("starter", 1, MAX_WAITING_TASKS, this.threads);
+    starter.allowCoreThreadTimeOut(false);
     int most = Math.max(2, Runtime.getRuntime().availableProcessors());
-    this.tasks = background("task", most, MAX_WAITING_TASKS, threads);
-    this.longReads = background("read", most, MAX_WAITING_TASKS, yielding(LONG_READ_PRIORITY));
-    this.bulkReads = background("bulk", most, MAX_WAITING_TASKS, yielding(Thread.MIN_PRIORITY));
+    this.tasks = background("task", most, MAX_WAITING_TASKS, this.threads);
+    this.longReads =
+        background("read", most, MAX_WAITING_TASKS, withPriority(threads, LONG_READ_PRIORITY));
+    this.bulkReads =
+        background("bulk", most, MAX_WAITING_TASKS, withPriority(threads, Thread.MIN_PRIORITY));
     for (BackgroundTask kind : BackgroundTask.values()) {
       String purpose = kind.name().toLowerCase(Locale.ROOT);
-      chores.put(kind, background(purpose, 1, MAX_WAITING_MAINTENANCE, threads));
+      chores.put(kind, background(purpose, 1, MAX_WAITING_MAINTENANCE, this.threads));
     }
   }
 
@@ -118,7 +133,7 @@ public final class SystemEnvironment implements Environment {
   }
 
   @SuppressWarnings("ThreadPriorityCheck") // the launcher makes the JVM respect it
-  private ThreadFactory yielding(int priority) {
+  private static ThreadFactory withPriority(ThreadFactory threads, int priority) {
     return task -> {
       Thread thread = threads.newThread(task);
       thread.setPriority(priority);
@@ -165,11 +180,13 @@ public final class SystemEnvironment implements Environment {
 
   @Override
   public boolean executeLongRead(Runnable task) {
+    starter.prestartCoreThread(); // before the first reader exists
     return isTaken(longReads, task);
   }
 
   @Override
   public boolean executeBulkRead(Runnable task) {
+    starter.prestartCoreThread();
     return isTaken(bulkReads, task);
   }
 
@@ -178,7 +195,19 @@ public final class SystemEnvironment implements Environment {
     return isTaken(chores.get(kind), task);
   }
 
-  private static boolean isTaken(ThreadPoolExecutor pool, Runnable task) {
+  private boolean isTaken(ThreadPoolExecutor pool, Runnable task) {
+    if (Thread.currentThread().getPriority() >= usualPriority
+        || pool.getPoolSize() >= pool.getCorePoolSize()) {
+      return offer(pool, task);
+    }
+    try {
+      return CompletableFuture.supplyAsync(() -> offer(pool, task), starter).join();
+    } catch (RejectedExecutionException closed) {
+      return false;
+    }
+  }
+
+  private static boolean offer(ThreadPoolExecutor pool, Runnable task) {
     try {
       pool.execute(task);
       return true;
@@ -190,6 +219,7 @@ public final class SystemEnvironment implements Environment {
   @Override
   public void close() {
     List<ThreadPoolExecutor> pools = new ArrayList<>(chores.values());
+    pools.add(starter);
     pools.add(tasks);
     pools.add(longReads);
     pools.add(bulkReads);

@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.wal.disk.FileDisk;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -69,5 +73,32 @@ class SystemEnvironmentTest {
 
   private static int priority() {
     return Thread.currentThread().getPriority();
+  }
+
+  /** Linux passes niceness on to new threads, and only root can lower it again. */
+  @Test
+  void aReaderOfLowPriorityNeitherCreatesOtherThreadsNorPassesItsPriorityOn() throws Exception {
+    int usual = Thread.currentThread().getPriority();
+    List<Integer> creators = new CopyOnWriteArrayList<>();
+    ThreadFactory threads =
+        task -> {
+          creators.add(Thread.currentThread().getPriority());
+          return new Thread(task);
+        };
+    CompletableFuture<Integer> task = new CompletableFuture<>();
+    CompletableFuture<Integer> flush = new CompletableFuture<>();
+    try (SystemEnvironment environment =
+        new SystemEnvironment("test", SystemEnvironment.SYSTEM_CLOCK, new FileDisk(), threads)) {
+      environment.executeBulkRead(
+          () -> {
+            environment.execute(() -> task.complete(Thread.currentThread().getPriority()));
+            environment.maintain(
+                BackgroundTask.FLUSHING,
+                () -> flush.complete(Thread.currentThread().getPriority()));
+          });
+      assertEquals(usual, task.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals(usual, flush.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals(List.of(usual), creators.stream().distinct().toList());
+    }
   }
 }
