@@ -8,23 +8,26 @@ FROM eclipse-temurin:25-jdk AS build
 ADD target/balsa-*.tar.gz /opt/
 RUN mv /opt/balsa-* /opt/balsa \
  && jlink --output /opt/balsa/java --no-header-files --no-man-pages \
-      --add-modules java.logging,java.management,java.naming,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported
+      --add-modules java.logging,java.management,java.naming,java.net.http,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported
 
-# Classes as they look once loaded, written down by this very Java: the start takes half the time.
+# Class archives made by this Java halve the start time of the server and of health checks.
 ENV JAVA_HOME=/opt/balsa/java
 RUN /opt/balsa/java/bin/java -Xshare:dump >/dev/null \
- && /opt/balsa/bin/balsa archive-classes
+ && /opt/balsa/bin/balsa archive-classes \
+ && /opt/balsa/bin/balsactl archive-classes
 
 FROM debian:bookworm-slim
 
 COPY --from=build /opt/balsa /opt/balsa
 
-# No root: the process needs its data directory and nothing else. Under a user id that nobody knows its group is root's.
+# No root: the process needs its data directory and nothing else. Root's group may write, for platforms that assign a user ID.
 RUN groupadd --gid 10001 balsa \
  && useradd --uid 10001 --gid balsa --no-create-home --home-dir /var/lib/balsa --shell /usr/sbin/nologin balsa \
  && install -d -o balsa -g root -m 0770 /var/lib/balsa /backups \
  && ln -s /opt/balsa/bin/balsa /opt/balsa/bin/balsactl /opt/balsa/bin/balsautl /usr/local/bin/ \
- && ln -s /opt/balsa/bin/balsa /usr/local/bin/etcd
+ && ln -s /opt/balsa/bin/balsa /usr/local/bin/etcd \
+ && ln -s /opt/balsa/bin/balsactl /usr/local/bin/etcdctl \
+ && ln -s /opt/balsa/bin/balsautl /usr/local/bin/etcdutl
 
 USER 10001:10001
 WORKDIR /var/lib/balsa

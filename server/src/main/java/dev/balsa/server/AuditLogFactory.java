@@ -1,16 +1,18 @@
 package dev.balsa.server;
 
+import dev.balsa.client.pem.FileErrors;
 import dev.balsa.server.audit.AuditFilter;
 import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.config.AuditSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.LogRotation;
 import dev.balsa.server.env.BackgroundTask;
-import dev.balsa.server.env.Clock;
 import dev.balsa.server.env.Environment;
 import dev.balsa.server.logging.LogTargets;
 import dev.balsa.server.logging.Rotation;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
@@ -27,7 +29,6 @@ final class AuditLogFactory {
    * @throws IOException if the file cannot be written
    */
   static AuditLog open(BalsaConfig config, Environment environment) throws IOException {
-    Clock clock = environment.clock();
     AuditFilter filter =
         new AuditFilter(
             config.words(AuditSettings.AUDIT_METHODS),
@@ -36,12 +37,26 @@ final class AuditLogFactory {
     return new AuditLog(
         filter,
         config.get(AuditSettings.AUDIT_STRICT),
-        clock,
-        LogTargets.openConfidential(
-            List.of(config.get(AuditSettings.AUDIT_LOG)),
-            rotation(AuditSettings.rotation(config)),
-            () -> Instant.ofEpochMilli(clock.wallMillis()),
-            task -> environment.maintain(BackgroundTask.SYNCING, task)));
+        environment.clock(),
+        output(config, environment));
+  }
+
+  private static LogTargets output(BalsaConfig config, Environment environment) throws IOException {
+    String name = config.get(AuditSettings.AUDIT_LOG);
+    try {
+      return LogTargets.openConfidential(
+          List.of(name),
+          rotation(AuditSettings.rotation(config)),
+          () -> Instant.ofEpochMilli(environment.clock().wallMillis()),
+          task -> environment.maintain(BackgroundTask.SYNCING, task));
+    } catch (IOException e) {
+      String fix =
+          e instanceof NoSuchFileException
+              ? "; create %s and make it writable for this user"
+                  .formatted(Path.of(name).toAbsolutePath().getParent())
+              : "";
+      throw new IOException("cannot write --balsa-audit-log " + FileErrors.say(e) + fix, e);
+    }
   }
 
   /** Converts the rotation settings, which are the same as for the server's log files. */

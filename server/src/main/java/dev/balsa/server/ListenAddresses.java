@@ -1,18 +1,23 @@
 package dev.balsa.server;
 
+import dev.balsa.client.pem.FileErrors;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.env.SocketFiles;
 import dev.balsa.server.http.Listener;
+import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -93,7 +98,27 @@ final class ListenAddresses {
     if (SocketFiles.isSocketUrl(url)) {
       return SocketFiles.of(url);
     }
-    return new InetSocketAddress(InetAddress.getByName(UrlList.hostOf(url)), url.getPort());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getByName(UrlList.hostOf(url)), url.getPort());
+    if (!(address.getAddress() instanceof Inet6Address) || hasIpv6()) {
+      return address;
+    }
+    if (!address.getAddress().isAnyLocalAddress()) {
+      throw cannotListen(
+          address,
+          new IOException("IPv6 is disabled on this machine or in this JVM; use an IPv4 address"));
+    }
+    // As in Go, [::] stands for all addresses that the machine has.
+    return new InetSocketAddress(InetAddress.getByAddress(new byte[4]), url.getPort());
+  }
+
+  private static boolean hasIpv6() throws IOException {
+    try {
+      ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
+      return true;
+    } catch (UnsupportedOperationException disabled) {
+      return false;
+    }
   }
 
   /**
@@ -123,14 +148,20 @@ final class ListenAddresses {
   }
 
   static IOException cannotListen(SocketAddress address, IOException cause) {
-    return new IOException(
-        "cannot listen on " + format(address) + ": " + cause.getMessage(), cause);
+    // gRPC only says "Failed to bind"; the system's reason is the innermost cause.
+    String reason = cause.toString();
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each.getMessage() != null) {
+        reason = each instanceof IOException io ? FileErrors.say(io) : each.getMessage();
+      }
+    }
+    return new IOException("cannot listen on " + format(address) + ": " + reason, cause);
   }
 
   /** Formats an address as operators write it. */
   static String format(SocketAddress address) {
     return address instanceof InetSocketAddress tcp
-        ? tcp.getAddress().getHostAddress() + ":" + tcp.getPort()
+        ? NetUtil.toSocketAddressString(NetUtil.toAddressString(tcp.getAddress()), tcp.getPort())
         : address.toString();
   }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.balsa.server.audit.AuditLog;
 import dev.balsa.server.config.AuditSettings;
@@ -38,5 +39,14 @@ class AuditLogFactoryTest {
     Path file = Files.createFile(directory.resolve("audit.log"));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     assertEquals("rw-r-----", permissionsAfterStart(file));
+  }
+
+  @Test
+  void aMissingDirectoryIsReportedWithTheFlagAndTheFix() {
+    Path file = directory.resolve("none/audit.log");
+    assertEquals(
+        "cannot write --balsa-audit-log %s: no such file or directory; create %s and make it writable for this user"
+            .formatted(file, file.getParent()),
+        assertThrows(IOException.class, () -> permissionsAfterStart(file)).getMessage());
   }
 }

@@ -62,6 +62,8 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
 
     private static final String FILE_FLAG = FileSettings.CONFIG_FILE.name();
 
+    private static final Set<String> PROXIES = Set.of("gateway", "grpc-proxy");
+
     private final SettingsReader reader = new SettingsReader();
     private final Set<Setting<?>> flagged = new HashSet<>();
     private boolean help;
@@ -73,6 +75,11 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
         if (!RawArguments.isText(arg)) {
           throw new ConfigException("argument " + (args.indexOf(arg) + 1) + " is not UTF-8");
         }
+      }
+      if (!args.isEmpty() && PROXIES.contains(args.get(0))) {
+        throw new ConfigException(
+            "Balsa has no %1$s command: run \"etcd %1$s start\" with etcd's own binary, and Balsa's client URLs as its --endpoints"
+                .formatted(args.get(0)));
       }
       try {
         new FlagReader(this::isKnown, this::isSwitch).read(args, this::flag);

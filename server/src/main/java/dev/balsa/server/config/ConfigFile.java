@@ -74,6 +74,8 @@ final class ConfigFile {
 
   private final Map<String, Entry> entries = new LinkedHashMap<>();
 
+  private final SettingsReader settings = new SettingsReader();
+
   private ConfigFile() {}
 
   /**
@@ -169,7 +171,9 @@ final class ConfigFile {
 
   private void add(String flag, String path, Node value) {
     if (!isNothing(value)) {
-      entries.put(flag, new Entry(text(path, value), lineOf(value)));
+      // An unknown key only causes a warning, whatever it holds: files keep their anchors there.
+      String text = settings.isKnown(flag) ? text(path, value) : "";
+      entries.put(flag, new Entry(text, lineOf(value)));
     }
   }
 

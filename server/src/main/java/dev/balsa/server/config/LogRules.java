@@ -3,6 +3,7 @@ package dev.balsa.server.config;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -26,7 +27,8 @@ final class LogRules {
           "--log-outputs: the journal is reached by writing to stderr under systemd, not by name");
     }
     if (config.get(LoggingSettings.ENABLE_LOG_ROTATION)) {
-      if (outputs.size() != 1 || STREAMS.contains(outputs.get(0))) {
+      long files = outputs.stream().filter(output -> !STREAMS.contains(output)).count();
+      if (files > 1 || (files == 0 && outputs.size() == 1)) {
         throw new ConfigException(
             "--log-outputs requires a single file path when --log-rotate-config-json is defined");
       }
@@ -47,9 +49,11 @@ final class LogRules {
     } catch (YamlEngineException e) {
       throw new ConfigException("improperly formatted log rotation config: " + json);
     }
-    if (!(parsed instanceof Map<?, ?> members)) {
+    if (!(parsed instanceof Map<?, ?> given)) {
       throw new ConfigException("improperly formatted log rotation config: " + json);
     }
+    Map<String, Object> members = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Go
+    given.forEach((name, value) -> members.put(String.valueOf(name), value));
     int megabytes = count(members, "maxsize");
     return new LogRotation(
         megabytes == 0 ? LogRotation.USUAL_MEGABYTES : megabytes,

@@ -112,6 +112,15 @@ final class CompactionFlow {
     long startNanos = meter.stepBegins();
     int work = store.compactStep(pace.maxWork());
     pace.stepped(work, startNanos, meter.stepEnds(store.compactedVersions(), isFinished()));
+    if (isFinished()) {
+      // etcd's wording: scripts wait for this line before they defragment.
+      LOG.info(
+          "finished scheduled compaction",
+          "compact-revision",
+          store.finishedCompactRevision(),
+          "took",
+          meter.lastDuration());
+    }
     return work;
   }
 

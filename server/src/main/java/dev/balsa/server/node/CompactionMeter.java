@@ -2,6 +2,7 @@ package dev.balsa.server.node;
 
 import dev.balsa.server.env.Clock;
 import dev.balsa.server.metrics.MvccMetrics;
+import java.time.Duration;
 
 /** Metrics of compactions. Apply agent. */
 final class CompactionMeter {
@@ -18,6 +19,7 @@ final class CompactionMeter {
 
   private long stepNanos;
   private long countedVersions;
+  private Duration lastDuration = Duration.ZERO;
 
   CompactionMeter(MvccMetrics metrics, Clock clock) {
     this.metrics = metrics;
@@ -51,11 +53,17 @@ final class CompactionMeter {
     }
     countedVersions = versions; // falls when the store is replaced by a snapshot
     if (finished) {
+      lastDuration = Duration.ofNanos(now - compactionNanos);
       metrics.compactionTotalMillis.observe(wholeMillis(now - compactionNanos));
       metrics.compactionLast.set(Math.floor(clock.wallMillis() / MILLIS_PER_SECOND));
       compactionNanos = NONE;
     }
     return now;
+  }
+
+  /** How long the last finished compaction took, from its first step in this process. */
+  Duration lastDuration() {
+    return lastDuration;
   }
 
   private static double wholeMillis(long nanos) {

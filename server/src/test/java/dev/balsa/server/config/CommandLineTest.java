@@ -237,4 +237,26 @@ class CommandLineTest {
   private static CommandLine parse(Map<String, String> variables, String... args) {
     return CommandLine.parse(List.of(args), variables);
   }
+
+  @Test
+  void oneFileIsRotatedBesideTheStandardStreams() {
+    for (String outputs : List.of("stderr,e.log", "e.log,stdout,stderr", "stdout,stderr")) {
+      BalsaConfig config =
+          parse(
+                  "--enable-log-rotation",
+                  "--log-outputs=" + outputs,
+                  "--log-rotation-config-json={\"MaxSize\": 3}")
+              .config();
+      assertEquals(3, config.logRotation().orElseThrow().maxSizeMegabytes());
+    }
+  }
+
+  @Test
+  void etcdsProxiesAreRefusedWithTheCommandThatRunsThem() {
+    for (String proxy : List.of("gateway", "grpc-proxy")) {
+      String message =
+          assertThrows(ConfigException.class, () -> parse(proxy, "start")).getMessage();
+      assertTrue(message.contains("run \"etcd " + proxy + " start\" with etcd's own"), message);
+    }
+  }
 }

@@ -88,6 +88,20 @@ class ConfigFileTest {
   }
 
   @Test
+  void unknownSectionsAreIgnoredWhateverTheyContain() throws IOException {
+    CommandLine line =
+        file(
+            """
+            x-common: &common {name: shared}
+            x-members: [{a: b}]
+            peer-transport-security: {x-notes: {c: d}}
+            <<: *common
+            """);
+    assertEquals("shared", line.config().name());
+    assertEquals(3, line.warnings().stream().filter(each -> each.contains("x-")).count());
+  }
+
+  @Test
   void anUnknownKeyIsMentionedWithTheNameThatWasProbablyMeant() throws IOException {
     for (String typo :
         List.of("quota-backend-byte", "quota_backend_bytes", "--quota-backend-bytes")) {

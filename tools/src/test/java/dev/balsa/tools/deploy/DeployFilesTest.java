@@ -299,6 +299,20 @@ class DeployFilesTest {
   }
 
   @Test
+  void theServiceCanWriteTheAuditLogWhereThePagesSay() throws IOException {
+    assertTrue(
+        Files.readString(FILES.resolve("balsa.service")).contains("\nLogsDirectory=balsa\n"));
+  }
+
+  @Test
+  void theImageHasEtcdsCommandNamesAndTheModulesThatTheToolsNeed() throws IOException {
+    String dockerfile = Files.readString(FILES.resolve("Dockerfile"));
+    assertTrue(dockerfile.contains("ln -s /opt/balsa/bin/balsactl /usr/local/bin/etcdctl"));
+    assertTrue(dockerfile.contains("ln -s /opt/balsa/bin/balsautl /usr/local/bin/etcdutl"));
+    assertTrue(dockerfile.contains(",java.net.http,"), "history, tree and top use it");
+  }
+
+  @Test
   void everyInstallationCanKeepBackupsWhereThePagesSay() throws IOException {
     String unit = Files.readString(FILES.resolve("balsa.service"));
     assertTrue(unit.contains("ReadWritePaths=-/backups\n"), unit);
