@@ -1,6 +1,7 @@
 package dev.balsa.wal;
 
 import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
 import dev.balsa.raft.HardState;
 import dev.balsa.raft.SnapshotMetadata;
 import java.util.ArrayList;
@@ -233,7 +234,10 @@ final class LogReplay {
     if (entry.index() >= base) {
       Entry old = entries.get((int) (entry.index() - base));
       boolean sameTerm = entry.term() == old.term();
-      if ((!sameTerm && entry.index() <= state.commit()) || (sameTerm && !entry.equals(old))) {
+      boolean committed = entry.index() <= state.commit();
+      // etcd's --force-new-cluster replaces the uncommitted end without starting a new term.
+      boolean forced = !committed && entry.type() == EntryType.CONF_CHANGE;
+      if (sameTerm ? !entry.equals(old) && !forced : committed) {
         throw new IllegalArgumentException("entry " + entry + " must not replace " + old);
       }
     }

@@ -82,11 +82,15 @@ final class EtcdStore implements Closeable {
     String[] parts = version.split("\\.", -1);
     int minor = version.matches("3\\.\\d{1,4}\\..*") ? Integer.parseInt(parts[1]) : 0;
     if (minor < OLDEST_MINOR || minor > NEWEST_MINOR) {
+      boolean isOlder = version.matches("[0-2]\\..*|3\\.[0-3]\\..*");
       throw new StartException(
           path
               + " is of a cluster that speaks etcd "
               + version
-              + "; 3.4 to 3.7 are known: upgrade that etcd first");
+              + "; 3.4 to 3.7 are known: "
+              + (isOlder
+                  ? "upgrade that etcd first"
+                  : "use a newer release of Balsa, or downgrade that etcd first"));
     }
     return minor;
   }
