@@ -14,6 +14,7 @@ import dev.balsa.server.peer.PeerTls;
 import dev.balsa.server.peer.PeerTransport;
 import dev.balsa.server.peer.etcd.EtcdLink;
 import dev.balsa.server.peer.etcd.EtcdPort;
+import dev.balsa.server.peer.etcd.SwitchingLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -35,6 +36,7 @@ final class PeerPortOpener implements AutoCloseable {
   private final Environment environment;
   private final PeerTransport transport;
   private final EtcdLink etcd;
+  private final int electionTicks;
 
   /** Whether the cluster has etcd members and therefore uses etcd's peer protocol. */
   private volatile boolean usesEtcdProtocol;
@@ -58,31 +60,54 @@ final class PeerPortOpener implements AutoCloseable {
         new PeerTransport(
             metrics.network, environment, timing, this::openThen, tls, config.apiVersion());
     List<String> urls = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
-    this.etcd = new EtcdLink(environment, timing, tls, urls);
+    this.etcd = new EtcdLink(environment, timing, tls, urls, transport::loops);
+    this.electionTicks = node.electionTicks();
   }
 
   /**
    * Returns the connection to the other members, in the protocol that the cluster uses; the
-   * member's log says which one.
+   * member's log and store say which one.
    *
    * @param joined the members of the cluster that this one joins, if it does
    */
   PeerLink.Network network(List<MemberInfo> joined) {
     return self -> {
-      if (self.etcdRelease().isEmpty()) {
+      if (!self.etcdMode().isOn()) {
         etcd.close();
         return transport.join(self);
       }
       LOG.info(
           "speaks etcd's peer protocol",
           "etcd-release",
-          self.etcdRelease(),
+          self.etcdMode().release(),
           "says-to-run",
           self.version());
+      LOG.warn(
+          "the move from etcd is unfinished: times of changes are unknown, and observers count as"
+              + " learners; when every member runs Balsa, run balsactl finish-move");
       usesEtcdProtocol = true;
-      transport.close();
-      return etcd.join(self, joined);
+      etcd.join(self, joined);
+      return new SwitchingLink(
+          etcd, transport, self, electionTicks, then -> environment.execute(() -> reopen(then)));
     };
+  }
+
+  /** Replaces the port for etcd's protocol with one for Balsa's. Its connections stay open. */
+  private synchronized void reopen(Runnable then) {
+    if (closed) {
+      return;
+    }
+    usesEtcdProtocol = false;
+    if (etcdPort != null) {
+      etcdPort.close();
+      etcdPort = null;
+      try {
+        open();
+      } catch (IOException e) {
+        LOG.error("other members cannot reach this one", e);
+      }
+    }
+    then.run();
   }
 
   /** Returns the connection to etcd members. */
@@ -92,8 +117,8 @@ final class PeerPortOpener implements AutoCloseable {
 
   /** Closes the connections of a member that did not finish its start. */
   void closeConnections() {
-    transport.close();
     etcd.close();
+    transport.close();
   }
 
   /** Returns the transport for connections to and from Balsa members. */

@@ -14,6 +14,7 @@ import dev.balsa.api.HashResponse;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.MoveLeaderRequest;
 import dev.balsa.api.MoveLeaderResponse;
+import dev.balsa.api.MoveMethods;
 import dev.balsa.api.SnapshotRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
@@ -113,6 +114,9 @@ final class MaintenanceService {
       response.addErrors(textOf(alarm));
     }
     addBackupErrors(response);
+    if (replica.etcdMode().isOn()) {
+      MoveMethods.markUnfinished(response);
+    }
     call.answer(response.build());
   }
 

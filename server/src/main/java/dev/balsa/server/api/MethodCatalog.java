@@ -9,6 +9,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LockGrpc;
 import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.MoveMethods;
 import dev.balsa.api.ObserverMethods;
 import dev.balsa.api.WatchGrpc;
 import io.grpc.MethodDescriptor;
@@ -57,6 +58,8 @@ public final class MethodCatalog {
       case HistoryMethods.SERVICE_NAME ->
           List.of(HistoryMethods.getRevisionAtMethod(), HistoryMethods.getTimeOfMethod());
       case ObserverMethods.SERVICE_NAME -> List.of(ObserverMethods.getMemberAddMethod());
+      case MoveMethods.SERVICE_NAME ->
+          List.of(MoveMethods.getCheckMoveMethod(), MoveMethods.getFinishMoveMethod());
       default -> List.of();
     };
   }

@@ -28,7 +28,7 @@ public final class Applier {
   private final ClusterState cluster;
   private final AuthState auth;
   private final AuthCommands authCommands;
-  private final ApplyRules rules;
+  private final ApplyRules initialRules;
 
   /** For a log that was created by Balsa. */
   public Applier(Store store, ClusterState cluster, AuthState auth) {
@@ -36,10 +36,10 @@ public final class Applier {
   }
 
   /**
-   * @param rules the log's rules
+   * @param rules the rules with which the log began
    */
   public Applier(Store store, ClusterState cluster, AuthState auth, ApplyRules rules) {
-    this.rules = rules;
+    this.initialRules = rules;
     this.store = store;
     this.cluster = cluster;
     this.auth = auth;
@@ -58,7 +58,9 @@ public final class Applier {
     if (plain != null) {
       return execute(plain);
     }
-    EtcdV2Request old = rules.ofEtcd() ? EtcdV2Request.read(data) : null;
+    // A member that has not applied the finish of the move yet still proposes v2 requests.
+    boolean cameFromEtcd = initialRules.ofEtcd() || cluster.snapshot().moveFinished();
+    EtcdV2Request old = cameFromEtcd ? EtcdV2Request.read(data) : null;
     if (old != null) {
       return apply(old);
     }
@@ -73,6 +75,10 @@ public final class Applier {
     } catch (MvccException refused) {
       return answer(request, kindOf(request), new CommandOutcome.Failed(errorOf(refused)));
     }
+  }
+
+  private ApplyRules rules() {
+    return cluster.rulesInForce(initialRules);
   }
 
   /** Whether neither permissions nor alarms have to be checked. */
@@ -115,7 +121,7 @@ public final class Applier {
 
   private AppliedEntry execute(long index, InternalRaftRequest r) {
     CommandKind kind = kindOf(r);
-    if (kind == null && rules.ofEtcd() && r.hasDowngradeVersionTest()) {
+    if (kind == null && rules().ofEtcd() && r.hasDowngradeVersionTest()) {
       return done(r, null); // has no effect; gives a version an entry that older ones lack
     }
     if (kind == null) {
@@ -143,6 +149,7 @@ public final class Applier {
       case CLUSTER_MEMBER_ATTR_SET -> setAttributes(r);
       case CLUSTER_VERSION_SET -> setVersion(r);
       case DOWNGRADE_INFO_SET -> setDowngrade(r);
+      case FINISH_MOVE -> finishMove(r);
       default -> answer(r, kind, authCommands.execute(index, kind, r));
     };
   }
@@ -154,21 +161,22 @@ public final class Applier {
       return null;
     }
     Caller caller = CommandCodec.callerOf(r);
-    if (AuthCommands.needsRoot(kind)) {
+    if (AuthCommands.needsRoot(kind) || kind == CommandKind.FINISH_MOVE) {
       return now.mayAdminister(caller);
     }
-    RequiredPermissions rights = new RequiredPermissions(now, caller, this::keysOf, rules.ofEtcd());
+    RequiredPermissions rights =
+        new RequiredPermissions(now, caller, this::keysOf, rules().ofEtcd());
     return switch (kind) {
       case RANGE -> rights.range(r.getRange());
       case PUT -> rights.put(r.getPut());
       case DELETE_RANGE -> rights.delete(r.getDeleteRange());
-      case TXN -> rules.faultOfTxn(rights, r.getTxn());
+      case TXN -> rules().faultOfTxn(rights, r.getTxn());
       case LEASE_REVOKE -> rights.lease(r.getLeaseRevoke().getID());
-      case LEASE_GRANT -> rules.faultOfCaller(now, caller, false);
-      case COMPACTION -> rules.faultOfCaller(now, caller, true);
+      case LEASE_GRANT -> rules().faultOfCaller(now, caller, false);
+      case COMPACTION -> rules().faultOfCaller(now, caller, true);
       case ALARM ->
-          rules.faultOfCaller(
-              now, caller, r.getAlarm().getAction() != AlarmRequest.AlarmAction.GET);
+          rules()
+              .faultOfCaller(now, caller, r.getAlarm().getAction() != AlarmRequest.AlarmAction.GET);
       default -> null; // reads, authentication, and commands that only the server proposes
     };
   }
@@ -189,7 +197,7 @@ public final class Applier {
     boolean keySpace =
         switch (kind) {
           case RANGE, PUT, DELETE_RANGE, TXN, LEASE_GRANT, LEASE_REVOKE -> true;
-          case COMPACTION -> rules.ofEtcd();
+          case COMPACTION -> rules().ofEtcd();
           default -> false;
         };
     if (keySpace && facts.hasAlarm(Alarm.CORRUPT)) {
@@ -198,7 +206,7 @@ public final class Applier {
     boolean takesSpace =
         switch (kind) {
           case PUT, LEASE_GRANT -> true;
-          case TXN -> facts.hasAlarm(Alarm.NOSPACE) && rules.takesSpace(r.getTxn());
+          case TXN -> facts.hasAlarm(Alarm.NOSPACE) && rules().takesSpace(r.getTxn());
           default -> false;
         };
     return takesSpace && facts.hasAlarm(Alarm.NOSPACE) ? EtcdError.NO_SPACE : null;
@@ -223,12 +231,12 @@ public final class Applier {
   }
 
   private AppliedEntry grant(long requestId, long id, long wantedSeconds) {
-    EtcdError fault = rules.faultOfLease(id, wantedSeconds);
+    EtcdError fault = rules().faultOfLease(id, wantedSeconds);
     if (fault != null) {
       return new AppliedEntry(
           requestId, CommandKind.LEASE_GRANT, new CommandOutcome.Failed(fault), List.of(), 0);
     }
-    long ttlSeconds = Math.max(wantedSeconds, rules.minLeaseSeconds());
+    long ttlSeconds = Math.max(wantedSeconds, rules().minLeaseSeconds());
     store.grantLease(id, ttlSeconds);
     CommandOutcome outcome = new CommandOutcome.LeaseGranted(id, ttlSeconds, store.revision());
     return new AppliedEntry(requestId, CommandKind.LEASE_GRANT, outcome, List.of(), id);
@@ -278,6 +286,11 @@ public final class Applier {
     cluster.setDowngrade(
         enabled ? new Downgrade(true, r.getDowngradeInfoSet().getVer()) : Downgrade.NONE);
     return done(r, CommandKind.DOWNGRADE_INFO_SET);
+  }
+
+  private AppliedEntry finishMove(InternalRaftRequest r) {
+    cluster.finishMove();
+    return done(r, CommandKind.FINISH_MOVE);
   }
 
   private AppliedEntry done(InternalRaftRequest r, CommandKind kind) {
@@ -338,6 +351,9 @@ public final class Applier {
     }
     if (r.hasClusterVersionSet()) {
       return CommandKind.CLUSTER_VERSION_SET;
+    }
+    if (r.getUnknownFields().hasField(CommandKind.FINISH_MOVE.fieldNumber())) {
+      return CommandKind.FINISH_MOVE;
     }
     return r.hasDowngradeInfoSet() ? CommandKind.DOWNGRADE_INFO_SET : AuthCommands.kindOf(r);
   }

@@ -1,6 +1,7 @@
 package dev.balsa.server.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.api.RequestOp;
@@ -18,8 +19,8 @@ import java.util.function.Function;
  * The rules by which the entries of a log are applied, where etcd and Balsa differ.
  *
  * <p>A cluster has one log, and all its members must give each entry the same effect. So the rules
- * belong to the log, not to the program that reads it: a log created by etcd is always applied as
- * etcd does it, any other log as every release of Balsa does.
+ * belong to the log, not to the program that reads it: a log created by etcd is applied as etcd
+ * does it until an entry ends {@link EtcdMode}, any other log as every release of Balsa does.
  *
  * <pre>
  *                                    Balsa's logs              etcd's logs
@@ -196,10 +197,19 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
     return null;
   }
 
-  /** Whether every member can read such an entry; if not, it must not be proposed. */
+  /** Whether an entry that {@link #encode} has made finishes the move from etcd. */
+  public static boolean finishesMove(byte[] data) {
+    int tag = CommandKind.FINISH_MOVE.fieldNumber() << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    return data.length > 1 && data[0] == (byte) (tag | 0x80) && data[1] == (byte) (tag >>> 7);
+  }
+
+  /**
+   * Whether every member can read such an entry; if not, it must not be proposed. Before the move
+   * is finished, the members are asked instead.
+   */
   public boolean permits(EntryType type, byte[] data) {
     for (EtcdRelease release : releases) { // a plain loop, because every write passes here
-      if (!release.canRead(type, data)) {
+      if (!release.canRead(type, data) && !finishesMove(data)) {
         return false;
       }
     }

@@ -11,13 +11,25 @@ import java.util.List;
  * @param alarms sorted by member id, then type
  * @param version the cluster version as {@code major.minor.0}, or null if it is not set yet
  * @param downgrade whether a downgrade to an older version is under way
+ * @param moveFinished whether the cluster came from etcd and has left {@link EtcdMode}
  */
 public record ClusterSnapshot(
     List<MemberInfo> members,
     List<Long> removed,
     List<Alarm> alarms,
     String version,
-    Downgrade downgrade) {
+    Downgrade downgrade,
+    boolean moveFinished) {
+
+  /** The state of a cluster that has not finished a move from etcd. */
+  public ClusterSnapshot(
+      List<MemberInfo> members,
+      List<Long> removed,
+      List<Alarm> alarms,
+      String version,
+      Downgrade downgrade) {
+    this(members, removed, alarms, version, downgrade, false);
+  }
 
   /** The state of a cluster without a downgrade. */
   public ClusterSnapshot(

@@ -29,6 +29,13 @@ import java.util.TreeSet;
  */
 public final class ClusterState {
 
+  /**
+   * The record that marks a finished move from etcd. It is in {@code meta}, which is not imported
+   * from etcd: an etcd that was restored from a backup has it, too, and a new move begins there.
+   */
+  public static final String MOVE_FINISHED = "balsaMoveFinished";
+
+  private static final byte[] MOVE_FINISHED_KEY = MOVE_FINISHED.getBytes(StandardCharsets.UTF_8);
   private static final byte[] CLUSTER_VERSION = "clusterVersion".getBytes(StandardCharsets.UTF_8);
   private static final byte[] DOWNGRADE = "downgrade".getBytes(StandardCharsets.UTF_8);
   private static final byte[] REMOVED = "removed".getBytes(StandardCharsets.UTF_8);
@@ -39,6 +46,7 @@ public final class ClusterState {
   private final TreeSet<Alarm> alarms = new TreeSet<>(ClusterState::compare);
   private String version;
   private Downgrade downgrade = Downgrade.NONE;
+  private boolean moveFinished;
 
   private volatile ClusterSnapshot snapshot;
 
@@ -93,6 +101,7 @@ public final class ClusterState {
     version = stored == null ? null : new String(stored, StandardCharsets.UTF_8);
     byte[] job = store.getAux(Space.CLUSTER, DOWNGRADE);
     downgrade = job == null ? Downgrade.NONE : DowngradeJson.decode(job);
+    moveFinished = store.getAux(Space.META, MOVE_FINISHED_KEY) != null;
     publish();
   }
 
@@ -108,6 +117,23 @@ public final class ClusterState {
           return true;
         });
     return roster.configuration();
+  }
+
+  /** Whether a stored state is of a cluster that has finished its move. */
+  public static boolean isMoveFinishedIn(Backend stored) {
+    return stored.get(Space.META, MOVE_FINISHED_KEY) != null;
+  }
+
+  /** The rules for the next entry of a log that began with the given ones. Apply thread. */
+  ApplyRules rulesInForce(ApplyRules initial) {
+    return moveFinished ? ApplyRules.OWN : initial;
+  }
+
+  /** Ends {@link EtcdMode} for good. */
+  void finishMove() {
+    moveFinished = true;
+    store.putAux(Space.META, MOVE_FINISHED_KEY, new byte[] {1});
+    publish();
   }
 
   /** The state as of the last applied command. Any thread. */
@@ -215,7 +241,12 @@ public final class ClusterState {
   private void publish() {
     snapshot =
         new ClusterSnapshot(
-            registry.members(), registry.removed(), List.copyOf(alarms), version, downgrade);
+            registry.members(),
+            registry.removed(),
+            List.copyOf(alarms),
+            version,
+            downgrade,
+            moveFinished);
   }
 
   private static byte[] idKey(long id) {

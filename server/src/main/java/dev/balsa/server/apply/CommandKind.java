@@ -38,7 +38,10 @@ public enum CommandKind {
   AUTH_ROLE_REVOKE_PERMISSION(1204),
   CLUSTER_VERSION_SET(1300),
   CLUSTER_MEMBER_ATTR_SET(1301),
-  DOWNGRADE_INFO_SET(1302);
+  DOWNGRADE_INFO_SET(1302),
+
+  /** Ends {@link EtcdMode}. The field is Balsa's own, and empty; etcd uses no number near it. */
+  FINISH_MOVE(2046);
 
   private final int fieldNumber;
 

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * Applies configuration entries to the replicated member list. Apply thread only.
  *
- * @param rules the log's rules
+ * @param rules the rules with which the log began
  */
 public record MembershipApplier(ClusterState cluster, ApplyRules rules) {
 
@@ -37,7 +37,7 @@ public record MembershipApplier(ClusterState cluster, ApplyRules rules) {
     }
     ConfChangeCodec.Decoded change = ConfChangeCodec.decode(entry.data());
     ConfChange forRaft = ConfChange.of(change.type(), change.memberId());
-    MemberJson.Context context = rules.judged(change.subject());
+    MemberJson.Context context = cluster.rulesInForce(rules).judged(change.subject());
     EtcdError refused = cluster.check(change, context);
     if (refused != null) {
       ConfChange withoutEffect = ConfChange.of(change.type(), 0);

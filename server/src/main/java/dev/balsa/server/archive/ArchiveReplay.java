@@ -5,10 +5,10 @@ import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.server.apply.AppliedEntry;
 import dev.balsa.server.apply.Applier;
-import dev.balsa.server.apply.ApplyRules;
 import dev.balsa.server.apply.ClusterState;
 import dev.balsa.server.apply.CommandKind;
-import dev.balsa.server.apply.EtcdRelease;
+import dev.balsa.server.apply.CommandOutcome;
+import dev.balsa.server.apply.EtcdMode;
 import dev.balsa.server.auth.AuthConfig;
 import dev.balsa.server.auth.AuthState;
 import dev.balsa.server.env.Clock;
@@ -31,6 +31,7 @@ public final class ArchiveReplay {
 
   private final Store store;
   private final AuthState auth;
+  private final EtcdMode etcdMode;
   private final Applier applier;
   private final RevisionTimeRecorder times;
 
@@ -59,14 +60,18 @@ public final class ArchiveReplay {
     this.index = index;
     this.lastRevision = lastRevision;
     this.witness = witness;
-    ApplyRules rules =
-        origin.etcdRelease().isEmpty()
-            ? ApplyRules.OWN
-            : ApplyRules.ofEtcd(
-                EtcdRelease.of(origin.etcdRelease()), ANY_LEARNERS, origin.minLeaseSeconds());
+    ClusterState cluster = ClusterState.load(store);
+    this.etcdMode =
+        EtcdMode.of(
+            origin.etcdRelease(), ANY_LEARNERS, origin.minLeaseSeconds(), cluster::snapshot);
     this.auth = AuthState.load(store, AuthConfig.TokenKind.none().create(null, null));
-    this.applier = new Applier(store, ClusterState.load(store), auth, rules);
+    this.applier = new Applier(store, cluster, auth, etcdMode.rules());
     this.times = new RevisionTimeRecorder(store, new ReplayClock());
+  }
+
+  /** Whether the entries so far have no times, because a move from etcd was unfinished. */
+  public boolean isMoveUnfinished() {
+    return etcdMode.isOn();
   }
 
   /** Whether the requested revision has been reached. */
@@ -113,11 +118,20 @@ public final class ArchiveReplay {
     if (next.type() == EntryType.NORMAL && next.sizeBytes() > 0) {
       times.entry(next.term(), next.data());
       AppliedEntry applied = applier.apply(index, next.data());
-      if (!applied.events().isEmpty()) {
-        times.wrote(applied.eventRevision(), auth.snapshot().isEnabled() ? next.data() : null);
-      }
+      record(applied, auth.snapshot().isEnabled() ? next.data() : null);
       compacted = applied.kind() == CommandKind.COMPACTION;
       witness.accept(index, applied);
+    }
+  }
+
+  private void record(AppliedEntry applied, byte[] dataWithUser) {
+    if (applied.kind() == CommandKind.FINISH_MOVE
+        && applied.outcome() instanceof CommandOutcome.Done done) {
+      times.moveFinished(done.revision());
+    } else if (!applied.events().isEmpty() && etcdMode.isOn()) {
+      times.wroteAtUnknownTime(applied.eventRevision(), dataWithUser);
+    } else if (!applied.events().isEmpty()) {
+      times.wrote(applied.eventRevision(), dataWithUser);
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.apply.ClusterState;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.apply.MemberJson;
 import java.math.BigInteger;
@@ -17,9 +18,17 @@ import java.util.TreeMap;
 /** Creates the two buckets that are not copied unchanged: {@code meta} and {@code cluster}. */
 final class EtcdMeta {
 
-  /** The records that have the same name and content in etcd; etcd does not need the others. */
+  /**
+   * The records that have the same name and content in etcd, and one that etcd ignores: it decides
+   * by which rules the archived log after a backup is applied.
+   */
   private static final List<String> COPIED =
-      List.of("consistent_index", "term", "scheduledCompactRev", "finishedCompactRev");
+      List.of(
+          "consistent_index",
+          "term",
+          "scheduledCompactRev",
+          "finishedCompactRev",
+          ClusterState.MOVE_FINISHED);
 
   private static final String CLUSTER_VERSION = "clusterVersion";
   private static final int FIRST_MINOR_WITH_STORAGE_VERSION = 6;

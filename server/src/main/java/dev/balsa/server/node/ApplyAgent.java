@@ -315,6 +315,9 @@ final class ApplyAgent implements Agent {
       if (!applied.events().isEmpty()) {
         boolean named = context.auth().snapshot().isEnabled();
         context.times().wrote(applied.eventRevision(), named ? entry.data() : null);
+      } else if (applied.kind() == CommandKind.FINISH_MOVE
+          && applied.outcome() instanceof CommandOutcome.Done done) {
+        context.times().moveFinished(done.revision());
       }
       batch.add(applied);
     }

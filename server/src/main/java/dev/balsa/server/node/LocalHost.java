@@ -8,6 +8,7 @@ import dev.balsa.raft.MessageType;
 import dev.balsa.server.apply.ClusterSnapshot;
 import dev.balsa.server.apply.ClusterState;
 import dev.balsa.server.apply.CommandOutcome;
+import dev.balsa.server.apply.EtcdMode;
 import dev.balsa.server.errors.EtcdError;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +25,7 @@ final class LocalHost implements PeerHost {
   private final SnapshotReceiver snapshots;
   private final MemberAgents.Waker nodeWaker;
   private final String version;
-  private final String etcdRelease;
+  private final EtcdMode etcdMode;
   private final Consumer<Throwable> stop;
 
   /** Whether a hash is being computed for another member. */
@@ -36,8 +37,7 @@ final class LocalHost implements PeerHost {
   private volatile SnapshotProvider provider;
 
   /**
-   * @param version the version that this member runs
-   * @param etcdRelease release of the etcd cluster that it has joined; empty for none
+   * @param version the version that this member is configured with
    * @param stop stops the member for the given reason; must not block
    */
   LocalHost(
@@ -49,10 +49,10 @@ final class LocalHost implements PeerHost {
       SnapshotReceiver snapshots,
       MemberAgents.Waker nodeWaker,
       String version,
-      String etcdRelease,
+      EtcdMode etcdMode,
       Consumer<Throwable> stop) {
     this.stop = stop;
-    this.etcdRelease = etcdRelease;
+    this.etcdMode = etcdMode;
     this.version = version;
     this.snapshots = snapshots;
     this.memberId = memberId;
@@ -79,12 +79,12 @@ final class LocalHost implements PeerHost {
 
   @Override
   public String version() {
-    return version;
+    return etcdMode.version(version);
   }
 
   @Override
   public StatusResponse status() {
-    return MemberStatus.of(replica, version);
+    return MemberStatus.of(replica, version());
   }
 
   @Override
@@ -177,8 +177,8 @@ final class LocalHost implements PeerHost {
   }
 
   @Override
-  public String etcdRelease() {
-    return etcdRelease;
+  public EtcdMode etcdMode() {
+    return etcdMode;
   }
 
   @Override

@@ -1,17 +1,16 @@
 package dev.balsa.server.node;
 
-import dev.balsa.api.StatusResponse;
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.raft.EntryType;
 import dev.balsa.server.apply.Alarm;
-import dev.balsa.server.apply.ApplyRules;
 import dev.balsa.server.apply.ClusterState;
 import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.CommandOutcome;
 import dev.balsa.server.apply.Downgrade;
+import dev.balsa.server.apply.EtcdMode;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.auth.Authority;
 import dev.balsa.server.auth.Caller;
@@ -55,7 +54,7 @@ final class LocalReplica implements Replica {
       ApplyAgent apply,
       WatchHub hub,
       LeaseExpiryTracker leases,
-      ApplyRules rules,
+      EtcdMode etcdMode,
       PeerLink peers,
       Metrics metrics,
       OwnCommandListener ownCommands) {}
@@ -99,8 +98,8 @@ final class LocalReplica implements Replica {
   }
 
   @Override
-  public boolean isEtcdLog() {
-    return !parts.rules().releases().isEmpty();
+  public EtcdMode etcdMode() {
+    return parts.etcdMode();
   }
 
   @Override
@@ -166,13 +165,13 @@ final class LocalReplica implements Replica {
       reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS));
       return;
     }
-    EtcdError fault = parts.rules().faultOfRequest(kind, body, view());
+    EtcdError fault = etcdMode().rules().faultOfRequest(kind, body, view());
     if (fault != null) {
       reply.done(new CommandOutcome.Failed(fault));
       return;
     }
     long requestId = requestIds.next();
-    byte[] data = parts.rules().encode(requestId, kind, body, caller);
+    byte[] data = etcdMode().rules().encode(requestId, kind, body, caller);
     if (data.length > parts.config().maxRequestBytes()) {
       reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
       return;
@@ -187,7 +186,7 @@ final class LocalReplica implements Replica {
 
   /** Registers the reply, then hands the proposal over; answers it here if the member stops. */
   private void submit(NodeInbox.Proposal proposal, CommandReply reply) {
-    if (!parts.rules().permits(proposal.type(), proposal.data())) {
+    if (!etcdMode().rules().permits(proposal.type(), proposal.data())) {
       throw new IllegalStateException("other members would not survive such an entry");
     }
     long deadline = parts.environment().clock().nanoTime() + parts.config().requestTimeoutNanos();
@@ -403,8 +402,8 @@ final class LocalReplica implements Replica {
   }
 
   @Override
-  public void statusOf(long otherId, Consumer<StatusResponse> whenKnown) {
-    parts.peers().queriesTo(otherId).status(whenKnown);
+  public PeerQueryService queriesTo(long otherId) {
+    return parts.peers().queriesTo(otherId);
   }
 
   @Override

@@ -3,12 +3,14 @@ package dev.balsa.server.node;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftCore;
 import dev.balsa.server.apply.Applier;
 import dev.balsa.server.apply.ApplyRules;
 import dev.balsa.server.apply.ClusterState;
 import dev.balsa.server.apply.CommandKind;
+import dev.balsa.server.apply.EtcdMode;
 import dev.balsa.server.apply.EtcdRelease;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.apply.MembershipApplier;
@@ -25,6 +27,7 @@ import dev.balsa.server.times.RevisionTimeRecorder;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchStats;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -126,8 +129,7 @@ public final class Member implements AutoCloseable {
     this.start = start;
     Store store = start.store();
     NodeConfig node = config.node();
-    ApplyRules rules = rules(config);
-    String version = version(config);
+    String version = config.clusterVersion();
     Consumer<Throwable> onFailure = this::fail;
     MemberAgents.Waker nodeWaker = new MemberAgents.Waker();
     MemberAgents.Waker walWaker = new MemberAgents.Waker();
@@ -135,11 +137,18 @@ public final class Member implements AutoCloseable {
     NodeInbox inbox = new NodeInbox(node.maxPendingRequests(), nodeWaker::wake);
     pending = new PendingRequests(node.maxPendingRequests(), node.maxPendingBytes());
     ClusterState cluster = ClusterState.load(store);
+    EtcdMode etcdMode =
+        EtcdMode.of(
+            start.etcdRelease(),
+            config.membership().maxLearners(),
+            node.minLeaseTtlSeconds(),
+            cluster::snapshot);
     TokenProvider tokens =
         config.auth().tokens().create(environment.clock(), environment.secrets("tokens"));
     AuthState auth = AuthState.load(store, tokens);
     WatchHub hub = new WatchHub(store::view, config.watch());
-    RevisionTimeRecorder times = new RevisionTimeRecorder(store, environment.clock());
+    RevisionTimeRecorder times =
+        new RevisionTimeRecorder(store, environment.clock(), etcdMode.beganWithEtcd());
     LeaseExpiryTracker leases = new LeaseExpiryTracker(node.requestTimeoutNanos());
     long nowNanos = environment.clock().nanoTime();
     for (Lease lease : store.leases().all()) {
@@ -162,12 +171,12 @@ public final class Member implements AutoCloseable {
                 store,
                 cluster,
                 auth,
-                new Applier(store, cluster, auth, rules),
+                new Applier(store, cluster, auth, etcdMode.rules()),
                 times,
                 hub,
                 leases,
                 pending,
-                new MembershipApplier(cluster, rules),
+                new MembershipApplier(cluster, etcdMode.rules()),
                 new CompactionFlow(
                     store,
                     home,
@@ -199,7 +208,7 @@ public final class Member implements AutoCloseable {
             snapshotReceiver,
             nodeWaker,
             version,
-            start.etcdRelease(),
+            etcdMode,
             onFailure);
     peers = network.join(host);
     AtomicReference<Node.Status> consensus = new AtomicReference<>(Node.Status.UNKNOWN);
@@ -222,15 +231,18 @@ public final class Member implements AutoCloseable {
                 apply,
                 hub,
                 leases,
-                rules,
+                etcdMode,
                 peers,
                 metrics,
                 ownCommands),
             nodeWaker,
             applyWaker);
-    SnapshotSender.Copier copier = copier(home, version);
+    SnapshotSender.Copier copier = copier(home, etcdMode);
     host.serve(replica, new SnapshotProvider(replica, copier, environment, peers));
-    RaftCore core = core(node, environment);
+    RaftCore core = core(node, etcdMode, environment);
+    List<PeriodicTask> tasks =
+        new ArrayList<>(duties.of(replica, peers, version, node, environment.clock()));
+    tasks.add(new EtcdLogCutoff(core, etcdMode));
     SnapshotSender delivery = new SnapshotSender(core, copier, environment, peers, inbox);
     WalAgent walAgent = new WalAgent(start.wal(), metrics, environment, nodeWaker::wake, onFailure);
     LogWriter log = new LogWriter(walAgent, walWaker);
@@ -275,10 +287,11 @@ public final class Member implements AutoCloseable {
                     LogRetention.MAX_KEPT_BYTES),
                 history),
             history,
-            new EntryClock(environment.clock(), start.etcdRelease().isEmpty()),
+            new EntryClock(
+                environment.clock(), data -> !etcdMode.isOn() || ApplyRules.finishesMove(data)),
             applyWaker,
             consensus,
-            duties.of(replica, peers, version, node, environment.clock()),
+            tasks,
             onFailure);
     handle =
         new MemberAgents(
@@ -286,42 +299,28 @@ public final class Member implements AutoCloseable {
             .start();
   }
 
-  private ApplyRules rules(MemberConfig config) {
-    return start.etcdRelease().isEmpty()
-        ? ApplyRules.OWN
-        : ApplyRules.ofEtcd(
-            EtcdRelease.of(start.etcdRelease()),
-            config.membership().maxLearners(),
-            config.node().minLeaseTtlSeconds());
-  }
-
-  /**
-   * The version that this member publishes. In a cluster with etcd members it is theirs: the
-   * cluster version is derived from all published versions, and an etcd older than the cluster
-   * version can never rejoin.
-   */
-  private String version(MemberConfig config) {
-    String release = start.etcdRelease();
-    return release.isEmpty()
-        ? config.clusterVersion()
-        : release.replaceFirst("^(\\d+\\.\\d+)\\..*", "$1.0");
-  }
-
   /** Makes snapshots for members that lag: in a cluster with etcd members, in etcd's format. */
-  private SnapshotSender.Copier copier(StoreLocation home, String version) {
-    return start.etcdRelease().isEmpty()
-        ? asRecords -> asRecords ? home.copyRecords() : home.copy()
-        : asRecords -> EtcdSnapshot.of(start.store().snapshot(), version);
+  private SnapshotSender.Copier copier(StoreLocation home, EtcdMode etcdMode) {
+    return asRecords -> {
+      if (etcdMode.isOn()) {
+        BackendSnapshot state = start.store().snapshot();
+        if (etcdMode.isOn()) { // in etcd's format, a state would lose the finish of the move
+          return EtcdSnapshot.of(state, EtcdRelease.minorOf(etcdMode.release()));
+        }
+        state.close();
+      }
+      return asRecords ? home.copyRecords() : home.copy();
+    };
   }
 
-  private RaftCore core(NodeConfig node, Environment environment) {
+  private RaftCore core(NodeConfig node, EtcdMode etcdMode, Environment environment) {
     RaftConfig raft =
         RaftConfig.builder(start.memberId())
             .electionTicks(node.electionTicks())
             .electionSpreadTicks(node.electionSpreadTicks())
             .heartbeatTicks(node.heartbeatTicks())
             .batchedLearners(MemberIds::isObserver)
-            .patienceTicks(start.etcdRelease().isEmpty() ? 0 : PATIENCE * node.electionTicks())
+            .patienceTicks(etcdMode.isOn() ? PATIENCE * node.electionTicks() : 0)
             .build();
     return new RaftCore(raft, environment.random("election"), start.restored());
   }

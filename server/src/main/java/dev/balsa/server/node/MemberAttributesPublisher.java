@@ -75,7 +75,9 @@ final class MemberAttributesPublisher {
     }
     ClusterSnapshot facts = cluster.snapshot();
     String wanted =
-        facts.downgrade().enabled() ? facts.downgrade().targetVersion() : clusterVersion;
+        facts.downgrade().enabled()
+            ? facts.downgrade().targetVersion()
+            : replica.etcdMode().version(clusterVersion);
     if (status.leader() && !versionUnderWay && mustChange(facts, wanted)) {
       versionUnderWay = true;
       byte[] body = ClusterVersionSetRequest.newBuilder().setVer(wanted).build().toByteArray();

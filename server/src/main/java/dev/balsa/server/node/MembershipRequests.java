@@ -218,12 +218,12 @@ final class MembershipRequests {
   }
 
   /**
-   * The limit of learners that the entry carries. Observers do not count, unless etcd members are
-   * in the cluster: they apply their own limit to all learners.
+   * The limit of learners that the entry carries. Observers do not count, unless etcd members may
+   * be in the cluster: they apply their own limit to all learners.
    */
   private int maxLearners(MemberChange.Add add) {
     int limit = parts.membership().maxLearners();
-    if (!parts.rules().releases().isEmpty()) {
+    if (parts.etcdMode().isOn()) {
       return limit;
     } else if (add.observer()) {
       return NO_LIMIT;

@@ -3,6 +3,7 @@ package dev.balsa.server.node;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Message;
 import dev.balsa.server.apply.ClusterSnapshot;
+import dev.balsa.server.apply.EtcdMode;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -64,12 +65,9 @@ public interface PeerHost extends PeerQueryService {
    */
   void removed();
 
-  /**
-   * The release of the etcd cluster that this member has joined, such as {@code 3.4.23}; empty in a
-   * cluster that was started by Balsa members.
-   */
-  default String etcdRelease() {
-    return "";
+  /** Whether the cluster may have etcd members, and what follows from that. */
+  default EtcdMode etcdMode() {
+    return EtcdMode.OFF;
   }
 
   /**
@@ -94,6 +92,11 @@ public interface PeerHost extends PeerQueryService {
   @Override
   default void version(Consumer<String> whenKnown) {
     whenKnown.accept(version());
+  }
+
+  @Override
+  default void moveReadiness(Consumer<MoveReadiness> whenKnown) {
+    whenKnown.accept(MoveReadiness.READY);
   }
 
   @Override

@@ -81,6 +81,15 @@ public interface PeerQueryService {
   }
 
   /**
+   * Asks whether the member can apply the entry that finishes a move from etcd.
+   *
+   * @param whenKnown called once
+   */
+  default void moveReadiness(Consumer<MoveReadiness> whenKnown) {
+    whenKnown.accept(MoveReadiness.NO_ANSWER);
+  }
+
+  /**
    * Asks for the member's status.
    *
    * @param whenKnown called once with the answer, or null if there is none

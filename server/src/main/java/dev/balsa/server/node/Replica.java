@@ -7,6 +7,7 @@ import dev.balsa.server.apply.Alarm;
 import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.CommandOutcome;
 import dev.balsa.server.apply.Downgrade;
+import dev.balsa.server.apply.EtcdMode;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.auth.Authority;
 import dev.balsa.server.auth.Caller;
@@ -33,9 +34,14 @@ public interface Replica {
   /** The id of this member's cluster. */
   long clusterId();
 
-  /** Whether etcd created the log, so that the cluster may have etcd members. */
+  /** Whether the cluster may have etcd members, and what follows from that. */
+  default EtcdMode etcdMode() {
+    return EtcdMode.OFF;
+  }
+
+  /** Whether entries have to be in a form that etcd members can apply. */
   default boolean isEtcdLog() {
-    return false;
+    return etcdMode().isOn();
   }
 
   /**
@@ -176,13 +182,18 @@ public interface Replica {
    */
   void changeMembers(MemberChange change, CommandReply reply);
 
+  /** The queries to another member. */
+  default PeerQueryService queriesTo(long otherId) {
+    return PeerQueryService.UNREACHABLE;
+  }
+
   /**
    * Asks another member for its status.
    *
    * @param whenKnown gets the answer, or null if there is none; once, on any thread
    */
   default void statusOf(long otherId, Consumer<StatusResponse> whenKnown) {
-    whenKnown.accept(null);
+    queriesTo(otherId).status(whenKnown);
   }
 
   /** The label of the zone where this member runs; empty if it has none. */

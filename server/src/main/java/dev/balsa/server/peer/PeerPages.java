@@ -45,7 +45,13 @@ final class PeerPages extends SimpleChannelInboundHandler<FullHttpRequest> {
     String path = new QueryStringDecoder(request.uri()).rawPath();
     PeerHost host = transport.host();
     boolean isKnown = path.equals("/members") || path.equals("/version");
-    if (!isKnown) {
+    if (!isKnown && host != null && host.etcdMode().beganWithEtcd()) {
+      // The caller has missed the finish of the move. It would take 404 for a missing lease.
+      FullHttpResponse finished =
+          page(HttpResponseStatus.UPGRADE_REQUIRED, TEXT, "the move from etcd is finished\n");
+      finished.headers().set("X-Etcd-Cluster-ID", Long.toHexString(host.clusterId()));
+      return finished;
+    } else if (!isKnown) {
       return page(HttpResponseStatus.NOT_FOUND, TEXT, "404 page not found\n");
     } else if (!request.method().equals(HttpMethod.GET)) {
       FullHttpResponse refused =

@@ -122,7 +122,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   }
 
   /** The event loops, created on first use; a member without peers never needs them. */
-  synchronized PeerEventLoops loops() {
+  public synchronized PeerEventLoops loops() {
     if (closed) {
       throw new IllegalStateException("this member's connections are closed");
     }

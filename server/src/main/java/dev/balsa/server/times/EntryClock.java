@@ -6,6 +6,7 @@ import dev.balsa.raft.Message;
 import dev.balsa.server.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Adds the time to the first entry of each second and of each term. Used by the leader's node agent
@@ -16,7 +17,8 @@ public final class EntryClock {
   private static final long MILLIS_PER_SECOND = 1_000;
 
   private final Clock clock;
-  private final boolean tells;
+  private final Predicate<byte[]> startsTimes;
+  private boolean tells;
   private long term;
   private long second;
 
@@ -25,12 +27,20 @@ public final class EntryClock {
    *     etcd writes
    */
   public EntryClock(Clock clock, boolean tells) {
+    this(clock, data -> tells);
+  }
+
+  /**
+   * @param startsTimes whether the log may contain times from an entry with this data on
+   */
+  public EntryClock(Clock clock, Predicate<byte[]> startsTimes) {
     this.clock = clock;
-    this.tells = tells;
+    this.startsTimes = startsTimes;
   }
 
   /** Returns the data of a client's request as it goes into the log, with the time if it is due. */
   public byte[] timed(byte[] data, long inTerm) {
+    tells = tells || startsTimes.test(data);
     if (!tells || data.length == 0) {
       return data;
     }

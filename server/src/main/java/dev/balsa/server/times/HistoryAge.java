@@ -32,7 +32,7 @@ public final class HistoryAge {
   public long revisionAgo(long nanos) {
     long steadyMillis = startMillis + (clock.nanoTime() - startNanos) / NANOS_PER_MILLI;
     long now = Math.min(clock.wallMillis(), steadyMillis);
-    long revision = times.revisionAt(Instant.ofEpochMilli(now - nanos / NANOS_PER_MILLI));
+    long revision = times.revisionNotAfter(Instant.ofEpochMilli(now - nanos / NANOS_PER_MILLI));
     return revision > 1 ? revision : 0;
   }
 }

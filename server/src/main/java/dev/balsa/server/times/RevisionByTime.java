@@ -20,6 +20,12 @@ public record RevisionByTime(RevisionTimes times) {
    *     the history or its recorded times do not reach back that far
    */
   public long revisionAt(Instant moment, View view) {
+    if (times.isMoveUnfinished()) {
+      throw refusal(
+          Status.OUT_OF_RANGE,
+          "the times of changes are not known while the move from etcd is unfinished: name a"
+              + " revision; times are recorded after balsactl finish-move");
+    }
     Instant now = times.now();
     if (moment.isAfter(now.plus(TOLERANCE))) {
       throw refusal(

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
  * <pre>
  *   meta   balsaTimes                           term and second of the last time in the log, 8 B each
  *          balsaTimes | first revision (8 B)    marks, see {@link TimeMarkStore}: seconds since 1970
+ *          balsaTimesFrom                       second and revision at which a move from etcd was finished
  * </pre>
  */
 public final class RevisionTimeRecorder {
@@ -23,14 +24,18 @@ public final class RevisionTimeRecorder {
 
   private static final String NAME = "balsaTimes";
   private static final byte[] TOLD = NAME.getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] FROM = (NAME + "From").getBytes(StandardCharsets.US_ASCII);
   private static final long MILLIS_PER_SECOND = 1_000;
 
   private final Store store;
   private final Clock clock;
   private final int maxMarks;
+  private final boolean beganWithEtcd;
   private final TimeMarkStore records;
   private final RevisionAuthors writers;
   private final RevisionTimes times;
+
+  private boolean moveFinished;
 
   /** The term of the last time in the log. */
   private long toldTerm;
@@ -41,10 +46,22 @@ public final class RevisionTimeRecorder {
   private long second;
 
   public RevisionTimeRecorder(Store store, Clock clock) {
-    this(store, clock, MAX_MARKS);
+    this(store, clock, false);
+  }
+
+  /**
+   * @param beganWithEtcd whether the log has no times until {@link #moveFinished} is called
+   */
+  public RevisionTimeRecorder(Store store, Clock clock, boolean beganWithEtcd) {
+    this(store, clock, MAX_MARKS, beganWithEtcd);
   }
 
   RevisionTimeRecorder(Store store, Clock clock, int maxMarks) {
+    this(store, clock, maxMarks, false);
+  }
+
+  private RevisionTimeRecorder(Store store, Clock clock, int maxMarks, boolean beganWithEtcd) {
+    this.beganWithEtcd = beganWithEtcd;
     this.store = store;
     this.clock = clock;
     this.maxMarks = maxMarks;
@@ -66,6 +83,32 @@ public final class RevisionTimeRecorder {
     toldSecond = told == null ? 0 : ByteBuffer.wrap(told).getLong(Long.BYTES);
     writers.reload();
     times.replace(records.load(), store.revision());
+    loadMove();
+  }
+
+  private void loadMove() {
+    byte[] from = store.getAux(Space.META, FROM);
+    moveFinished = from != null;
+    times.setMove(
+        beganWithEtcd && !moveFinished,
+        moveFinished
+            ? new RevisionTimes.MoveFinish(
+                ByteBuffer.wrap(from).getLong(), ByteBuffer.wrap(from).getLong(Long.BYTES))
+            : null);
+  }
+
+  /**
+   * Called when the current entry has finished a move from etcd. Drops the earlier marks, which
+   * differ from member to member. Only the first call has an effect.
+   */
+  public void moveFinished(long revision) {
+    if (!moveFinished) {
+      records.replace(TimeMarks.NONE);
+      times.replace(TimeMarks.NONE, revision);
+      byte[] from = ByteBuffer.allocate(2 * Long.BYTES).putLong(second).putLong(revision).array();
+      store.putAux(Space.META, FROM, from);
+      loadMove();
+    }
   }
 
   /** Called before an entry is applied. */
@@ -77,7 +120,8 @@ public final class RevisionTimeRecorder {
       byte[] record = ByteBuffer.allocate(2 * Long.BYTES).putLong(term).putLong(told).array();
       store.putAux(Space.META, TOLD, record);
     }
-    second = term == toldTerm ? toldSecond : 0;
+    // A new leader may add a few entries without a time before it has applied the finish.
+    second = term == toldTerm || moveFinished ? toldSecond : 0;
   }
 
   /**
@@ -86,11 +130,16 @@ public final class RevisionTimeRecorder {
    * @param data the entry's data if authentication is on, else null
    */
   public void wrote(long revision, byte[] data) {
-    writers.wrote(revision, data == null ? "" : RevisionAuthors.userOf(data));
+    wroteAtUnknownTime(revision, data);
     long at = second == 0 ? clock.wallMillis() / MILLIS_PER_SECOND : second;
     if (times.note(revision, at) && records.keepLast(times.marks())) {
       forget();
     }
+  }
+
+  /** Like {@link #wrote}, but records only the user. */
+  public void wroteAtUnknownTime(long revision, byte[] data) {
+    writers.wrote(revision, data == null ? "" : RevisionAuthors.userOf(data));
   }
 
   /** Removes records of compacted revisions; if too many are left, thins out the older half. */

@@ -19,10 +19,20 @@ public final class RevisionTimes {
   /** The plausible marks at a given time, cached for when the marks are not ordered. */
   private record Believed(TimeMarks of, long now, TimeMarks marks) {}
 
+  /** The second and the current revision at which a move from etcd was finished. */
+  record MoveFinish(long second, long revision) {}
+
   private final Clock clock;
   private final LongFunction<Optional<String>> writers;
   private final AtomicLong newest = new AtomicLong();
   private volatile TimeMarks marks = TimeMarks.NONE;
+
+  /** Whether the marks only say when this member applied a revision, which may be much later. */
+  private volatile boolean moveUnfinished;
+
+  /** Null unless the cluster has finished a move from etcd. */
+  private volatile MoveFinish finish;
+
   private volatile Believed believed = new Believed(TimeMarks.NONE, 0, TimeMarks.NONE);
 
   /**
@@ -61,24 +71,44 @@ public final class RevisionTimes {
    * the moment is before the first known time.
    */
   public long revisionAt(Instant moment) {
+    return moveUnfinished ? 0 : revisionNotAfter(moment);
+  }
+
+  /** Whether no times are known because the cluster's move from etcd is unfinished. */
+  public boolean isMoveUnfinished() {
+    return moveUnfinished;
+  }
+
+  /** Like {@link #revisionAt}, but during a move from etcd it may return an older revision. */
+  long revisionNotAfter(Instant moment) {
+    MoveFinish moved = finish;
+    if (moved != null && moment.getEpochSecond() <= moved.second()) {
+      return 0;
+    }
     TimeMarks known = believed();
     int next = known.atOrAfter(moment.getEpochSecond());
     if (known.size() == 0) {
-      return newest.get() <= 1 ? newest.get() : 0;
+      return newest.get() <= firstDated(moved) ? newest.get() : 0;
     }
     if (next == known.size()) {
       return newest.get();
     }
     long revision = known.revision(next) - 1;
-    boolean isKnown = next > 0 || revision <= 1 || known.number(0) == moment.getEpochSecond();
+    boolean isKnown =
+        next > 0 || revision <= firstDated(moved) || known.number(0) == moment.getEpochSecond();
     return isKnown ? revision : 0;
+  }
+
+  /** The revision after which every revision has had a mark. */
+  private static long firstDated(MoveFinish moved) {
+    return moved == null ? 1 : moved.revision();
   }
 
   /**
    * When a revision was written; empty if that is not known, or the revision does not exist yet.
    */
   public Optional<Instant> timeOf(long revision) {
-    TimeMarks known = believed();
+    TimeMarks known = moveUnfinished ? TimeMarks.NONE : believed();
     int at = known.upTo(revision);
     return at < 0 || revision > newest.get()
         ? Optional.empty()
@@ -94,7 +124,11 @@ public final class RevisionTimes {
    * The earliest moment for which {@link #revisionAt} has an answer; empty if no times are known.
    */
   public Optional<Instant> since() {
-    TimeMarks known = believed();
+    MoveFinish moved = finish;
+    TimeMarks known = moveUnfinished ? TimeMarks.NONE : believed();
+    if (moved != null && (known.size() == 0 || known.revision(0) == moved.revision() + 1)) {
+      return Optional.of(Instant.ofEpochSecond(moved.second() + 1));
+    }
     return known.size() == 0
         ? Optional.empty()
         : Optional.of(Instant.ofEpochSecond(known.number(0)));
@@ -123,6 +157,11 @@ public final class RevisionTimes {
 
   TimeMarks marks() {
     return marks;
+  }
+
+  void setMove(boolean unfinished, MoveFinish finished) {
+    finish = finished;
+    moveUnfinished = unfinished;
   }
 
   void replace(TimeMarks next, long newestRevision) {

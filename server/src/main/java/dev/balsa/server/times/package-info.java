@@ -10,8 +10,9 @@
  *
  * <p>Because the time is in the log, all members have the same times whenever they apply an entry:
  * after a restart, after a crash, after a day without connection. A snapshot of the store includes
- * the times. Entries from leaders that run etcd or an older release have no time: each member then
- * uses its own clock.
+ * the times. Entries from leaders that run an older release have no time: each member then uses its
+ * own clock. So it does during a move from etcd, but only for automatic compaction, where a time
+ * that is too late does no harm.
  *
  * <p>Only seconds with writes take space. The times of compacted revisions are removed; above a
  * limit the older half of the rest is thinned out.

@@ -37,16 +37,24 @@ final class VersionMonitor extends LeaderCheckTask {
 
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,5}\\.[0-9]{1,5}\\.[0-9]{1,5}");
 
-  private final String ownVersion;
+  private final String configuredVersion;
 
   /**
-   * @param ownVersion the version of this member, such as {@code 3.6.0}
+   * @param configuredVersion the version of this member, such as {@code 3.6.0}
    * @param intervalNanos the time between two checks
    */
   VersionMonitor(
-      Replica replica, PeerLink peers, String ownVersion, long intervalNanos, long nowNanos) {
+      Replica replica,
+      PeerLink peers,
+      String configuredVersion,
+      long intervalNanos,
+      long nowNanos) {
     super(replica, peers, intervalNanos, nowNanos);
-    this.ownVersion = ownVersion;
+    this.configuredVersion = configuredVersion;
+  }
+
+  private String ownVersion() {
+    return replica.etcdMode().version(configuredVersion);
   }
 
   @Override
@@ -59,8 +67,8 @@ final class VersionMonitor extends LeaderCheckTask {
     Downgrade job = replica.downgrade();
     String cluster = replica.clusterVersion();
     return job.enabled()
-        ? job.targetVersion().equals(ownVersion)
-        : cluster != null && compare(ownVersion, cluster) > 0;
+        ? job.targetVersion().equals(ownVersion())
+        : cluster != null && compare(ownVersion(), cluster) > 0;
   }
 
   /** Compares two versions numerically. */
@@ -85,7 +93,7 @@ final class VersionMonitor extends LeaderCheckTask {
           replica.members().stream().filter(member -> member.id() != replica.memberId()).toList();
       missing = others.size() + 1;
       others.forEach(other -> peers.queriesTo(other.id()).version(this::answered));
-      answered(ownVersion);
+      answered(ownVersion());
     }
 
     /**
@@ -113,15 +121,15 @@ final class VersionMonitor extends LeaderCheckTask {
     }
 
     private void endIfArrived() {
-      if (!versions.stream().allMatch(ownVersion::equals)) {
+      if (!versions.stream().allMatch(ownVersion()::equals)) {
         ended();
         return;
       }
-      LOG.info("the cluster has been downgraded", "cluster-version", ownVersion);
+      LOG.info("the cluster has been downgraded", "cluster-version", ownVersion());
       byte[] body =
           DowngradeInfoSetRequest.newBuilder()
               .setEnabled(false)
-              .setVer(ownVersion)
+              .setVer(ownVersion())
               .build()
               .toByteArray();
       replica.propose(CommandKind.DOWNGRADE_INFO_SET, body, outcome -> ended());

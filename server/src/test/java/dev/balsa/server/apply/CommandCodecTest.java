@@ -2,12 +2,14 @@ package dev.balsa.server.apply;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.PutRequest;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.server.command.InternalRaftRequest;
 import dev.balsa.server.command.RequestHeader;
+import java.util.EnumSet;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -37,8 +39,11 @@ class CommandCodecTest {
   }
 
   @Test
-  void everyKindIsTheFieldOfItsName() {
-    for (CommandKind kind : CommandKind.values()) {
+  void everyKindIsTheFieldOfItsNameExceptBalsasOwn() {
+    assertNull(
+        InternalRaftRequest.getDescriptor()
+            .findFieldByNumber(CommandKind.FINISH_MOVE.fieldNumber()));
+    for (CommandKind kind : EnumSet.complementOf(EnumSet.of(CommandKind.FINISH_MOVE))) {
       assertEquals(
           kind.name().toLowerCase(java.util.Locale.ROOT),
           InternalRaftRequest.getDescriptor().findFieldByNumber(kind.fieldNumber()).getName());

@@ -50,6 +50,7 @@ final class Commands {
           Map.entry("role", RoleCommand.class),
           Map.entry("auth", AuthCommand.class),
           Map.entry("downgrade", DowngradeCommand.class),
+          Map.entry("finish-move", FinishMoveCommand.class),
           Map.entry("check", CheckCommand.class),
           Map.entry("completion", CompletionCommand.class),
           Map.entry("options", OptionsCommand.class),

@@ -9,6 +9,7 @@ import dev.balsa.api.HashKVRequest;
 import dev.balsa.api.HashKVResponse;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.MoveMethods;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
@@ -75,6 +76,12 @@ final class EndpointCommand extends CtlCommand {
             .simple(() -> lines(rows))
             .table(() -> new Table(STATUS, tableRows(answers)))
             .fields(fields));
+    if (answers.values().stream().anyMatch(MoveMethods::isUnfinished)) {
+      terminal()
+          .printError(
+              "the move from etcd is unfinished: when every member runs Balsa, run balsactl"
+                  + " finish-move");
+    }
     return members.exitCode();
   }
 

@@ -30,8 +30,13 @@ final class ArchiveRestore {
    * The target of a restore: entries beyond either limit are not applied.
    *
    * @param way which backup and which log to use
+   * @param byTime whether the index was found by the times of entries
    */
-  private record Goal(Archive.RestorePath way, long lastIndex, long lastRevision) {}
+  private record Goal(Archive.RestorePath way, long lastIndex, long lastRevision, boolean byTime) {
+    Goal(Archive.RestorePath way, long lastIndex, long lastRevision) {
+      this(way, lastIndex, lastRevision, false);
+    }
+  }
 
   private final Path path;
   private final Identities identities;
@@ -115,7 +120,10 @@ final class ArchiveRestore {
         tellEnd(way);
       }
       return new Goal(
-          way, new TimestampSearch(directory, way).lastBefore(time.instant()), Long.MAX_VALUE);
+          way,
+          new TimestampSearch(directory, way).lastBefore(time.instant()),
+          Long.MAX_VALUE,
+          true);
     }
     tellEnd(way);
     return new Goal(way, way.lastIndex(), Long.MAX_VALUE);
@@ -203,6 +211,11 @@ final class ArchiveRestore {
             apply(piece, goal, replay, progress);
           }
         }
+      }
+      if (goal.byTime() && replay.isMoveUnfinished()) {
+        throw new UtlException(
+            "--at: the log has no times there, because the move from etcd was unfinished: use"
+                + " --revision or --before; times are recorded after balsactl finish-move");
       }
     }
     if (goal.lastRevision() != Long.MAX_VALUE && store.revision() < goal.lastRevision()) {

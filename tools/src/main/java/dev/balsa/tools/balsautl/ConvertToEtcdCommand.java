@@ -3,11 +3,11 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.encryption.DataEncryption;
-import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.server.store.EtcdStub;
 import dev.balsa.server.store.etcd.EtcdConverter;
 import dev.balsa.server.store.etcd.MistakenEtcdStart;
 import dev.balsa.wal.disk.FileDisk;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
       throw new UtlException(dataDir + " is no directory");
     }
     StoppedMemberDirectories member = flags.in(dataDir);
-    DirectoryLock lock = member.lockToChange();
+    Closeable lock = member.lockToChange();
     try (lock) {
       return convert(member);
     }
@@ -65,6 +65,11 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
     }
     // A log that no etcd can continue is refused before anything is decrypted.
     boolean refused = member.identity().map(owner -> owner.etcdRelease().isEmpty()).orElse(true);
+    if (!refused && member.hasFinishedMove()) {
+      throw new UtlException(
+          "balsactl finish-move has closed this way back: start Balsa, run etcdctl snapshot save,"
+              + " and restore that with etcdutl snapshot restore");
+    }
     DataEncryption keys =
         refused ? member.encryption() : flags.encryption().disable(config, new FileDisk());
     EtcdConverter.Result result;
@@ -72,13 +77,19 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
         new ProgressReporter(output.err(), "writing", ProgressReporter.BYTES, 0)) {
       result = new EtcdConverter(config.build(), keys).run(progress);
     }
-    output.print(
+    output.printDone(
         new OutputFlags.Row()
             .put("DATA DIRECTORY", "dataDir", dataDir.toString())
             .put("MEMBER", "memberID", result.memberId(), Long.toHexString(result.memberId()))
             .put("ETCD", "etcdRelease", result.etcdRelease())
             .put("REVISION", "revision", result.revision())
-            .put("ENTRIES TO APPLY", "entriesToApply", result.entriesToApply()));
+            .put("ENTRIES TO APPLY", "entriesToApply", result.entriesToApply()),
+        "%s is etcd's again, as member %x at revision %d: start etcd %s on it"
+            .formatted(
+                dataDir,
+                result.memberId(),
+                result.revision(),
+                result.etcdRelease().replaceFirst("^(\\d+\\.\\d+).*", "$1")));
     return 0;
   }
 }

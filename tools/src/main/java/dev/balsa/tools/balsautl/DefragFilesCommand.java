@@ -1,8 +1,8 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.Store;
-import dev.balsa.server.store.DirectoryLock;
 import dev.balsa.tools.output.Sizes;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class DefragFilesCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     PrintWriter err = output.err();
     StoppedMemberDirectories member = flags.in(dataDir);
-    DirectoryLock lock = member.lockToChange();
+    Closeable lock = member.lockToChange();
     try (lock;
         Store store = member.openToChange(err)) {
       long before = store.sizeBytes();

@@ -11,14 +11,10 @@ import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +27,6 @@ import java.util.stream.Stream;
  * crash between the two leaves a log without a member, which the next attempt refuses.
  */
 final class NewMemberDirectory implements AutoCloseable {
-
-  private static final boolean POSIX =
-      FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
 
   private final Disk disk = new FileDisk();
   private final Path dataDir;
@@ -142,24 +135,13 @@ final class NewMemberDirectory implements AutoCloseable {
   }
 
   /**
-   * Gives the files the owner of the data directory: root may restore for a service that runs as
-   * another user.
+   * Gives the files the owner of the directory above them: root may restore for a service that runs
+   * as another user.
    */
   private void giveToOwner() throws IOException {
-    boolean asRoot = POSIX && Integer.valueOf(0).equals(Files.getAttribute(building, "unix:uid"));
-    if (asRoot && created == null) {
-      for (Path made : walElsewhere ? List.of(building, buildingWal) : List.of(building)) {
-        PosixFileAttributes owner =
-            Files.readAttributes(made.getParent(), PosixFileAttributes.class);
-        try (Stream<Path> paths = Files.walk(made)) {
-          for (Path path : paths.toList()) {
-            PosixFileAttributeView view =
-                Files.getFileAttributeView(path, PosixFileAttributeView.class);
-            view.setOwner(owner.owner());
-            view.setGroup(owner.group());
-          }
-        }
-      }
+    FileOwners.inherit(created == null ? building : created);
+    if (walElsewhere) {
+      FileOwners.inherit(walCreated ? walDir : buildingWal);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.apply.ClusterState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ final class StateImport {
   private static final byte[] SCHEDULED = bytes("scheduledCompactRev");
   private static final byte[] FINISHED = bytes("finishedCompactRev");
   private static final byte[] CLUSTER_VERSION = bytes("clusterVersion");
+  private static final byte[] MOVE_FINISHED = bytes(ClusterState.MOVE_FINISHED);
   private static final int REVISION_BYTES = 17;
 
   /** The spaces that are copied unchanged. */
@@ -59,6 +61,10 @@ final class StateImport {
         copy(Space.META, mark, value);
         lastRevision = Math.max(lastRevision, mainOf(value));
       }
+    }
+    byte[] moveFinished = from.get(Space.META, MOVE_FINISHED);
+    if (moveFinished != null) { // decides by which rules the archived log is applied
+      copy(Space.META, MOVE_FINISHED, moveFinished);
     }
     write();
     return records;

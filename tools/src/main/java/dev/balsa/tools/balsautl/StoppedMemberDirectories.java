@@ -8,9 +8,13 @@ import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.raft.Entry;
+import dev.balsa.server.apply.ApplyRules;
+import dev.balsa.server.apply.ClusterState;
 import dev.balsa.server.encryption.DataEncryption;
 import dev.balsa.server.store.DataDirectories;
 import dev.balsa.server.store.DirectoryLock;
+import dev.balsa.wal.LogContents;
 import dev.balsa.wal.RecordType;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalDamagedException;
@@ -19,12 +23,14 @@ import dev.balsa.wal.WalReader;
 import dev.balsa.wal.WalRecord;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The directories of a stopped member, in whatever condition. Not thread-safe.
@@ -69,11 +75,34 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
         : DirectoryLock.acquireExisting(new FileDisk(), memberDir(), walDir);
   }
 
-  /** Like {@link #lockToRead}, for a command that changes them. */
-  DirectoryLock lockToChange() throws IOException {
-    return Files.isDirectory(memberDir())
-        ? DirectoryLock.acquire(new FileDisk(), memberDir(), walDir)
-        : lockToRead();
+  /**
+   * Like {@link #lockToRead}, for a command that changes them. When the lock is closed, even after
+   * a failure, the owner of the directories gets the files that root has written.
+   */
+  Closeable lockToChange() throws IOException {
+    DirectoryLock lock =
+        Files.isDirectory(memberDir())
+            ? DirectoryLock.acquire(new FileDisk(), memberDir(), walDir)
+            : lockToRead();
+    return () -> {
+      try (lock) {
+        FileOwners.inherit(memberDir());
+        FileOwners.inheritBelow(walDir);
+      }
+    };
+  }
+
+  /** Whether the store or the log has the entry that finishes a move from etcd. */
+  boolean hasFinishedMove() throws IOException {
+    Predicate<Entry> finishes = entry -> ApplyRules.finishesMove(entry.data());
+    try (LogContents log = LogContents.read(disk(), walDir, finishes)) {
+      if (log.entries().stream().anyMatch(finishes)) {
+        return true;
+      }
+    }
+    try (Backend stored = readOnly(RocksBackend.openReadOnly(store()))) {
+      return ClusterState.isMoveFinishedIn(stored);
+    }
   }
 
   private Path memberDir() {
@@ -194,6 +223,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
       aside = plain.resolveSibling(plain.getFileName() + ASIDE + "-" + n);
     }
     Files.move(plain, aside);
+    FileOwners.recreate(plain, aside);
     new FileDisk().syncDirectory(plain.getParent());
     return Optional.of(aside);
   }

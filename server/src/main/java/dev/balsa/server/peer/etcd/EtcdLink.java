@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Sends messages to the other members of a cluster that also has etcd members. All members of such
@@ -41,7 +42,11 @@ public final class EtcdLink implements PeerLink {
   /** Null until the first call to another member. */
   private volatile Engine engine;
 
-  private boolean closed;
+  /** Null if this link has threads of its own. */
+  private final Supplier<PeerEventLoops> sharedLoops;
+
+  private volatile boolean closed;
+  private volatile boolean upgradeRequired;
 
   private volatile PeerHost host;
   private volatile PeerIdentityHeaders self;
@@ -59,6 +64,21 @@ public final class EtcdLink implements PeerLink {
    * @param ownUrls this member's peer URLs
    */
   public EtcdLink(Environment environment, PeerTiming timing, PeerTls tls, List<String> ownUrls) {
+    this(environment, timing, tls, ownUrls, null);
+  }
+
+  /**
+   * Creates a link that uses the threads of another one.
+   *
+   * @param sharedLoops the threads, which must outlive this link
+   */
+  public EtcdLink(
+      Environment environment,
+      PeerTiming timing,
+      PeerTls tls,
+      List<String> ownUrls,
+      Supplier<PeerEventLoops> sharedLoops) {
+    this.sharedLoops = sharedLoops;
     this.environment = environment;
     this.timing = timing;
     this.tls = tls;
@@ -75,7 +95,7 @@ public final class EtcdLink implements PeerLink {
       throw new IllegalStateException("this member's connections are closed");
     }
     if (engine == null) {
-      PeerEventLoops loops = new PeerEventLoops(tls);
+      PeerEventLoops loops = sharedLoops == null ? new PeerEventLoops(tls) : sharedLoops.get();
       PeerDialer dialer = new PeerDialer(loops, environment, timing.connectMillis());
       engine = new Engine(loops, dialer, new PeerHttpClient(dialer));
     }
@@ -148,7 +168,7 @@ public final class EtcdLink implements PeerLink {
   /** Adds a member, or replaces it if its URLs have changed. Connections' thread. */
   private void addPeer(long id, List<URI> urls) {
     EtcdPeer known = peers.get(id);
-    if (known != null && known.urls().equals(urls)) {
+    if (closed || (known != null && known.urls().equals(urls))) {
       return;
     }
     EtcdPeer peer = new EtcdPeer(id, urls, this);
@@ -171,6 +191,15 @@ public final class EtcdLink implements PeerLink {
       addPeer(caller.memberId(), urls(caller.urls()));
     }
     return peers.get(caller.memberId());
+  }
+
+  /** Notes that another member of this cluster has switched to Balsa's protocol. */
+  void upgradeRequired() {
+    upgradeRequired = true;
+  }
+
+  boolean isUpgradeRequired() {
+    return upgradeRequired;
   }
 
   @Override
@@ -276,8 +305,15 @@ public final class EtcdLink implements PeerLink {
     }
     Engine running = engine;
     if (running != null) {
-      running.loops().messages().execute(() -> peers.values().forEach(EtcdPeer::close));
-      running.loops().close();
+      running.loops().messages().execute(this::closePeers);
+      if (sharedLoops == null) {
+        running.loops().close();
+      }
     }
+  }
+
+  private void closePeers() {
+    peers.values().forEach(EtcdPeer::close);
+    peers = Map.of();
   }
 }

@@ -7,6 +7,7 @@ import dev.balsa.server.logging.Log;
 import dev.balsa.server.node.PeerHost;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.URI;
 import java.util.List;
@@ -170,7 +171,7 @@ final class EtcdPeer {
    * over an etcd's data while no other one could say which patch release the cluster ran.
    */
   private void compareRules(EtcdVersions versions) {
-    String own = link.host().etcdRelease();
+    String own = link.host().etcdMode().release();
     if (versions != null
         && !own.isEmpty()
         && !EtcdRelease.of(versions.rules()).equals(EtcdRelease.of(own))) {
@@ -283,9 +284,13 @@ final class EtcdPeer {
   }
 
   /** Handles a rejected request for a stream. */
-  void refused(HttpResponseStatus status) {
-    if (status.equals(HttpResponseStatus.GONE)) {
+  void refused(HttpResponse answer) {
+    String cluster = answer.headers().get(PeerIdentityHeaders.CLUSTER);
+    if (answer.status().equals(HttpResponseStatus.GONE)) {
       link.host().removed();
+    } else if (answer.status().equals(HttpResponseStatus.UPGRADE_REQUIRED)
+        && Long.toHexString(self().clusterId()).equals(cluster)) {
+      link.upgradeRequired();
     }
   }
 

@@ -3,6 +3,8 @@ package dev.balsa.server.peer.etcd;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import dev.balsa.server.node.MoveReadiness;
 
 /**
  * The content of the page {@code /version}.
@@ -19,6 +21,9 @@ record EtcdVersions(String server, String cluster, String rules) {
   private static final String SERVER = "etcdserver";
   private static final String CLUSTER = "etcdcluster";
   private static final String RULES = "rulesof";
+
+  /** The id of the answering member, if its release can finish the move from etcd. */
+  private static final String CAN_FINISH = "canfinishmove";
 
   /** Parses the page; null if it is malformed. */
   static EtcdVersions read(String page) {
@@ -37,6 +42,20 @@ record EtcdVersions(String server, String cluster, String rules) {
     return read(page) != null && JsonParser.parseString(page).getAsJsonObject().has(RULES);
   }
 
+  /** What an answer, or the lack of one, says about the member that was asked. */
+  static MoveReadiness readiness(PeerHttpClient.Answer answer, long memberId) {
+    if (answer == null || !answer.isOk() || read(answer.text()) == null) {
+      return MoveReadiness.NO_ANSWER;
+    }
+    JsonObject json = JsonParser.parseString(answer.text()).getAsJsonObject();
+    if (!json.has(CAN_FINISH)) {
+      return json.has(RULES) ? MoveReadiness.RUNS_OLDER_BALSA : MoveReadiness.RUNS_ETCD;
+    }
+    return json.get(CAN_FINISH).equals(new JsonPrimitive(Long.toHexString(memberId)))
+        ? MoveReadiness.READY
+        : MoveReadiness.NO_ANSWER; // another member has its address
+  }
+
   /** The server's version in an answer, without the patch version; null if there is none. */
   static String server(PeerHttpClient.Answer answer) {
     EtcdVersions versions = answer != null && answer.isOk() ? read(answer.text()) : null;
@@ -49,12 +68,13 @@ record EtcdVersions(String server, String cluster, String rules) {
     return parts.length < 2 ? version : parts[0] + "." + parts[1] + ".0";
   }
 
-  /** Writes the page as JSON. */
-  String write() {
+  /** Writes the page of a member as JSON. */
+  String write(long memberId) {
     JsonObject json = new JsonObject();
     json.addProperty(SERVER, server);
     json.addProperty(CLUSTER, cluster);
     json.addProperty(RULES, rules);
+    json.addProperty(CAN_FINISH, Long.toHexString(memberId));
     return json.toString();
   }
 }

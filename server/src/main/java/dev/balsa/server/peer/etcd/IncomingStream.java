@@ -159,7 +159,7 @@ final class IncomingStream {
         accepted = answer.status().equals(HttpResponseStatus.OK);
         if (!accepted) {
           end = answer.status().toString();
-          peer.refused(answer.status());
+          peer.refused(answer);
           ctx.close();
           return;
         }

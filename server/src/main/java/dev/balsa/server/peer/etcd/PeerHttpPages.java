@@ -84,7 +84,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
     }
     switch (path) {
       case "/members" -> answerGet(isGet, MemberJson.page(host.cluster().members()));
-      case "/version" -> answerGet(isGet, versions(host).write());
+      case "/version" -> answerGet(isGet, versions(host).write(host.memberId()));
       case "/downgrade/enabled" ->
           answerGet(isGet, Boolean.toString(host.cluster().downgrade().enabled()));
       case "/raft/probing" ->
@@ -119,7 +119,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
   private EtcdVersions versions(PeerHost host) {
     String cluster = host.cluster().version();
     return new EtcdVersions(
-        host.version(), cluster == null ? "not_decided" : cluster, host.etcdRelease());
+        host.version(), cluster == null ? "not_decided" : cluster, host.etcdMode().release());
   }
 
   private void hash(PeerHost host, byte[] body) {

@@ -19,6 +19,7 @@ import dev.balsa.server.logging.Log;
 import dev.balsa.server.node.CommandReply;
 import dev.balsa.server.node.HashReply;
 import dev.balsa.server.node.LeaseReply;
+import dev.balsa.server.node.MoveReadiness;
 import dev.balsa.server.node.PeerQueryService;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,9 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implement
   private static final String PROTOBUF = "application/protobuf";
   private static final int NOT_FOUND = 404;
   private static final int PRECONDITION_FAILED = 412;
+
+  /** Less than the default timeout of commands, so that the operator learns who is silent. */
+  private static final long READINESS_MILLIS = 3_000;
 
   private static final Log LOG = Log.of(PeerRequests.class);
 
@@ -61,6 +65,13 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implement
         "",
         new byte[0],
         answer -> whenKnown.accept(EtcdVersions.server(answer)));
+  }
+
+  @Override
+  public void moveReadiness(Consumer<MoveReadiness> whenKnown) {
+    ask(
+        PeerHttpClient.OutboundRequest.get("/version", link.self(), READINESS_MILLIS),
+        answer -> whenKnown.accept(EtcdVersions.readiness(answer, peer.id())));
   }
 
   @Override

@@ -25,6 +25,9 @@
  * not know; only removed members get a rejection that etcd takes as its own removal; and a Balsa
  * member whose data differ leaves the cluster ({@code PeerHashCheck}) before an etcd member has to.
  *
+ * <p>When the move from etcd is finished, {@link dev.balsa.server.peer.etcd.SwitchingLink} changes
+ * over to Balsa's protocol.
+ *
  * <p>Everything runs on one thread, which also runs consensus; nothing may block there.
  */
 package dev.balsa.server.peer.etcd;

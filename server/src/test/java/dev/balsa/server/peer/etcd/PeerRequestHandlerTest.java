@@ -10,6 +10,7 @@ import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.server.apply.ClusterSnapshot;
 import dev.balsa.server.apply.CommandOutcome;
+import dev.balsa.server.apply.EtcdMode;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.env.SystemEnvironment;
 import dev.balsa.server.errors.EtcdError;
@@ -202,7 +203,8 @@ class PeerRequestHandlerTest {
   @Test
   void theVersionIsThatOfTheClusterSoThatAnEtcdCanComeBack() throws Exception {
     assertEquals(
-        "{\"etcdserver\":\"3.4.0\",\"etcdcluster\":\"3.4.0\",\"rulesof\":\"3.4.23\"}",
+        "{\"etcdserver\":\"3.4.0\",\"etcdcluster\":\"3.4.0\",\"rulesof\":\"3.4.23\",\"canfinishmove\":\"%x\"}"
+            .formatted(SELF),
         send(request("/version", OTHER, CLUSTER)).body());
     assertEquals(
         "[{\"id\":178,\"peerURLs\":[\"http://127.0.0.1:1\"],\"name\":\"b\"}]",
@@ -219,7 +221,7 @@ class PeerRequestHandlerTest {
     assertEquals("3.4.23", told.rules());
     String etcds = "{\"etcdserver\":\"3.5.7\",\"etcdcluster\":\"3.5.0\"}";
     assertEquals("3.5.7", EtcdVersions.read(etcds).rules());
-    assertTrue(EtcdVersions.isOfBalsa(told.write()) && !EtcdVersions.isOfBalsa(etcds));
+    assertTrue(EtcdVersions.isOfBalsa(told.write(SELF)) && !EtcdVersions.isOfBalsa(etcds));
   }
 
   @Test
@@ -307,8 +309,8 @@ class PeerRequestHandlerTest {
     }
 
     @Override
-    public String etcdRelease() {
-      return release;
+    public EtcdMode etcdMode() {
+      return EtcdMode.of(release, 1, 1, this::cluster);
     }
 
     @Override
