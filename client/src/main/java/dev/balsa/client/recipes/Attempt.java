@@ -5,6 +5,7 @@ import dev.balsa.client.Compare;
 import dev.balsa.client.Delete;
 import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
+import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Kv;
 import dev.balsa.client.Op;
@@ -18,16 +19,22 @@ import java.util.Optional;
 /** One execution of an STM function, with its reads and its pending writes. */
 final class Attempt implements Stm.Tx {
 
+  /** What decoding puts in place of bytes that are not UTF-8. */
+  private static final char REPLACEMENT = '\ufffd';
+
   private final Kv kv;
   private final Isolation isolation;
-  private final Map<String, Optional<KeyValue>> reads = new LinkedHashMap<>();
-  private final Map<String, Write> writes = new LinkedHashMap<>();
+  private final Map<Bytes, Optional<KeyValue>> reads = new LinkedHashMap<>();
+  private final Map<Bytes, Write> writes = new LinkedHashMap<>();
 
   /** The revision of the first read, which all later reads use. */
   private long snapshot;
 
+  /** A key whose binary value was read as text; null if there is none. */
+  private Bytes readLossily;
+
   /** The pending value of a key; empty for a deletion. */
-  private record Write(Optional<String> value, Op op) {}
+  private record Write(Optional<Bytes> value, long lease, Op op) {}
 
   Attempt(Kv kv, Isolation isolation) {
     this.kv = kv;
@@ -36,19 +43,34 @@ final class Attempt implements Stm.Tx {
 
   @Override
   public Optional<String> get(String key) {
+    Optional<Bytes> value = getBytes(Bytes.of(key));
+    if (value.isPresent() && !value.get().toByteString().isValidUtf8()) {
+      readLossily = Bytes.of(key);
+    }
+    return value.map(Bytes::utf8);
+  }
+
+  @Override
+  public Optional<Bytes> getBytes(Bytes key) {
     Write written = writes.get(key);
-    return written != null ? written.value() : read(key).map(KeyValue::valueText);
+    return written != null ? written.value() : read(key).map(KeyValue::value);
+  }
+
+  @Override
+  public long leaseOfBytes(Bytes key) {
+    Write written = writes.get(key);
+    return written != null ? written.lease() : read(key).map(KeyValue::lease).orElse(0L);
   }
 
   @Override
   public long modRevision(String key) {
-    return read(key).map(KeyValue::modRevision).orElse(0L);
+    return read(Bytes.of(key)).map(KeyValue::modRevision).orElse(0L);
   }
 
-  private Optional<KeyValue> read(String key) {
+  private Optional<KeyValue> read(Bytes key) {
     Optional<KeyValue> known = reads.get(key);
     if (known == null || isolation == Isolation.READ_COMMITTED) {
-      GetResult result = kv.get(Get.key(Bytes.of(key)).atRevision(snapshot)).await();
+      GetResult result = kv.get(Get.key(key).atRevision(snapshot)).await();
       if (ofOneRevision() && snapshot == 0) {
         snapshot = result.revision();
       }
@@ -69,12 +91,28 @@ final class Attempt implements Stm.Tx {
 
   @Override
   public void put(String key, String value, long lease) {
-    writes.put(key, new Write(Optional.of(value), Put.of(key, value).withLease(lease)));
+    if (readLossily != null && value.indexOf(REPLACEMENT) >= 0) {
+      throw new IllegalArgumentException(
+          "the value of "
+              + readLossily
+              + " is not UTF-8, and reading it as text has corrupted it: use getBytes and putBytes");
+    }
+    putBytes(Bytes.of(key), Bytes.of(value), lease);
+  }
+
+  @Override
+  public void putBytes(Bytes key, Bytes value, long lease) {
+    writes.put(key, new Write(Optional.of(value), lease, Put.of(key, value).withLease(lease)));
   }
 
   @Override
   public void delete(String key) {
-    writes.put(key, new Write(Optional.empty(), Delete.key(key)));
+    deleteBytes(Bytes.of(key));
+  }
+
+  @Override
+  public void deleteBytes(Bytes key) {
+    writes.put(key, new Write(Optional.empty(), 0, Delete.key(key)));
   }
 
   /**
@@ -84,14 +122,16 @@ final class Attempt implements Stm.Tx {
   Txn commit() {
     Txn commit = Txn.when().then(writes.values().stream().map(Write::op).toArray(Op[]::new));
     if (isolation != Isolation.READ_COMMITTED) {
-      for (Map.Entry<String, Optional<KeyValue>> read : reads.entrySet()) {
+      for (Map.Entry<Bytes, Optional<KeyValue>> read : reads.entrySet()) {
         long revision = read.getValue().map(KeyValue::modRevision).orElse(0L);
-        commit = commit.and(Compare.modRevision(read.getKey()).equalTo(revision));
+        commit = commit.and(Compare.modRevision(KeyRange.key(read.getKey())).equalTo(revision));
       }
     }
     if (isolation == Isolation.SERIALIZABLE_SNAPSHOT && snapshot > 0) {
-      for (String key : writes.keySet()) {
-        commit = commit.and(Compare.modRevision(key).lessThan(snapshot + 1));
+      for (Bytes key : writes.keySet()) {
+        if (!reads.containsKey(key)) { // a second condition would count towards the limit
+          commit = commit.and(Compare.modRevision(KeyRange.key(key)).lessThan(snapshot + 1));
+        }
       }
     }
     return commit;

@@ -1,6 +1,7 @@
 package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.TxnResult;
 import java.util.Optional;
@@ -19,9 +20,9 @@ import java.util.function.Function;
  * });
  * }</pre>
  *
- * <p>The function must have no side effects, because it may run many times. The number of keys that
- * it reads and writes is limited by the servers' maximum of operations per transaction (default:
- * 128).
+ * <p>The function must have no side effects, because it may run many times. The number of different
+ * keys that it reads or writes is limited by the servers' maximum of operations per transaction
+ * (default: 128).
  */
 public final class Stm {
 
@@ -95,13 +96,22 @@ public final class Stm {
    */
   public interface Tx {
 
-    /** Returns the value of a key as this transaction sees it, including its own writes. */
+    /**
+     * Returns the value of a key as this transaction sees it, including its own writes. For values
+     * that are not UTF-8, use {@link #getBytes}.
+     */
     Optional<String> get(String key);
 
     /** Returns the revision of a key's last change; 0 if the key does not exist. */
     long modRevision(String key);
 
-    /** Puts a key when the transaction commits. */
+    /**
+     * Puts a key without a lease when the transaction commits. To keep the key's lease, call {@code
+     * put(key, value, lease(key))}.
+     *
+     * @throws IllegalArgumentException if the value comes from reading a binary value as text,
+     *     which has corrupted it
+     */
     void put(String key, String value);
 
     /** Puts a key that is attached to a lease when the transaction commits. */
@@ -109,6 +119,41 @@ public final class Stm {
 
     /** Deletes a key when the transaction commits. */
     void delete(String key);
+
+    // The following methods have defaults so that implementations of earlier versions still
+    // compile.
+
+    /**
+     * Returns the lease of a key as this transaction sees it; 0 if it has none. Counts as a read.
+     */
+    default long lease(String key) {
+      return leaseOfBytes(Bytes.of(key));
+    }
+
+    /** Like {@link #lease}, for a binary key. */
+    default long leaseOfBytes(Bytes key) {
+      throw new UnsupportedOperationException("leaseOfBytes");
+    }
+
+    /** Like {@link #get}, for binary keys and values. */
+    default Optional<Bytes> getBytes(Bytes key) {
+      throw new UnsupportedOperationException("getBytes");
+    }
+
+    /** Like {@link #put(String, String)}, for binary keys and values. */
+    default void putBytes(Bytes key, Bytes value) {
+      putBytes(key, value, 0);
+    }
+
+    /** Like {@link #put(String, String, long)}, for binary keys and values. */
+    default void putBytes(Bytes key, Bytes value, long lease) {
+      throw new UnsupportedOperationException("putBytes");
+    }
+
+    /** Like {@link #delete}, for a binary key. */
+    default void deleteBytes(Bytes key) {
+      throw new UnsupportedOperationException("deleteBytes");
+    }
   }
 
   /** Thrown when every attempt conflicted with writes of other clients. */
