@@ -151,6 +151,11 @@ public final class BalsaClient implements AutoCloseable {
     calls.endpoints().replace(endpoints);
   }
 
+  /** Whether {@link #close} has been called. */
+  public boolean isClosed() {
+    return calls.isClosed();
+  }
+
   /**
    * Closes the client with its connections and threads. Pending requests and watches fail with
    * {@link ClientClosedException}. Leases are reported as lost; the server removes them when they
@@ -288,7 +293,7 @@ public final class BalsaClient implements AutoCloseable {
      * Sets the executor for callbacks. If callbacks wait for replies, the executor must not run
      * them on the calling thread, and it must have more threads than there are blocked callbacks.
      * By default, the client uses threads of its own, on which 255 callbacks may block at the same
-     * time.
+     * time, and any number may wait for requests of their own.
      */
     public Builder executor(Executor callbacks) {
       executor = Optional.of(callbacks);

@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /**
  * The client's default thread pool for user callbacks: watch listeners and what is chained to
@@ -15,9 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Callbacks may block in any way: on a lock, a queue, another reply, a slow disk. The pool
  * replaces blocked threads. It starts with a few threads; when the oldest queued callback has
- * waited for {@link #STALL_NANOS}, the pool grows by half, up to {@link #THREADS_MAX}. So up to
- * {@code THREADS_MAX - 1} callbacks may block at the same time, and each of them delays the others
- * by 20 ms at most. Idle threads end after {@link #IDLE_SECONDS}.
+ * waited for {@link #STALL_NANOS} and every thread is in a callback, the pool grows by half, up to
+ * {@link #THREADS_MAX}. So up to {@code THREADS_MAX - 1} callbacks may block at the same time, and
+ * each of them delays the others by 20 ms at most. Idle threads end after {@link #IDLE_SECONDS}.
+ *
+ * <p>If all threads block, they may be waiting for callbacks that are queued behind them. So
+ * callbacks that complete an awaited reply, or an operation that one of these threads began, move
+ * to a reserve pool of the same kind. The rest stays queued, which bounds the number of threads.
  *
  * <p>A {@link java.util.concurrent.ForkJoinPool} does not work here: it only compensates for
  * threads that block in ways it knows, and it expects a busy worker to look for work again soon.
@@ -31,6 +36,12 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   /** If a callback has been queued for this long, all threads are considered blocked. */
   static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** The depth of callbacks that those of any other depth may be waiting for. */
+  static final int URGENT = Integer.MAX_VALUE;
+
+  /** Limits the reserve pools of reserve pools. */
+  private static final int LEVELS_MAX = 8;
+
   private static final long IDLE_SECONDS = 10;
   private static final int THREADS_MIN = 2;
 
@@ -42,8 +53,54 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   /** Whether a check of the queue is scheduled. */
   private final AtomicBoolean watched = new AtomicBoolean();
 
+  /** 0 for the main pool, and one more for each reserve pool. */
+  private final int level;
+
+  /** The threads that are in a callback, as opposed to idle or waiting for a processor. */
+  private final AtomicInteger busy = new AtomicInteger();
+
+  // Guarded by this.
+  private CallbackExecutor reserve;
+
+  /**
+   * A callback with what is needed to tell whether blocked callbacks may depend on it.
+   *
+   * @param depth {@link #depthHere} where its operation began
+   * @param reply what it completes; may be null
+   */
+  record Callback(Runnable task, int depth, Reply<?> reply) implements Runnable {
+    @Override
+    public void run() {
+      RequestQueue.runDelivery(task);
+    }
+  }
+
+  private static final class Worker extends Thread {
+    private final int level;
+
+    Worker(Runnable task, String name, int level) {
+      super(task, name);
+      this.level = level;
+      setDaemon(true);
+    }
+  }
+
+  /** Returns 0 outside callbacks, and otherwise a number above the level of this thread's pool. */
+  static int depthHere() {
+    return Thread.currentThread() instanceof Worker worker ? worker.level + 1 : 0;
+  }
+
   CallbackExecutor(ClientTimer timer) {
+    this(timer, 0, UnaryOperator.identity());
+  }
+
+  /**
+   * @param scheduling wraps all that a thread does, so that tests can delay it
+   */
+  CallbackExecutor(ClientTimer timer, int level, UnaryOperator<Runnable> scheduling) {
     this.timer = timer;
+    this.level = level;
+    String name = level == 0 ? "balsa-client-" : "balsa-client-reserve" + level + "-";
     AtomicInteger started = new AtomicInteger();
     pool =
         new ThreadPoolExecutor(
@@ -52,11 +109,17 @@ final class CallbackExecutor implements Executor, AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             waiting,
-            task -> {
-              Thread thread = new Thread(task, "balsa-client-" + started.getAndIncrement());
-              thread.setDaemon(true);
-              return thread;
-            });
+            task -> new Worker(scheduling.apply(task), name + started.getAndIncrement(), level)) {
+          @Override
+          protected void beforeExecute(Thread thread, Runnable callback) {
+            busy.incrementAndGet();
+          }
+
+          @Override
+          protected void afterExecute(Runnable callback, Throwable failure) {
+            busy.decrementAndGet();
+          }
+        };
     pool.allowCoreThreadTimeOut(true);
   }
 
@@ -87,11 +150,32 @@ final class CallbackExecutor implements Executor, AutoCloseable {
       watched.set(false);
       watch();
     } else {
-      if (now == first) {
+      if (busy.get() >= THREADS_MAX) {
+        moveToReserve();
+      } else if (now == first && busy.get() >= pool.getPoolSize()) {
         grow();
       }
       lookLater(now);
     }
+  }
+
+  private synchronized void moveToReserve() {
+    if (level + 1 == LEVELS_MAX || pool.isShutdown()) {
+      return;
+    }
+    for (Runnable each : waiting) {
+      if (mayBeAwaited(each) && waiting.remove(each)) {
+        if (reserve == null) {
+          reserve = new CallbackExecutor(timer, level + 1, UnaryOperator.identity());
+        }
+        reserve.execute(each);
+      }
+    }
+  }
+
+  private boolean mayBeAwaited(Runnable queued) {
+    return queued instanceof Callback callback
+        && (callback.depth() > level || (callback.reply() != null && callback.reply().isAwaited()));
   }
 
   /**
@@ -106,7 +190,13 @@ final class CallbackExecutor implements Executor, AutoCloseable {
 
   /** Queued callbacks still run, even if all threads are blocked. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (busy.get() + waiting.size() > THREADS_MAX) {
+      moveToReserve();
+    }
+    if (reserve != null) {
+      reserve.close();
+    }
     pool.setCorePoolSize(THREADS_MAX);
     pool.shutdown();
   }

@@ -166,9 +166,19 @@ final class ClientRuntime {
     }
   }
 
-  /** Runs a user callback on the callback executor. */
+  /** Runs a callback that other callbacks may be waiting for, such as the loss of a lease. */
   void execute(Runnable callback) {
-    Runnable telling = () -> RequestQueue.runDelivery(callback);
+    execute(1, null, callback);
+  }
+
+  /**
+   * Runs a user callback on the callback executor.
+   *
+   * @param depth {@link CallbackExecutor#depthHere} where the operation began
+   * @param reply what the callback completes; may be null
+   */
+  void execute(int depth, Reply<?> reply, Runnable callback) {
+    Runnable telling = new CallbackExecutor.Callback(callback, depth, reply);
     try {
       executor.execute(telling);
     } catch (RejectedExecutionException closed) {

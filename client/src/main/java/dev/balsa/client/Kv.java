@@ -89,7 +89,7 @@ public final class Kv {
     return calls.unary(
         KVGrpc.getTxnMethod(),
         wire.request(txn),
-        RetrySafety.ofWrite(txn.isIdempotent()),
+        txn.readsOnly() ? RetrySafety.READ : RetrySafety.ofWrite(txn.isIdempotent()),
         wire::result);
   }
 

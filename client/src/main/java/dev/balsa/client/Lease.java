@@ -43,6 +43,7 @@ public final class Lease implements AutoCloseable {
   private long endNanos;
   private long nextNanos;
   private boolean over;
+  private long alarmsSet;
   private ClientTimer.Alarm alarm = () -> {};
 
   Lease(Leases leases, Kv kv, LeaseRenewer keeper, long id, long ttlSeconds, boolean granted) {
@@ -218,13 +219,15 @@ public final class Lease implements AutoCloseable {
   }
 
   private boolean finish() {
+    ClientTimer.Alarm last;
     synchronized (this) {
       if (over) {
         return false;
       }
       over = true;
-      alarm.cancel();
+      last = alarm;
     }
+    last.cancel();
     keeper.remove(this);
     return true;
   }
@@ -254,8 +257,8 @@ public final class Lease implements AutoCloseable {
       }
       endNanos = grantedNanos;
       nextNanos = askedNanos + TimeUnit.SECONDS.toNanos(seconds) / RENEWALS_A_TTL;
-      schedule();
     }
+    schedule();
   }
 
   void lose(String why, Throwable cause) {
@@ -272,36 +275,50 @@ public final class Lease implements AutoCloseable {
     return Math.min(RETRY_NANOS_MAX, Math.max(RETRY_NANOS_MIN, sixth));
   }
 
+  /**
+   * Sets the alarm for the next step. The timer is called outside the monitor: waiting for the
+   * timer's lock inside it would pin a virtual thread.
+   */
   private void schedule() {
-    alarm.cancel();
-    long wake = Math.min(endNanos - nextNanos < 0 ? endNanos : nextNanos, endNanos);
-    alarm = keeper.calls.timer().after(Math.max(0, wake - System.nanoTime()), this::step);
+    long wakeNanos;
+    long number;
+    synchronized (this) {
+      wakeNanos = endNanos - nextNanos < 0 ? endNanos : nextNanos;
+      number = ++alarmsSet;
+    }
+    ClientTimer.Alarm fresh =
+        keeper.calls.timer().after(Math.max(0, wakeNanos - System.nanoTime()), this::step);
+    ClientTimer.Alarm obsolete = fresh;
+    synchronized (this) {
+      if (!over && number == alarmsSet) {
+        obsolete = alarm;
+        alarm = fresh;
+      }
+    }
+    obsolete.cancel();
   }
 
   private void step() {
     long now = System.nanoTime();
     boolean ended;
+    boolean due;
     synchronized (this) {
       if (over) {
         return;
       }
       ended = now - endNanos >= 0;
-      if (!ended && now - nextNanos >= 0) {
+      due = now - nextNanos >= 0;
+      if (due) {
         nextNanos = now + retryNanos();
-      } else if (!ended) {
-        schedule();
-        return;
       }
     }
     if (ended) {
       lose("it could not be renewed in time", keeper.lastFailure());
       return;
     }
-    keeper.renew(this);
-    synchronized (this) {
-      if (!over) {
-        schedule();
-      }
+    if (due) {
+      keeper.renew(this);
     }
+    schedule();
   }
 }

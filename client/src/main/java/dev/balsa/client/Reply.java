@@ -22,6 +22,8 @@ public final class Reply<T> extends CompletableFuture<T> {
 
   private volatile Runnable onCancel;
   private volatile boolean cancelHasNoEffect;
+  private volatile boolean readsOnly;
+  private volatile boolean awaited;
 
   Reply() {}
 
@@ -52,6 +54,35 @@ public final class Reply<T> extends CompletableFuture<T> {
   /** Declares that a cancelled request has no effect, which is so for waiting for a lock. */
   void cancelHasNoEffect() {
     cancelHasNoEffect = true;
+  }
+
+  /** Declares that the request changes nothing, so that its outcome is never unknown. */
+  void readsOnly() {
+    readsOnly = true;
+  }
+
+  /** Whether a thread has begun to wait for this reply. */
+  boolean isAwaited() {
+    return awaited;
+  }
+
+  @Override
+  public T get() throws InterruptedException, ExecutionException {
+    awaited = true;
+    return super.get();
+  }
+
+  @Override
+  public T get(long timeout, TimeUnit unit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    awaited = true;
+    return super.get(timeout, unit);
+  }
+
+  @Override
+  public T join() {
+    awaited = true;
+    return super.join();
   }
 
   /**
@@ -89,8 +120,9 @@ public final class Reply<T> extends CompletableFuture<T> {
    * cancelled after that.
    *
    * @throws BalsaException if the request fails; {@link OutcomeUnknownException} if there is no
-   *     response in time; {@link RetryLaterException} if a lock was not acquired or an election not
-   *     won in time, and the client has left its queue
+   *     response in time, or {@link UnavailableException} if the request only reads; {@link
+   *     RetryLaterException} if a lock was not acquired or an election not won in time, and the
+   *     client has left its queue
    */
   public T await(Duration patience) {
     try {
@@ -101,7 +133,7 @@ public final class Reply<T> extends CompletableFuture<T> {
       giveUp();
       throw cancelHasNoEffect
           ? new RetryLaterException("its turn did not come within " + DurationText.of(patience), e)
-          : new OutcomeUnknownException("no answer within " + DurationText.of(patience), e);
+          : unanswered("no answer within " + DurationText.of(patience), e);
     } catch (ExecutionException e) {
       throw unwrapped(e);
     }
@@ -110,7 +142,13 @@ public final class Reply<T> extends CompletableFuture<T> {
   private BalsaException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
     giveUp();
-    return new OutcomeUnknownException("interrupted before the answer came", e);
+    return unanswered("interrupted before the answer came", e);
+  }
+
+  private BalsaException unanswered(String message, Exception cause) {
+    return readsOnly
+        ? new UnavailableException(message, cause)
+        : new OutcomeUnknownException(message, cause);
   }
 
   /** Cancels only replies that belong to one request; other threads may wait for the others. */

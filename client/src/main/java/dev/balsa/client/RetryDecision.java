@@ -36,7 +36,23 @@ record RetryDecision(Advice advice, BalsaException failure) {
       Set.of(
           "etcdserver: no leader",
           "etcdserver: not capable",
+          "raft proposal dropped",
+          "balsa: the audit log cannot be written, and without it no request is served",
           "etcdserver: rpc not supported for learner");
+
+  /** Refusals of membership changes, whose status codes do not show that they are definite. */
+  private static final Set<String> NOT_NOW =
+      Set.of(
+          "etcdserver: unhealthy cluster",
+          "etcdserver: re-configuration failed due to not enough started members");
+
+  /** Invalid requests that have the status code UNKNOWN. */
+  private static final Set<String> INVALID =
+      Set.of(
+          "bcrypt: password length exceeds 72 bytes",
+          "etcdserver: unknown method",
+          "\"leader\" field must be provided");
+
   private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
   private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
@@ -79,6 +95,12 @@ record RetryDecision(Advice advice, BalsaException failure) {
     if (text.equals(TOO_MANY_REQUESTS)) {
       return new RetryDecision(Advice.LATER, new RetryLaterException(text, cause));
     }
+    if (NOT_NOW.contains(text)) {
+      return new RetryDecision(Advice.FINAL, new RetryLaterException(text, cause));
+    }
+    if (INVALID.contains(text)) {
+      return new RetryDecision(Advice.FINAL, new InvalidRequestException(text, cause));
+    }
     if (text.startsWith(AUTH_FAILED) && !where.isEmpty()) {
       return new RetryDecision(
           Advice.FINAL, new NotAllowedException(text + ", at " + where, cause));
@@ -87,6 +109,14 @@ record RetryDecision(Advice advice, BalsaException failure) {
       return new RetryDecision(Advice.FINAL, new NotAllowedException(text, cause));
     }
     return byCode(status, message(status, where), text, cause);
+  }
+
+  /** Whether the server has executed the request, and only its response was too large. */
+  static boolean isAboutTheResponse(Status status) {
+    String text = String.valueOf(status.getDescription());
+    return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && (text.startsWith("grpc: trying to send message")
+            || text.startsWith("gRPC message exceeds maximum size"));
   }
 
   private static RetryDecision byCode(Status status, String message, String text, Throwable cause) {

@@ -34,6 +34,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final Endpoint target;
   private final boolean withToken;
   private final long timeoutNanos;
+  private final int depth;
   private final Reply<R> reply = new Reply<>();
 
   private Consumer<R> unwanted = made -> {};
@@ -69,6 +70,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     this.target = target;
     this.withToken = withToken;
     timeoutNanos = timeout.toNanos();
+    // Requests of every depth may depend on a login or a check of the client's own.
+    depth = !withToken || target != null ? CallbackExecutor.URGENT : CallbackExecutor.depthHere();
   }
 
   /**
@@ -110,6 +113,9 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private void prepare() {
+    if (safety == RetrySafety.READ) {
+      reply.readsOnly();
+    }
     reply.onCancel(
         () -> {
           Attempt attempt = current;
@@ -176,7 +182,11 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private void waitForConnection(long leftNanos) {
     if (!calls.endpoints().whenReady(leftNanos, this::attempt, this::timeIsUp)) {
-      fail(new RetryLaterException("too many requests wait for a connection", failure));
+      String text = "too many requests wait for a connection";
+      fail(
+          outcomeUnknown && safety != RetrySafety.READ
+              ? new OutcomeUnknownException(text, failure)
+              : new RetryLaterException(text, failure));
     }
   }
 
@@ -208,6 +218,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private void fail(Throwable why) {
     calls.execute(
+        depth,
+        reply,
         () -> {
           reply.completeExceptionally(why);
           forgetRequest();
@@ -217,6 +229,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private void succeed(A answer) {
     calls.execute(
+        depth,
+        reply,
         () -> {
           if (reply.isDone()) { // the caller cancelled while the response waited for a thread
             return;
@@ -244,7 +258,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     failure = verdict.failure();
     failed = attempt.endpoint;
     switch (verdict.advice()) {
-      case FINAL -> fail(failure);
+      case FINAL -> fail(definite(status));
       case LOGIN -> logInAgain(attempt.token);
       case ELSEWHERE -> {
         attempt.endpoint.penalize();
@@ -261,6 +275,16 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         }
       }
     }
+  }
+
+  /** Keeps the last failure from promising that a write had no effect if it may have had one. */
+  private BalsaException definite(Status status) {
+    boolean mayHaveEffect =
+        RetryDecision.isAboutTheResponse(status)
+            || (outcomeUnknown && failure instanceof RetryLaterException);
+    return mayHaveEffect && safety != RetrySafety.READ
+        ? new OutcomeUnknownException(failure.getMessage(), failure.reason())
+        : failure;
   }
 
   private void logInAgain(String refused) {

@@ -3,6 +3,7 @@ package dev.balsa.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -22,16 +23,19 @@ final class TimedAcquisition {
     Reply<Optional<T>> inTime = new Reply<>();
     inTime.onCancel(() -> awaited.cancel(true));
     inTime.cancelHasNoEffect();
+    int depth = CallbackExecutor.depthHere();
+    Executor callbacks = callback -> calls.execute(depth, inTime, callback);
     ClientTimer.Alarm alarm =
         calls
             .timer()
-            .after(TimeUnit.NANOSECONDS.convert(patience), () -> giveUp(awaited, inTime, calls));
+            .after(
+                TimeUnit.NANOSECONDS.convert(patience), () -> giveUp(awaited, inTime, callbacks));
     var unused =
         awaited.whenComplete(
             (got, failure) -> {
               alarm.cancel();
               if (!(Reply.reason(failure) instanceof CancellationException)) {
-                calls.execute(() -> settle(inTime, got, Reply.reason(failure), unwanted));
+                callbacks.execute(() -> settle(inTime, got, Reply.reason(failure), unwanted));
               }
             });
     return inTime;
@@ -41,9 +45,9 @@ final class TimedAcquisition {
    * Reports the end of the time only after the cancellation, so that the caller's next attempt
    * finds that this one is leaving the queue.
    */
-  private static <T> void giveUp(Reply<T> awaited, Reply<Optional<T>> inTime, ClientRuntime calls) {
+  private static <T> void giveUp(Reply<T> awaited, Reply<Optional<T>> inTime, Executor callbacks) {
     if (awaited.cancel(true)) {
-      calls.execute(() -> inTime.complete(Optional.empty()));
+      callbacks.execute(() -> inTime.complete(Optional.empty()));
     }
   }
 

@@ -92,7 +92,7 @@ public final class Txn implements Op {
     return idempotent || readsOnly();
   }
 
-  private boolean readsOnly() {
+  boolean readsOnly() {
     return readsOnly(success) && readsOnly(failure);
   }
 

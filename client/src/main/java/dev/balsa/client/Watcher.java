@@ -37,6 +37,7 @@ public final class Watcher implements AutoCloseable {
   private final WatchStreamPool streams;
   private final KeyPrefix keys;
   private final Watch watch;
+  private final int depth = CallbackExecutor.depthHere();
   private final WatchListener listener;
   private final Reply<Long> started = new Reply<>();
   private final Reply<Void> ended = new Reply<>();
@@ -173,7 +174,7 @@ public final class Watcher implements AutoCloseable {
       disconnected = false;
       deliver(() -> listener.onResumed(next), 0, 0);
     }
-    streams.calls.execute(() -> started.complete(next));
+    streams.calls.execute(depth, started, () -> started.complete(next));
   }
 
   void lost(BalsaException cause) {
@@ -320,7 +321,7 @@ public final class Watcher implements AutoCloseable {
       }
       telling = true;
     }
-    streams.calls.execute(this::deliverAll);
+    streams.calls.execute(depth, null, this::deliverAll);
   }
 
   private boolean canTell() {

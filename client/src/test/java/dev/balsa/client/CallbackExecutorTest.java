@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,29 @@ class CallbackExecutorTest {
     released.countDown();
     assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
     assertEquals(1, before.get());
+  }
+
+  @Test
+  void threadsThatGetNoProcessorDoNotMakeThePoolGrow() throws Exception {
+    AtomicInteger started = new AtomicInteger();
+    UnaryOperator<Runnable> starved =
+        work -> {
+          started.incrementAndGet();
+          return () -> {
+            awaitQuietly(released);
+            work.run();
+          };
+        };
+    try (CallbackExecutor pool = new CallbackExecutor(timer, 0, starved)) {
+      for (int i = 0; i < 1_000; i++) {
+        pool.execute(() -> {});
+      }
+      // The timer runs its tasks in order, so the pool has checked its queue by then.
+      CountDownLatch checked = new CountDownLatch(1);
+      ClientTimer.Alarm unused = timer.after(5 * CallbackExecutor.STALL_NANOS, checked::countDown);
+      checked.await();
+      assertEquals(Math.max(2, Runtime.getRuntime().availableProcessors()), started.get());
+    }
   }
 
   @Test
