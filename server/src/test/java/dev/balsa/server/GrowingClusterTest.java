@@ -115,6 +115,14 @@ class GrowingClusterTest extends ServerTrio {
   }
 
   @Test
+  void anUnsafeChangeIsRefusedWithItsReasonEvenWithoutAQuorum() throws Exception {
+    start(0, config(0, "new", 0));
+    add(0, 1, false);
+    MemberAddRequest third = MemberAddRequest.newBuilder().addPeerURLs(peerUrl(2)).build();
+    fails(EtcdError.MEMBER_NOT_ENOUGH_STARTED, () -> cluster(0).memberAdd(third));
+  }
+
+  @Test
   void whoJoinsTakesTheSignedTokensOfTheOthers() throws Exception {
     Path secret = directory.resolve("secret");
     Files.writeString(secret, "a secret that all members have");

@@ -115,10 +115,17 @@ final class ClusterService {
       MemberChange change,
       UnaryCall call,
       Function<CommandOutcome.MembersChanged, WireMessage> answer) {
-    context
-        .authorizer()
-        .authorizeAfterCatchUp(
-            call, CallAuthorizer.ROOT, () -> changeMembers(change, call, answer));
+    CallAuthorizer authorizer = context.authorizer();
+    authorizer.authorize(
+        call,
+        CallAuthorizer.ROOT,
+        () -> {
+          // Catching up needs a quorum, and a timeout would hide the reason for a refusal.
+          if (call.isValid(context.replica().refusalOf(change))) {
+            authorizer.authorizeAfterCatchUp(
+                call, CallAuthorizer.ROOT, () -> changeMembers(change, call, answer));
+          }
+        });
   }
 
   private void changeMembers(

@@ -213,6 +213,11 @@ final class LocalReplica implements Replica {
     }
   }
 
+  @Override
+  public EtcdError refusalOf(MemberChange change) {
+    return membership.refusalOf(change);
+  }
+
   /** Promotes a learner to voter on this member, without asking another one. */
   void promoteHere(long learnerId, CommandReply reply) {
     if (stopped) {

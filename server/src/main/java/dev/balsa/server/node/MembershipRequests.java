@@ -165,6 +165,15 @@ final class MembershipRequests {
     return votes ? EtcdError.MEMBER_NOT_LEARNER : strictFault(promote);
   }
 
+  /** See {@link Replica#refusalOf}. Only the leader judges a promotion. */
+  EtcdError refusalOf(MemberChange change) {
+    EtcdError fault = change instanceof MemberChange.Promote ? null : strictFault(change);
+    if (fault != null) {
+      logRefusal(change, fault);
+    }
+    return fault;
+  }
+
   private EtcdError strictFault(MemberChange change) {
     if (!parts.membership().strict()) {
       return null;
@@ -179,8 +188,12 @@ final class MembershipRequests {
   }
 
   private static void refuse(MemberChange change, EtcdError fault, CommandReply reply) {
-    LOG.warn("refused a change of members", "change", change, "error", fault.text());
+    logRefusal(change, fault);
     reply.done(new CommandOutcome.Failed(fault));
+  }
+
+  private static void logRefusal(MemberChange change, EtcdError fault) {
+    LOG.warn("refused a change of members", "change", change, "error", fault.text());
   }
 
   private void propose(MemberChange change, CommandReply reply) {

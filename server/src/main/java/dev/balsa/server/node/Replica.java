@@ -182,6 +182,14 @@ public interface Replica {
    */
   void changeMembers(MemberChange change, CommandReply reply);
 
+  /**
+   * Why {@link #changeMembers} would refuse a change at once, because it endangers the quorum; null
+   * if it would not. Needs no leader.
+   */
+  default EtcdError refusalOf(MemberChange change) {
+    return null;
+  }
+
   /** The queries to another member. */
   default PeerQueryService queriesTo(long otherId) {
     return PeerQueryService.UNREACHABLE;
