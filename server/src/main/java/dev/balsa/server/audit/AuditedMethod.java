@@ -18,7 +18,7 @@ record AuditedMethod(String name, boolean writes) {
       MemberAdd MemberRemove MemberUpdate MemberPromote
       Authenticate AuthEnable AuthDisable UserAdd UserDelete UserChangePassword UserGrantRole
       UserRevokeRole RoleAdd RoleDelete RoleGrantPermission RoleRevokePermission
-      Alarm Defragment MoveLeader Downgrade Snapshot
+      Alarm Defragment MoveLeader Downgrade FinishMove Snapshot
       Lock Unlock Campaign Proclaim Resign""";
 
   private static final String READS =
@@ -26,7 +26,7 @@ record AuditedMethod(String name, boolean writes) {
       Range RangeStream Watch ConsoleTree ConsoleChanges ConsoleTop
       LeaseKeepAlive LeaseTimeToLive LeaseLeases MemberList
       AuthStatus UserGet UserList RoleGet RoleList
-      Status HealthCheck HealthWatch Hash HashKV RevisionAt TimeOf
+      Status HealthCheck HealthWatch Hash HashKV RevisionAt TimeOf CheckMove
       Leader Observe""";
 
   /** All methods, by name. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.balsa.api.AlarmRequest;
 import dev.balsa.api.AlarmType;
@@ -302,6 +303,27 @@ class ApplyRulesTest {
     assertEquals("3.4.0", facts.version());
     assertEquals(1, etcd.store.revision());
     assertThrows(IllegalStateException.class, () -> balsa.apply(old("PUT", "/0/version", "3.4.0")));
+  }
+
+  @Test
+  void balsasRulesApplyFromTheEntryThatFinishesTheMoveWhichOnlyRootMayWrite() throws IOException {
+    Message nothing = Empty.getDefaultInstance();
+    etcd.add(MEMBER, false);
+    etcd.add(2, true);
+    etcd.enableAuth();
+    assertEquals(
+        refused(EtcdError.USER_EMPTY),
+        etcd.apply(CommandKind.FINISH_MOVE, nothing, Caller.ANONYMOUS));
+    assertEquals(refused(EtcdError.TOO_MANY_LEARNERS), etcd.add(3, true));
+
+    etcd.apply(CommandKind.FINISH_MOVE, nothing, Caller.SERVER);
+    assertTrue(ClusterState.load(etcd.store).snapshot().moveFinished());
+    assertInstanceOf(CommandOutcome.MembersChanged.class, etcd.add(3, true));
+    assertEquals(
+        refused(EtcdError.USER_EMPTY),
+        etcd.apply(CommandKind.ALARM, alarm(AlarmType.NOSPACE), Caller.ANONYMOUS));
+    etcd.apply(old("PUT", "/0/version", "3.4.0")); // from a member that lags behind the finish
+    assertEquals("3.4.0", etcd.cluster.snapshot().version());
   }
 
   @Test

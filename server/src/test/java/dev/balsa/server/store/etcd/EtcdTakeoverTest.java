@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.PutRequest;
@@ -25,6 +26,7 @@ import dev.balsa.server.apply.CommandCodec;
 import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.apply.MemberJson;
+import dev.balsa.server.command.ClusterVersionSetRequest;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.env.SystemEnvironment;
@@ -47,6 +49,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -369,6 +372,19 @@ class EtcdTakeoverTest {
     StartException refused = assertThrows(StartException.class, () -> takeOver(new FileDisk()));
     assertTrue(refused.getMessage().contains("a part of it is lost"), refused.getMessage());
     assertTrue(EtcdStub.isEtcds(new FileDisk(), member));
+  }
+
+  @Test
+  void theAdviceForAnUnknownVersionDependsOnWhetherItIsOlderOrNewer() throws IOException {
+    Map<String, String> advice = Map.of("3.3.0", ": upgrade", "3.8.0", ": use a newer release");
+    for (String version : advice.keySet()) {
+      Message set = ClusterVersionSetRequest.newBuilder().setVer(version).build();
+      Scratch.delete(data);
+      EtcdFiles.make(data, 1, 1, List.of(command(CommandKind.CLUSTER_VERSION_SET, set)));
+      String refusal =
+          assertThrows(StartException.class, () -> takeOver(new FileDisk())).getMessage();
+      assertTrue(refusal.contains(advice.get(version)), refusal);
+    }
   }
 
   @Test
