@@ -17,10 +17,15 @@ record Addresses(String name, String clientUrl, String peerUrl) {
    * @param scheme of the client port, http or https
    */
   static Addresses of(int number, int clientPort, String scheme) {
-    String name = "m" + number;
+    String name = nameOf(number);
     return new Addresses(
         name,
         clientPort == 0 ? "http://" + name + ".balsa:2379" : scheme + "://127.0.0.1:" + clientPort,
         "http://" + name + ".balsa:2380");
+  }
+
+  /** Returns the name of the member with this number, from 1. */
+  static String nameOf(int number) {
+    return "m" + number;
   }
 }

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Creates the members of an {@link EmbeddedPlan} without starting them. */
 final class ClusterAssembler {
@@ -21,12 +22,8 @@ final class ClusterAssembler {
   }
 
   static <T> T of(EmbeddedPlan plan, Taker<T> taker) {
-    List<Addresses> all = new ArrayList<>();
-    for (int i = 0; i < plan.size(); i++) {
-      all.add(
-          Addresses.of(
-              i + 1, plan.ports().isEmpty() ? 0 : plan.ports().get(i), plan.clientScheme()));
-    }
+    FlagCheck.of(plan);
+    List<Addresses> all = IntStream.range(0, plan.size()).mapToObj(plan::addresses).toList();
     List<BalsaConfig> configs = all.stream().map(self -> plan.config(self, all)).toList();
     LocalNetwork network =
         plan.meetsOnPorts() ? null : new LocalNetwork(plan.size(), isNewborn(plan, configs));

@@ -17,6 +17,7 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Keeps a member's log and store in a directory on disk. */
 final class DirectoryStorage implements MemberStorage {
@@ -26,6 +27,8 @@ final class DirectoryStorage implements MemberStorage {
 
   /** Null for a member that reaches the others through its peer port. */
   private final LocalNetwork network;
+
+  private volatile CompletableFuture<String> startImpossible = new CompletableFuture<>();
 
   DirectoryStorage(EmbeddedPlan plan, BalsaConfig config, LocalNetwork network) {
     this.plan = plan;
@@ -41,15 +44,22 @@ final class DirectoryStorage implements MemberStorage {
   public ServerPlatform occupy(SocketAddress entrance, boolean listens) {
     DataEncryption encryption = new DataEncryption(config, new FileDisk());
     Environment environment = environment(encryption.disk());
+    QuorumCheck quorum = new QuorumCheck(plan.size());
+    startImpossible = quorum.impossible();
     return new ServerPlatform(
         environment,
         new StoreDirectory(
             config, encryption, task -> environment.maintain(BackgroundTask.SYNCING, task)),
         WalConfig.DEFAULT,
-        Optional.ofNullable(network).map(meeting -> meeting.port(environment)),
+        Optional.ofNullable(network).map(meeting -> meeting.port(environment, quorum::tick)),
         Optional.ofNullable(entrance),
         listens,
         Optional.empty());
+  }
+
+  @Override
+  public CompletableFuture<String> startImpossible() {
+    return startImpossible;
   }
 
   @Override

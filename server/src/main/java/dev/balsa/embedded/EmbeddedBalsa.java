@@ -37,8 +37,13 @@ import java.util.Optional;
  * timeout (500 ms) are shorter than etcd's; flags change that.
  *
  * <p>Thread-safe. Any number of instances may run in one JVM. All threads are daemons; after {@link
- * #close()} no thread, port, file handle or native memory is left, and no static field refers to
- * the instance.
+ * #close()} none of the instance's threads, ports, file handles or native memory is left, and no
+ * static field refers to it.
+ *
+ * <p>Members with a directory, and observers, load RocksDB. Its native library and its few
+ * background threads stay until the JVM ends, once for each class loader that loads it. If you
+ * redeploy an application in a running JVM, put {@code rocksdbjni} on the container's shared class
+ * path.
  */
 public final class EmbeddedBalsa implements AutoCloseable {
 
@@ -65,14 +70,14 @@ public final class EmbeddedBalsa implements AutoCloseable {
   }
 
   /**
-   * Returns a client connected to all members. Each call returns the same client; it is closed
-   * together with the servers.
+   * Returns a client connected to all members. Each call returns the same client, or a new one if
+   * the caller has closed it; it is closed together with the servers.
    *
    * @throws IllegalStateException after {@link #close()}
    */
   public synchronized BalsaClient client() {
     requireOpen();
-    if (client == null) {
+    if (client == null || client.isClosed()) {
       client = clientBuilder().build();
     }
     return client;
@@ -256,6 +261,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
 
     /** Opens these client ports, one for each member, on the loopback interface. */
     public Builder listen(int... chosen) {
+      anyPorts = false;
       ports = java.util.Arrays.stream(chosen).boxed().toList();
       return this;
     }
@@ -291,10 +297,14 @@ public final class EmbeddedBalsa implements AutoCloseable {
      *
      * @throws dev.balsa.server.config.ConfigException if the flags are invalid or contradict each
      *     other
+     * @throws IllegalArgumentException if a flag would have no effect, or contradicts another
+     *     setting
      * @throws java.io.UncheckedIOException if a member cannot start because a port or directory is
-     *     in use or files are damaged; the message is one readable line
+     *     in use, files are damaged, or the directory holds a cluster of other members; the message
+     *     is one readable line
      */
     public EmbeddedBalsa start() {
+      FlagCheck.ports(anyPorts ? List.of() : ports, flags);
       if (!anyPorts && (InProcessTransport.fits() || !ports.isEmpty())) {
         return start(ports);
       }
@@ -314,10 +324,10 @@ public final class EmbeddedBalsa implements AutoCloseable {
       if (!chosen.isEmpty() && chosen.size() != size) {
         throw new IllegalArgumentException(chosen.size() + " ports for " + size + " members");
       }
+      Optional<Path> home = FlagCheck.directory(directory, flags);
       HeapFiles files =
           HeapFiles.make(
-              directory.isPresent() ? Map.of() : flags,
-              directory.isEmpty() && observed.isPresent());
+              home.isPresent() ? Map.of() : flags, home.isEmpty() && observed.isPresent());
       EmbeddedBalsa balsa;
       try {
         balsa =
@@ -325,7 +335,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
                 new EmbeddedPlan(
                     size,
                     observed.map(ObservedCluster::new),
-                    directory,
+                    home,
                     files,
                     chosen,
                     flags,
@@ -337,6 +347,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
         throw e;
       }
       try {
+        if (home.isPresent()) {
+          balsa.plan.run("check", () -> DirectoryCheck.beforeStart(home.get(), balsa.members));
+        }
         balsa.plan.startAll(balsa.members);
       } catch (RuntimeException | Error e) {
         balsa.close();

@@ -1,8 +1,10 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.ServerPlatform;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.node.Replica;
+import dev.balsa.server.node.StartException;
 import dev.balsa.wal.Wal;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -76,7 +78,9 @@ public final class EmbeddedMember {
       throw new IllegalStateException(
           "no port is open: ask for one with EmbeddedBalsa.builder().listen()");
     }
-    return addresses.clientUrl();
+    BalsaServer running = server;
+    boolean anyPort = addresses.clientUrl().endsWith(":0");
+    return anyPort && running != null ? running.endpoint() : addresses.clientUrl();
   }
 
   /**
@@ -123,16 +127,37 @@ public final class EmbeddedMember {
             ? config
             : plan.config(addresses, List.of(addresses), plan.observed().get().join(config, place));
     try {
-      server =
-          BalsaServer.start(
-              current,
-              place.occupy(entrance, plan.listens()),
-              CompletableFuture.anyOf(givenUp, stopped).thenAccept(any -> {}));
+      server = launch(current, CompletableFuture.anyOf(givenUp, stopped));
     } catch (IOException | RuntimeException | Error e) {
       place.vacate();
       throw e;
     }
     id = server.replica().memberId();
+  }
+
+  private BalsaServer launch(BalsaConfig current, CompletableFuture<?> cancelled)
+      throws IOException {
+    ServerPlatform platform = place.occupy(entrance, plan.listens());
+    CompletableFuture<String> impossible = place.startImpossible();
+    BalsaServer started;
+    try {
+      started =
+          BalsaServer.start(
+              current,
+              platform,
+              CompletableFuture.anyOf(cancelled, impossible).thenAccept(any -> {}));
+    } catch (IOException e) {
+      throw impossible.isDone()
+          ? new StartException(current.dataDir() + " " + impossible.join(), e)
+          : e;
+    }
+    try {
+      DirectoryCheck.afterStart(current, started.replica());
+    } catch (StartException e) {
+      started.close();
+      throw e;
+    }
+    return started;
   }
 
   void stopHere(Ending how) {

@@ -38,7 +38,7 @@ record EmbeddedPlan(
     System.Logger log,
     boolean breakable) {
 
-  private static final String LISTEN_CLIENT_URLS = "listen-client-urls";
+  static final String LISTEN_CLIENT_URLS = "listen-client-urls";
   private static final String ADVERTISE_CLIENT_URLS = "advertise-client-urls";
   private static final String LISTEN_PEER_URLS = "listen-peer-urls";
   private static final String PEER_URLS = "initial-advertise-peer-urls";
@@ -96,6 +96,23 @@ record EmbeddedPlan(
   /** Returns a thread that logs to {@link #log}. */
   Thread thread(Runnable task) {
     return new LoggedThread(task, log);
+  }
+
+  /**
+   * Returns the name and addresses of a member, with those that flags set.
+   *
+   * @param index from 0
+   */
+  Addresses addresses(int index) {
+    Addresses usual =
+        Addresses.of(index + 1, ports.isEmpty() ? 0 : ports.get(index), clientScheme());
+    String listen = flags.getOrDefault(LISTEN_CLIENT_URLS, "").split(",", 2)[0].strip();
+    String clientUrl =
+        listen.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//127.0.0.1:");
+    return new Addresses(
+        flags.getOrDefault("name", usual.name()),
+        clientUrl.isEmpty() ? usual.clientUrl() : clientUrl,
+        usual.peerUrl());
   }
 
   /** Returns the configuration of one member. */

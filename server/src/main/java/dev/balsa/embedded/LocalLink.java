@@ -8,6 +8,7 @@ import dev.balsa.server.node.PeerLink;
 import dev.balsa.server.node.PeerQueryService;
 import dev.balsa.server.node.StoreLocation;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Connects one member to the others in the same JVM. */
 final class LocalLink implements PeerLink {
@@ -15,8 +16,11 @@ final class LocalLink implements PeerLink {
   private final LocalNetwork network;
   private final PeerHost self;
   private final Environment environment;
+  private final Consumer<PeerHost> onTick;
 
-  LocalLink(LocalNetwork network, PeerHost self, Environment environment) {
+  LocalLink(
+      LocalNetwork network, PeerHost self, Environment environment, Consumer<PeerHost> onTick) {
+    this.onTick = onTick;
     this.network = network;
     this.self = self;
     this.environment = environment;
@@ -43,6 +47,7 @@ final class LocalLink implements PeerLink {
   @Override
   public void tick() {
     network.alive(self);
+    onTick.accept(self);
   }
 
   @Override

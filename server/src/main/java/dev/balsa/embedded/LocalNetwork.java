@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 
 /**
  * The network between members in one JVM: sending a message is a method call, and connections can
@@ -65,9 +66,14 @@ final class LocalNetwork {
 
   /** Returns the network as one member sees it. */
   PeerLink.Network port(Environment environment) {
+    return port(environment, self -> {});
+  }
+
+  /** Returns the network as one member sees it, with a task for each of the member's ticks. */
+  PeerLink.Network port(Environment environment, Consumer<PeerHost> onTick) {
     return self -> {
       hosts.put(self.memberId(), self);
-      return new LocalLink(this, self, environment);
+      return new LocalLink(this, self, environment, onTick);
     };
   }
 

@@ -1,11 +1,18 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.ServerPlatform;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.wal.RecordType;
+import dev.balsa.wal.Wal;
+import dev.balsa.wal.WalMetadata;
+import dev.balsa.wal.WalReader;
+import dev.balsa.wal.WalRecord;
 import dev.balsa.wal.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Where a member keeps its data, and the platform on which each start runs. */
 interface MemberStorage {
@@ -23,6 +30,26 @@ interface MemberStorage {
    */
   default Disk decryptedDisk() throws IOException {
     return disk();
+  }
+
+  /** Returns the member and the cluster that the log belongs to; null if there is no log. */
+  default WalMetadata owner(BalsaConfig config) throws IOException {
+    if (!Wal.exists(disk(), config.walDir())) {
+      return null;
+    }
+    try (WalReader log = WalReader.open(decryptedDisk(), config.walDir())) {
+      for (WalRecord each = log.next(); each != null; each = log.next()) {
+        if (each.type() == RecordType.METADATA) {
+          return each.metadata();
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Completes with the reason if the start after the last {@link #occupy} can never finish. */
+  default CompletableFuture<String> startImpossible() {
+    return new CompletableFuture<>();
   }
 
   /**

@@ -9,11 +9,7 @@ import dev.balsa.client.BalsaException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.logging.Log;
 import dev.balsa.server.node.StartException;
-import dev.balsa.wal.RecordType;
-import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalMetadata;
-import dev.balsa.wal.WalReader;
-import dev.balsa.wal.WalRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -110,7 +106,7 @@ final class ObservedCluster {
   /** Returns the member whose data the observer has; null if it has none. */
   private static Member former(MemberListResponse found, BalsaConfig config, MemberStorage storage)
       throws IOException {
-    WalMetadata owner = owner(config, storage);
+    WalMetadata owner = storage.owner(config);
     if (owner == null) {
       return null;
     }
@@ -127,21 +123,6 @@ final class ObservedCluster {
     }
     LOG.info("the observer was removed from the cluster and joins it again");
     storage.discard();
-    return null;
-  }
-
-  /** Returns the member and the cluster that the log belongs to; null if there is no log. */
-  private static WalMetadata owner(BalsaConfig config, MemberStorage storage) throws IOException {
-    if (!Wal.exists(storage.disk(), config.walDir())) {
-      return null;
-    }
-    try (WalReader log = WalReader.open(storage.decryptedDisk(), config.walDir())) {
-      for (WalRecord each = log.next(); each != null; each = log.next()) {
-        if (each.type() == RecordType.METADATA) {
-          return each.metadata();
-        }
-      }
-    }
     return null;
   }
 

@@ -148,10 +148,11 @@ class ConsoleClusterTest {
   }
 
   @Test
-  void everyPageSaysThatBackupsFail(@TempDir Path backups) throws Exception {
+  void everyPageSaysThatBackupsFail(@TempDir Path data, @TempDir Path backups) throws Exception {
     try (EmbeddedBalsa balsa =
         EmbeddedBalsa.builder()
             .listen()
+            .directory(data)
             .flag("balsa-backup-dir", backups.toString())
             .flag("balsa-backup-interval", "1s")
             .flag("balsa-backup-command", "false {}")

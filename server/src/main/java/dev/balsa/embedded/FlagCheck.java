@@ -1,0 +1,111 @@
+package dev.balsa.embedded;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Refuses flags that an embedded member would ignore, or that contradict the builder's methods. All
+ * methods throw {@link IllegalArgumentException} with advice.
+ */
+final class FlagCheck {
+
+  private static final List<String> COMMANDS = List.of("help", "h", "version");
+  private static final List<String> FURTHER_PORTS =
+      List.of("listen-metrics-urls", "listen-client-http-urls");
+
+  /** Flags that only a server process acts on, and that are harmless to ignore. */
+  private static final List<String> OF_THE_PROCESS =
+      List.of(
+          "log-level",
+          "log-format",
+          "log-outputs",
+          "enable-log-rotation",
+          "log-rotation-config-json");
+
+  private FlagCheck() {}
+
+  /** Returns the directory that the builder's method or the flag {@code data-dir} names. */
+  static Optional<Path> directory(Optional<Path> given, Map<String, String> flags) {
+    Optional<Path> flagged =
+        Optional.ofNullable(flags.get("data-dir")).filter(text -> !text.isEmpty()).map(Path::of);
+    if (given.isPresent() && flagged.isPresent() && !isSame(given.get(), flagged.get())) {
+      throw new IllegalArgumentException(
+          "directory(%s) and --data-dir=%s are different directories: set only one of them"
+              .formatted(given.get(), flagged.get()));
+    }
+    return given.or(() -> flagged);
+  }
+
+  private static boolean isSame(Path one, Path other) {
+    return one.toAbsolutePath().normalize().equals(other.toAbsolutePath().normalize());
+  }
+
+  /** Checks that the ports that the application chose are among those of the flag, if it is set. */
+  static void ports(List<Integer> chosen, Map<String, String> flags) {
+    String urls = flags.get(EmbeddedPlan.LISTEN_CLIENT_URLS);
+    for (int port : urls == null ? List.<Integer>of() : chosen) {
+      if (Arrays.stream(urls.split(","))
+          .noneMatch(url -> URI.create(url.strip()).getPort() == port)) {
+        throw new IllegalArgumentException(
+            "--listen-client-urls does not open port %d of listen(): set only one of them"
+                .formatted(port));
+      }
+    }
+  }
+
+  /** Checks the flags against the other settings. */
+  static void of(EmbeddedPlan plan) {
+    boolean onHeap = plan.directory().isEmpty() && plan.observed().isEmpty();
+    plan.flags()
+        .forEach(
+            (flag, value) -> {
+              if (flag.contains("=") || COMMANDS.contains(flag)) {
+                throw refused(flag, "is not a setting");
+              } else if (value == null || value.isEmpty()) {
+                return;
+              } else if (flag.equals("config-file")) {
+                throw refused(
+                    flag, "would replace all settings of the builder: use flag(name, value)");
+              } else if (onHeap && needsFiles(flag)) {
+                throw refused(flag, "has no effect on the heap: call directory(path), too");
+              } else if (FURTHER_PORTS.contains(flag) && !plan.listens()) {
+                throw refused(flag, "has no effect without a client port: call listen(), too");
+              } else if (!plan.meetsOnPorts() && namesPeers(flag, value)) {
+                throw refused(
+                    flag,
+                    "needs a port for the other members: set listen-peer-urls and"
+                        + " initial-advertise-peer-urls, too");
+              } else if (plan.observed().isPresent() && flag.equals("initial-cluster")) {
+                throw refused(flag, "has no effect with observerOf(), which finds the members");
+              } else if (OF_THE_PROCESS.contains(flag)) {
+                // The members' log drops warnings by default.
+                System.getLogger(EmbeddedBalsa.class.getName())
+                    .log(
+                        System.Logger.Level.WARNING,
+                        "--" + flag + " has no effect on an embedded member: use log(logger)");
+              }
+            });
+  }
+
+  private static boolean needsFiles(String flag) {
+    return flag.equals("wal-dir")
+        || flag.equals("balsa-backup-dir")
+        || flag.startsWith("balsa-encryption-");
+  }
+
+  private static boolean namesPeers(String flag, String value) {
+    if (flag.equals("initial-cluster")) {
+      return Arrays.stream(value.split(",")).map(each -> each.split("=", 2)[0]).distinct().count()
+          > 1;
+    }
+    return flag.equals("initial-cluster-state") && value.equals("existing");
+  }
+
+  private static IllegalArgumentException refused(String flag, String reason) {
+    return new IllegalArgumentException("--" + flag + " " + reason);
+  }
+}
