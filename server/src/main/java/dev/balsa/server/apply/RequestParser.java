@@ -43,6 +43,9 @@ public final class RequestParser {
    */
   public static byte[] canonical(CommandKind kind, byte[] request)
       throws InvalidProtocolBufferException {
+    if (kind == CommandKind.FINISH_MOVE) {
+      return new byte[0]; // has no fields, and no place in etcd's message
+    }
     Message prototype =
         (Message)
             InternalRaftRequest.getDefaultInstance()

@@ -94,6 +94,9 @@ class FinishMoveTest extends OwnDirectory {
       }
       cluster.ok("c", "undo", "key", "--to", good.toString(), "--yes");
       assertEquals("key\ngood\n", cluster.ok("second", "get", "key"));
+      while (!cluster.balsa("a").replica().clusterVersion().equals("3.7.0")) {
+        cluster.ok("a", "get", "key"); // until the cluster version has risen
+      }
     }
   }
 

@@ -99,6 +99,7 @@ final class MovedCluster implements AutoCloseable {
     List<String> flags = flags(name);
     flags.add("--data-dir=" + data(name));
     flags.addAll(List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url));
+    flags.add("--downgrade-check-time=100ms");
     flags.addAll(List.of(more));
     balsas.put(name, BalsaServer.start(CommandLine.parse(flags, variables).config()));
   }
