@@ -13,6 +13,7 @@ import dev.balsa.server.backup.BackupPlan;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.env.AgentHandle;
 import dev.balsa.server.env.Environment;
 import dev.balsa.server.logging.Log;
@@ -45,6 +46,7 @@ final class BackupSetup implements AutoCloseable {
     Path target = Path.of(config.get(BackupSettings.DIRECTORY));
     BackupMount mount = BackupMount.of(target, config.dataDir());
     tellWhere(target, config);
+    warnIfUnencrypted(config);
     Recipients recipients = recipients(config);
     BackupPlan plan =
         new BackupPlan(
@@ -97,6 +99,17 @@ final class BackupSetup implements AutoCloseable {
                 command,
                 line)));
     return new BackupSetup(agents, command);
+  }
+
+  private static void warnIfUnencrypted(BalsaConfig config) {
+    boolean encrypts =
+        !config.get(EncryptionSettings.KEY_FILE).isBlank()
+            || !config.get(EncryptionSettings.COMMAND).isBlank();
+    if (encrypts && config.get(BackupSettings.RECIPIENT).isEmpty()) {
+      LOG.warn(
+          "the data directory is encrypted, but the backups are not; encrypt them with "
+              + BackupSettings.RECIPIENT);
+    }
   }
 
   private static void tellWhere(Path target, BalsaConfig config) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.MonitoringSettings;
@@ -72,6 +73,20 @@ class DataPlacesTest {
     assertTrue(Files.isDirectory(other.resolve("lost+found")));
     try (var files = Files.list(other)) {
       assertEquals(1, files.filter(file -> file.toString().endsWith(".wal")).count());
+    }
+  }
+
+  @Test
+  void unencryptedBackupsOfAnEncryptedMemberAreWarnedOf() throws IOException {
+    Path key = Files.writeString(root.resolve("key"), "ab".repeat(32));
+    Path backups = Files.createDirectory(root.resolve("backups"));
+    try (LogTap log = new LogTap(BackupSetup.class.getName())) {
+      startAndStop(
+          config()
+              .set(EncryptionSettings.KEY_FILE, key.toString())
+              .set(BackupSettings.DIRECTORY, backups.toString())
+              .build());
+      assertTrue(log.lines.toString().contains("--balsa-backup-recipient"), log.lines.toString());
     }
   }
 

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * </pre>
  *
  * <p>So revisions, the names of metadata records and the sizes and numbers of records stay
- * readable. Each ciphertext is bound to the key that it is stored under.
+ * readable. Each ciphertext is bound to the key that it is stored under, and the {@link
+ * StoreDigest} detects missing records.
  *
  * <p>If the cipher accepts plain text or has several keys, or no longer encrypts, existing records
  * are rewritten: those of the small spaces while the backend is opened, those of the history by
@@ -27,6 +28,10 @@ public final class EncryptedBackend implements Backend {
   private final Backend raw;
   private final RecordCodec codec;
   private final SmallSpaces small;
+
+  /** Guarded by {@link #writing}. */
+  private final StoreDigest digest;
+
   private final OpenSnapshots snapshots = new OpenSnapshots();
 
   /**
@@ -41,7 +46,8 @@ public final class EncryptedBackend implements Backend {
   /** The batch in its stored form. Guarded by {@link #writing}. */
   private final Batch stored = new Batch();
 
-  private EncryptedBackend(Backend raw, RecordCodec codec, SmallSpaces small) {
+  private EncryptedBackend(Backend raw, RecordCodec codec, StoreDigest digest, SmallSpaces small) {
+    this.digest = digest;
     this.raw = raw;
     this.codec = codec;
     this.small = small;
@@ -54,21 +60,25 @@ public final class EncryptedBackend implements Backend {
    *
    * @param raw opens the backend that holds the stored records; called twice if records were
    *     rewritten, because RocksDB's manifest contains names until the next start
+   * @throws dev.balsa.mvcc.MvccException CORRUPT if a record is missing
    */
   public static EncryptedBackend open(Supplier<? extends Backend> raw, RecordCipher cipher) {
     Backend opened = raw.get();
     RecordCodec codec = new RecordCodec(cipher);
     boolean complete = false;
     try {
-      if (!codec.isSettled()) {
-        new SmallSpaceConversion(opened, codec).run();
+      StoreDigest digest = StoreDigest.verify(opened, codec);
+      if (!codec.isSettled() || digest.isOutdated()) {
+        digest.renew();
+        new SmallSpaceConversion(opened, codec, digest).run();
         opened.flush();
         opened.purge(false);
         opened.close();
         opened = raw.get();
+        digest = StoreDigest.verify(opened, codec);
       }
       EncryptedBackend backend =
-          new EncryptedBackend(opened, codec, SmallSpaces.converted(opened, codec));
+          new EncryptedBackend(opened, codec, digest, SmallSpaces.converted(opened, codec, digest));
       complete = true;
       return backend;
     } finally {
@@ -78,10 +88,20 @@ public final class EncryptedBackend implements Backend {
     }
   }
 
-  /** Decrypts a backend that is open for reading only; rewrites nothing. */
+  /**
+   * Decrypts a backend that is open for reading only; rewrites nothing.
+   *
+   * @throws dev.balsa.mvcc.MvccException CORRUPT if a record is missing; {@code raw} is discarded
+   */
   public static EncryptedBackend readOnly(Backend raw, RecordCipher cipher) {
     RecordCodec codec = new RecordCodec(cipher);
-    return new EncryptedBackend(raw, codec, SmallSpaces.unconverted(codec));
+    try {
+      StoreDigest digest = StoreDigest.verify(raw, codec);
+      return new EncryptedBackend(raw, codec, digest, SmallSpaces.unconverted(codec, digest));
+    } catch (RuntimeException e) {
+      raw.discard();
+      throw e;
+    }
   }
 
   /**
@@ -113,11 +133,43 @@ public final class EncryptedBackend implements Backend {
 
   @Override
   public void scan(Space space, byte[] from, byte[] to, Visitor visitor) {
-    if (space == Space.KEY) {
+    if (space == Space.KEY && from == null && to == null) {
+      scanHistory(visitor);
+    } else if (space == Space.KEY) {
       raw.scan(
           space, from, to, (key, value) -> visitor.visit(key, codec.decryptVersion(key, value)));
     } else {
       small.scan(RawReader.of(raw), space, from, to, visitor);
+    }
+  }
+
+  /** Scans the whole history, which shows whether records are missing. */
+  private void scanHistory(Visitor visitor) {
+    StoreDigest.HistoryCount expected;
+    writing.lock();
+    try {
+      expected = digest.historyCount();
+    } finally {
+      writing.unlock();
+    }
+    long[] found = {0};
+    boolean[] complete = {true};
+    raw.scan(
+        Space.KEY,
+        null,
+        null,
+        (key, value) -> {
+          found[0]++;
+          complete[0] = visitor.visit(key, codec.decryptVersion(key, value));
+          return complete[0];
+        });
+    if (complete[0]) {
+      writing.lock();
+      try {
+        digest.verifyHistory(expected, found[0]);
+      } finally {
+        writing.unlock();
+      }
     }
   }
 
@@ -136,6 +188,7 @@ public final class EncryptedBackend implements Backend {
             @Override
             public void put(Space space, byte[] key, byte[] source, int from, int length) {
               if (space == Space.KEY) {
+                digest.putVersion(key);
                 codec.putVersion(stored, key, source, from, length);
               } else {
                 Batch.Handler.super.put(space, key, source, from, length);
@@ -145,12 +198,14 @@ public final class EncryptedBackend implements Backend {
             @Override
             public void delete(Space space, byte[] key) {
               if (space == Space.KEY) {
+                digest.deleteVersion(key);
                 stored.delete(space, key);
               } else {
                 small.delete(stored, space, key);
               }
             }
           });
+      digest.appendTo(stored);
       raw.write(stored);
     } finally {
       writing.unlock();
@@ -207,14 +262,21 @@ public final class EncryptedBackend implements Backend {
     raw.stopMerging();
   }
 
+  /** Counts a record once while it is being rewritten, so that rewriting uses up no quota. */
   @Override
   public long sizeBytes() {
+    long size = raw.sizeBytes();
+    return size - Math.min(size / 2, reencryption.duplicateBytes());
+  }
+
+  /** The size with both copies of rewritten records. */
+  public long storedBytes() {
     return raw.sizeBytes();
   }
 
   @Override
   public long sizeInUseBytes(long historyRecords) {
-    return raw.sizeInUseBytes(historyRecords);
+    return Math.min(sizeBytes(), raw.sizeInUseBytes(historyRecords));
   }
 
   @Override

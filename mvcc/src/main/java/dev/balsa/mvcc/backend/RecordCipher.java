@@ -41,6 +41,14 @@ public interface RecordCipher {
     return ByteBuffer.wrap(encrypted).getInt();
   }
 
+  /**
+   * Whether a ciphertext was written by a release that keeps no digest of the store's records. Like
+   * the rest of it, that is authenticated by {@link #decrypt}.
+   */
+  default boolean isFromOlderRelease(byte[] encrypted) {
+    return false;
+  }
+
   /** The ids of all usable keys, the current one first. */
   List<Integer> keys();
 

@@ -23,6 +23,9 @@ final class RecordCodec {
 
   private static final int PREFIX_BYTES = 2;
 
+  /** A ciphertext ends with its authentication tag. */
+  private static final int TAG_BYTES = 16;
+
   /** What follows the main revision in the key of its first put, and most have no other change. */
   private static final byte[] FIRST_PUT = {'_', 0, 0, 0, 0, 0, 0, 0, 0};
 
@@ -148,6 +151,25 @@ final class RecordCodec {
       plain = framed.putInt(name.length).put(name).put(value).array();
     }
     return cipher.encrypt(0, associated(Space.META, storedKey), plain);
+  }
+
+  /** A keyed hash of a record that only this ciphertext under this key has. */
+  byte[] hash(byte[] storedKey, byte[] stored, int length) {
+    if (storedKey.length < PREFIX_BYTES
+        || !isEncrypted(stored)
+        || !cipher.keys().contains(RecordCipher.keyOf(stored))) {
+      throw new MvccException(
+          Kind.CORRUPT,
+          "the record " + HexFormat.of().formatHex(storedKey) + " has no known encryption key");
+    }
+    byte[] text = Arrays.copyOf(storedKey, storedKey.length + TAG_BYTES);
+    System.arraycopy(stored, stored.length - TAG_BYTES, text, storedKey.length, TAG_BYTES);
+    return Arrays.copyOf(cipher.pseudonym(RecordCipher.keyOf(stored), text), length);
+  }
+
+  /** Whether a record is authentic, and was written by a release without {@link StoreDigest}. */
+  boolean isFromOlderRelease(byte[] storedKey, byte[] stored) {
+    return cipher.isFromOlderRelease(stored) && decrypt(storedKey, stored) != null;
   }
 
   Named decrypt(byte[] storedKey, byte[] stored) {

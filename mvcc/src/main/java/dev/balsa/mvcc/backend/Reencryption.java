@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -47,6 +48,7 @@ public final class Reencryption {
   private long oldSnapshots = -1;
 
   private boolean purged;
+  private final AtomicLong duplicateBytes = new AtomicLong();
   private volatile long revision;
   private volatile Progress progress;
 
@@ -61,6 +63,22 @@ public final class Reencryption {
     this.snapshots = snapshots;
     this.writing = writing;
     this.progress = codec.isSettled() ? Progress.DONE : Progress.MORE;
+    if (progress == Progress.MORE) {
+      raw.scan(
+          Space.KEY,
+          null,
+          null,
+          (key, value) -> {
+            // An earlier run has rewritten an unknown part.
+            duplicateBytes.set(codec.isCurrent(value) ? Long.MAX_VALUE / 2 : 0);
+            return false;
+          });
+    }
+  }
+
+  /** An upper bound of the size of records whose old copies are still stored, too. */
+  long duplicateBytes() {
+    return duplicateBytes.get();
   }
 
   /** The result of the last step; DONE from the beginning if there is nothing to rewrite. */
@@ -100,6 +118,7 @@ public final class Reencryption {
     if (!purged && !snapshots.isAnyBefore(oldSnapshots)) {
       raw.purge(true);
       purged = true;
+      duplicateBytes.set(0);
     }
     return purged && raw.isPurged();
   }
@@ -143,6 +162,7 @@ public final class Reencryption {
         }
       }
       if (!batch.isEmpty()) {
+        duplicateBytes.addAndGet(batch.sizeBytes());
         raw.write(batch);
       }
     } finally {

@@ -11,13 +11,15 @@ final class SmallSpaceConversion {
 
   private final Backend raw;
   private final RecordCodec codec;
+  private final StoreDigest digest;
   private final SmallSpaces target;
   private final Batch batch = new Batch();
 
-  SmallSpaceConversion(Backend raw, RecordCodec codec) {
+  SmallSpaceConversion(Backend raw, RecordCodec codec, StoreDigest digest) {
+    this.digest = digest;
     this.raw = raw;
     this.codec = codec;
-    this.target = SmallSpaces.converted(raw, codec);
+    this.target = SmallSpaces.converted(raw, codec, digest);
   }
 
   void run() {
@@ -56,7 +58,7 @@ final class SmallSpaceConversion {
 
   private boolean rewrite(Space space, byte[] key, byte[] stored) {
     RecordCodec.Named record = codec.decrypt(key, stored);
-    batch.delete(Space.META, key);
+    digest.put(batch, key, null);
     target.put(batch, space, record.name(), record.value());
     writeIfFull();
     return true;
@@ -70,6 +72,7 @@ final class SmallSpaceConversion {
 
   private void write() {
     if (!batch.isEmpty()) {
+      digest.appendTo(batch);
       raw.write(batch);
       batch.clear();
     }

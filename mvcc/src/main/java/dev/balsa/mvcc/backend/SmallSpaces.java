@@ -9,8 +9,8 @@ import java.util.TreeMap;
 
 /**
  * The records of an {@link EncryptedBackend} other than the history. Their names are encrypted,
- * too, so a scan decrypts and sorts a whole space; the spaces are small or rarely scanned.
- * Thread-safe.
+ * too, so a scan decrypts and sorts a whole space; the spaces are small or rarely scanned. Any
+ * thread may read; one at a time writes.
  */
 final class SmallSpaces {
 
@@ -24,6 +24,7 @@ final class SmallSpaces {
   private static final byte[] ENCRYPTED = {'2'};
 
   private final RecordCodec codec;
+  private final StoreDigest digest;
 
   /** Whether all records have the form in which new ones are stored. */
   private final boolean isConverted;
@@ -31,21 +32,24 @@ final class SmallSpaces {
   /** Whether the format's version is that of an encrypted store. */
   private volatile boolean isMarked;
 
-  private SmallSpaces(RecordCodec codec, boolean isConverted, boolean isMarked) {
+  private SmallSpaces(
+      RecordCodec codec, StoreDigest digest, boolean isConverted, boolean isMarked) {
     this.codec = codec;
+    this.digest = digest;
     this.isConverted = isConverted;
     this.isMarked = isMarked;
   }
 
   /** The spaces after a {@link SmallSpaceConversion}. */
-  static SmallSpaces converted(Backend raw, RecordCodec codec) {
+  static SmallSpaces converted(Backend raw, RecordCodec codec, StoreDigest digest) {
     byte[] format = raw.get(Space.META, FORMAT);
-    return new SmallSpaces(codec, true, codec.encrypts() || Arrays.equals(format, ENCRYPTED));
+    return new SmallSpaces(
+        codec, digest, true, codec.encrypts() || Arrays.equals(format, ENCRYPTED));
   }
 
   /** The spaces of a backend that is only read and may contain records in several forms. */
-  static SmallSpaces unconverted(RecordCodec codec) {
-    return new SmallSpaces(codec, codec.isSettled(), true);
+  static SmallSpaces unconverted(RecordCodec codec, StoreDigest digest) {
+    return new SmallSpaces(codec, digest, codec.isSettled(), true);
   }
 
   static boolean isFormat(Space space, byte[] name) {
@@ -156,7 +160,7 @@ final class SmallSpaces {
       target.put(space, name, isMarked && Arrays.equals(value, PLAIN) ? ENCRYPTED : value);
     } else if (codec.encrypts()) {
       byte[] key = codec.storedKey(space, name);
-      target.put(Space.META, key, codec.encrypt(key, name, value));
+      digest.put(target, key, codec.encrypt(key, name, value));
     } else {
       target.put(space, name, value);
     }
@@ -164,7 +168,7 @@ final class SmallSpaces {
 
   void delete(Batch target, Space space, byte[] name) {
     if (codec.encrypts() && !isFormat(space, name)) {
-      target.delete(Space.META, codec.storedKey(space, name));
+      digest.put(target, codec.storedKey(space, name), null);
     } else {
       target.delete(space, name);
     }

@@ -304,6 +304,7 @@ class EncryptedBackendTest {
               for (Space each : Space.values()) {
                 records(backend, each);
               }
+              StoreDigest.verify(raw, new RecordCodec(TestCipher.settled(1)));
             });
     assertEquals(Kind.CORRUPT, e.kind());
   }

@@ -36,6 +36,12 @@ final class StoreCipher implements RecordCipher {
   private static final int TAG_BYTES = 16;
   private static final int NONCE_BYTES = 12;
 
+  /**
+   * Older releases count from 0 and never get this far, so the counter shows which release wrote a
+   * record, in a form that they can still read.
+   */
+  private static final int FIRST_COUNTER = 0xf000_0000;
+
   /** How much one derived key may encrypt: 2^32 blocks of AES. */
   private static final long MAX_BYTES = 64L << 30;
 
@@ -71,6 +77,12 @@ final class StoreCipher implements RecordCipher {
   @Override
   public byte[] decrypt(long place, byte[] associated, byte[] encrypted) {
     return workers.get().decrypt(place, associated, encrypted);
+  }
+
+  @Override
+  public boolean isFromOlderRelease(byte[] encrypted) {
+    int counter = ByteBuffer.wrap(encrypted).getInt(COUNTER_AT);
+    return Integer.compareUnsigned(counter, FIRST_COUNTER) < 0;
   }
 
   private SecretKeySpec keyOf(byte[] header) {
@@ -184,7 +196,7 @@ final class StoreCipher implements RecordCipher {
       random.nextBytes(salt);
       ByteBuffer.wrap(header).putInt(keyId).put(salt);
       writeKey = keyOf(header);
-      counter = 0;
+      counter = FIRST_COUNTER;
       bytes = 0;
     }
 

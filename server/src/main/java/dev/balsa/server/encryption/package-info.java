@@ -9,7 +9,8 @@
  * </pre>
  *
  * <p>No salt repeats, so no nonce does, even if the process is killed or a copy of the directory is
- * started. {@link dev.balsa.server.encryption.KeyRing} describes the file with the wrapped data
- * keys, {@link dev.balsa.server.encryption.DataEncryption} when they are made and forgotten.
+ * started; only a clone of a running process repeats them. {@link
+ * dev.balsa.server.encryption.KeyRing} describes the file with the wrapped data keys, {@link
+ * dev.balsa.server.encryption.DataEncryption} when they are made and forgotten.
  */
 package dev.balsa.server.encryption;

@@ -217,7 +217,10 @@ public final class StoreDirectory implements StoreLocation {
   public boolean hasRoomToRewrite() {
     long stored;
     synchronized (this) {
-      stored = backend.sizeBytes();
+      stored =
+          backend instanceof EncryptedBackend encrypted
+              ? encrypted.storedBytes()
+              : backend.sizeBytes();
     }
     try {
       long usable = disk.usableBytes(memberDir);

@@ -5,7 +5,6 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.encryption.DataEncryption;
 import dev.balsa.server.store.EtcdStub;
 import dev.balsa.server.store.etcd.EtcdConverter;
-import dev.balsa.server.store.etcd.MistakenEtcdStart;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -58,7 +57,7 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
             .set(MemberSettings.DATA_DIR, dataDir.toString())
             .set(MemberSettings.WAL_DIR, member.walDir().toString());
     Path memberDir = config.build().memberDir();
-    MistakenEtcdStart.undo(member.disk(), memberDir, member.walDir());
+    EtcdConverter.repair(member.disk(), memberDir, member.walDir());
     if (EtcdStub.isEtcds(new FileDisk(), memberDir)) {
       output.err().println(dataDir + " is an etcd's already");
       return 0;

@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.Auth;
@@ -8,6 +9,10 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
+import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.Batch;
+import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.AuthSettings;
@@ -18,12 +23,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What clients store can be found in no file of an encrypted member, and in those of others. */
@@ -78,6 +86,44 @@ class EncryptedDataTest extends OwnDirectory {
 
     run(config(data).set(EncryptionSettings.PREVIOUS_KEY_FILE, second.toString()));
     assertTrue(run(config(data)).size() >= 2, "without encryption everything can be found again");
+  }
+
+  /** The data is that of a release without a digest, so the first start has to compute it. */
+  @Test
+  void deletingTheStateOfAuthenticationIsReportedByCheckAndPreventsTheStart() throws Exception {
+    Path release = Path.of("src/test/resources/releases/797d0fc0-encrypted.zip");
+    try (FileSystem archive = FileSystems.newFileSystem(release);
+        Stream<Path> entries = Files.walk(archive.getPath("/"))) {
+      for (Path entry : entries.filter(each -> each.toString().startsWith("/data")).toList()) {
+        Files.copy(entry, directory.resolve(entry.toString().substring(1)));
+      }
+    }
+    Path data = directory.resolve("data");
+    String key = directory.resolve("data-key.txt").toString();
+    BalsaConfig config = config(data).set(EncryptionSettings.KEY_FILE, key).build();
+    UtlRun.ok("check", data, "--balsa-encryption-key-file", key);
+    BalsaServer.start(config).close();
+    UtlRun.ok("check", data, "--balsa-encryption-key-file", key);
+
+    try (Backend raw = RocksBackend.open(data.resolve("member/store"))) {
+      Batch batch = new Batch();
+      batch.delete(Space.META, new byte[] {0, 0}); // the digest
+      raw.scan(
+          Space.META,
+          new byte[] {0, 7}, // the encrypted records of Space.AUTH
+          new byte[] {0, 8},
+          (name, value) -> {
+            batch.delete(Space.META, name);
+            return true;
+          });
+      assertTrue(batch.count() > 1);
+      raw.write(batch);
+    }
+    UtlRun check = UtlRun.of("check", data, "--balsa-encryption-key-file", key);
+    assertEquals(BalsaUtl.FAILED, check.exit());
+    assertTrue(check.out().contains("the encrypted store is damaged"), check.toString());
+    IOException refusal = assertThrows(IOException.class, () -> BalsaServer.start(config).close());
+    assertTrue(refusal.getMessage().contains("store is damaged"), refusal.getMessage());
   }
 
   private static void assertNothing(Path data) throws IOException {
