@@ -89,9 +89,24 @@ public final class BalsaServer implements AutoCloseable {
   public static BalsaServer start(
       BalsaConfig config, ServerPlatform platform, CompletableFuture<Void> givenUp)
       throws IOException {
+    return start(config, platform, givenUp, false);
+  }
+
+  /** Starts the member of a process, which answers on its peer port even if it has no peers. */
+  static BalsaServer startStandalone(BalsaConfig config, ServerPlatform platform)
+      throws IOException {
+    return start(config, platform, new CompletableFuture<>(), true);
+  }
+
+  private static BalsaServer start(
+      BalsaConfig config,
+      ServerPlatform platform,
+      CompletableFuture<Void> givenUp,
+      boolean standalone)
+      throws IOException {
     ServerComponents parts = new ServerComponents(platform, givenUp);
     try {
-      parts.start(config);
+      parts.start(config, standalone);
       return new BalsaServer(parts);
     } catch (IOException | RuntimeException | Error e) {
       closeAfter(e, parts);
@@ -111,13 +126,6 @@ public final class BalsaServer implements AutoCloseable {
     } catch (RuntimeException e) {
       failure.addSuppressed(e);
     }
-  }
-
-  /**
-   * Opens the peer port in the background if it is not open yet, so that other members can join.
-   */
-  void serveMembers() {
-    parts.serveMembers();
   }
 
   /** Returns the addresses on which clients are served, with the actual ports. */
@@ -263,6 +271,7 @@ public final class BalsaServer implements AutoCloseable {
       ended.join();
       return;
     }
+    parts.stopping();
     try (parts) {
       farewell.run();
     } finally {

@@ -7,6 +7,7 @@ import dev.balsa.server.config.InitialCluster;
 import dev.balsa.server.logging.Log;
 import dev.balsa.server.node.JoinedCluster;
 import dev.balsa.server.node.MemberConfig;
+import dev.balsa.server.node.MemberIds;
 import dev.balsa.server.node.StartException;
 import dev.balsa.server.peer.ClusterLookup;
 import dev.balsa.server.peer.PeerTransport;
@@ -27,7 +28,7 @@ import java.util.Map;
  *   a log exists   the log decides; the --initial-... and --discovery-... settings are ignored, except
  *                  by {@link RestoredDataCheck}
  *   new            a founding member, with ids derived from addresses and token. If the others know it
- *                  as a member that has run before, its data are missing and the start fails
+ *                  as a member that has run before, was removed or was added anew, the start fails
  *   existing       the member that the others list under its addresses; they tell its id and the
  *                  cluster's. Its log is empty, and it waits for the leader
  * </pre>
@@ -37,13 +38,13 @@ final class IdentityResolver {
   private static final Log LOG = Log.of(IdentityResolver.class);
 
   /**
-   * How long each of the others may take to say whether this member has run before. Longer than in
-   * etcd: a member that starts without the data it has lost could vote a second time, and a busy
-   * machine needs more than a second to answer.
+   * How long the others may take to say whether this member has run before. Longer than in etcd: a
+   * member that starts without the data it has lost could vote a second time, and a busy machine
+   * needs more than a second to answer.
    */
   private static final long BOOTSTRAP_MILLIS = 10_000;
 
-  /** How long each of the others may take to list the members; the same as in etcd. */
+  /** How long the others may take to list the members; the same as in etcd. */
   private static final long JOIN_MILLIS = 10_000;
 
   private final BalsaConfig config;
@@ -102,7 +103,7 @@ final class IdentityResolver {
     config
         .initialCluster()
         .verify(config.name(), config.initialAdvertisePeerUrls(), PeerUrls::same);
-    refuseIfBootstrapped(plan.memberId());
+    refuseIfFounded(plan);
     return ClusterDiscovery.registers(config)
         ? MemberConfigFactory.of(ClusterDiscovery.join(config, plan.memberId()), log)
         : plan;
@@ -113,58 +114,91 @@ final class IdentityResolver {
     return config.get(ClusterSettings.INITIAL_CLUSTER_STATE).equals("existing");
   }
 
-  private ClusterLookup.Found ask(long patienceMillis) {
-    List<URI> others = config.initialCluster().peerUrlsWithout(config.name());
-    return others.isEmpty() ? null : ClusterLookup.ask(transport, others, patienceMillis);
+  private List<URI> others() {
+    return config.initialCluster().peerUrlsWithout(config.name());
   }
 
-  private RestoredDataCheck.Cluster askOthers(long patienceMillis) {
-    ClusterLookup.Found found = ask(patienceMillis);
-    if (found != null && found.usesEtcdProtocol()) {
-      EtcdLookup.Found theirs =
-          EtcdLookup.ask(
-              etcd, config.initialCluster().peerUrlsWithout(config.name()), patienceMillis);
-      return theirs == null
-          ? null
-          : new RestoredDataCheck.Cluster(theirs.clusterId(), theirs.members());
-    }
-    return found == null ? null : new RestoredDataCheck.Cluster(found.clusterId(), found.members());
+  private List<PeerSurvey.Answer> ask(long timeoutMillis) throws StartException {
+    return new PeerSurvey(transport, etcd).ask(others(), timeoutMillis);
   }
 
-  private void refuseIfBootstrapped(long memberId) throws StartException {
-    ClusterLookup.Found found = ask(BOOTSTRAP_MILLIS);
-    if (found == null) {
-      return;
+  private RestoredDataCheck.Cluster askOthers(long timeoutMillis) throws StartException {
+    return ask(timeoutMillis).stream()
+        .map(answer -> new RestoredDataCheck.Cluster(answer.clusterId(), answer.members()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Refuses, before a log is written, to found a cluster that is running already. */
+  private void refuseIfFounded(MemberConfig founder) throws StartException {
+    List<PeerSurvey.Answer> answers = ask(BOOTSTRAP_MILLIS);
+    long clusterId =
+        MemberIds.clusterId(founder.firstMembers().stream().map(MemberInfo::id).toList());
+    for (PeerSurvey.Answer answer : answers) {
+      // Founders have names from the beginning, but client URLs only once they have had a leader.
+      if (answer.members().stream().anyMatch(member -> !member.clientUrls().isEmpty())) {
+        refuseIfKnown(answer, founder.memberId(), clusterId);
+      }
     }
-    if (found.usesEtcdProtocol()) {
+    if (answers.stream().anyMatch(PeerSurvey.Answer::etcdProtocol)) {
       LOG.warn(
           "--initial-cluster seems to name members of etcd that run: to join them, add this one"
               + " there, and start it with --initial-cluster-state existing");
     }
-    for (MemberInfo member : found.members()) {
-      if (member.id() == memberId && !member.clientUrls().isEmpty()) {
-        throw bootstrapped(found, member);
+  }
+
+  private void refuseIfKnown(PeerSurvey.Answer running, long memberId, long clusterId)
+      throws StartException {
+    List<String> own = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
+    MemberInfo self =
+        running.members().stream()
+            .filter(member -> member.id() == memberId)
+            .findFirst()
+            .or(
+                () ->
+                    running.members().stream()
+                        .filter(member -> PeerUrls.same(own, member.peerUrls()))
+                        .findFirst())
+            .orElse(null);
+    if (self == null) {
+      if (running.clusterId() == clusterId) {
+        throw new StartException(
+            "cluster %x is running, and member %x was removed from it: add it with member add, and start it with --initial-cluster-state existing"
+                .formatted(clusterId, memberId));
       }
+    } else if (!self.clientUrls().isEmpty()) {
+      throw bootstrapped(running.members(), self);
+    } else if (self.id() != memberId) {
+      throw new StartException(
+          "cluster %x is running and expects this member under the ID %x, not %x: start it with --initial-cluster-state existing"
+              .formatted(running.clusterId(), self.id(), memberId));
     }
   }
 
   /** It has lost its vote and the entries that it acknowledged; etcd may let it in again. */
-  private StartException bootstrapped(ClusterLookup.Found found, MemberInfo self) {
+  private StartException bootstrapped(List<MemberInfo> members, MemberInfo self) {
     LOG.error(
         "this member has run before, and its data are gone: add it anew",
         "command",
-        RestoredDataCheck.rebuild(found.members(), self));
+        RestoredDataCheck.rebuild(members, self));
     return new StartException(
         "member " + Long.toHexString(self.id()) + " has already been bootstrapped");
   }
 
   private MemberConfig join(MemberConfig plan) throws StartException {
-    ClusterLookup.Found found = ask(JOIN_MILLIS);
+    List<PeerSurvey.Answer> answers = ask(JOIN_MILLIS);
+    ClusterLookup.Found found =
+        answers.stream()
+            .filter(answer -> !answer.etcdProtocol())
+            .map(answer -> new ClusterLookup.Found(answer.clusterId(), answer.members()))
+            .findFirst()
+            .orElse(null);
     String release = "";
-    if (found == null || found.usesEtcdProtocol()) {
-      found = null;
-      EtcdLookup.Found theirs =
-          EtcdLookup.ask(etcd, config.initialCluster().peerUrlsWithout(config.name()), JOIN_MILLIS);
+    if (found == null) {
+      // Without any answer all are asked once more, which logs the reason for each.
+      List<URI> urls =
+          answers.isEmpty() ? others() : answers.stream().map(PeerSurvey.Answer::url).toList();
+      EtcdLookup.Found theirs = EtcdLookup.ask(etcd, urls, JOIN_MILLIS);
       if (theirs != null) {
         EtcdCluster.check(theirs, config);
         release = theirs.release();
@@ -178,7 +212,7 @@ final class IdentityResolver {
     }
     MemberInfo self = match(found);
     if (self.isStarted()) {
-      throw bootstrapped(found, self);
+      throw bootstrapped(found.members(), self);
     }
     LOG.info(
         "joining a cluster",

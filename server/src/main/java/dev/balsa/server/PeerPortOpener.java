@@ -157,22 +157,6 @@ final class PeerPortOpener implements AutoCloseable {
     }
   }
 
-  /** Opens the port of a single member in the background; failure is only a warning. */
-  void openWithoutNeed() {
-    boolean taken =
-        environment.execute(
-            () -> {
-              try {
-                open();
-              } catch (IOException e) {
-                LOG.warn("no other member could join this one: " + e.getMessage());
-              }
-            });
-    if (!taken) {
-      LOG.warn("no other member could join this one: it is overloaded");
-    }
-  }
-
   /** Opens the port in the background and reports whether it is open. */
   private void openThen(Consumer<Boolean> whenDone) {
     boolean taken =

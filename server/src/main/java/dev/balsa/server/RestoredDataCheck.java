@@ -24,12 +24,12 @@ final class RestoredDataCheck implements OriginCheck {
   @FunctionalInterface
   interface Others {
     /**
-     * Queries one member after another.
+     * Queries all of them.
      *
      * @param patienceMillis timeout for each of them
      * @return null if none of them answers
      */
-    Cluster ask(long patienceMillis);
+    Cluster ask(long patienceMillis) throws StartException;
   }
 
   /** A running cluster. */

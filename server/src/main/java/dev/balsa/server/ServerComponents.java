@@ -63,6 +63,9 @@ final class ServerComponents implements AutoCloseable {
   private final CompletableFuture<Void> givenUp;
   private final Environment environment;
 
+  /** Whether the start is complete and the stop has not begun. */
+  private volatile boolean serving;
+
   // Null if the start has not reached the component yet, or if it is not configured.
 
   private DirectoryLock lock;
@@ -76,6 +79,8 @@ final class ServerComponents implements AutoCloseable {
 
   /** Null if metrics and health checks have no port of their own. */
   private HttpPort monitoring;
+
+  private HttpPages pages;
 
   private BackupSetup backups;
 
@@ -97,8 +102,11 @@ final class ServerComponents implements AutoCloseable {
   /**
    * Starts the components and returns when clients are served. If it throws, the caller closes what
    * has been started.
+   *
+   * @param standalone whether the member has a process of its own, and so opens its peer port even
+   *     if it has no peers
    */
-  void start(BalsaConfig config) throws IOException {
+  void start(BalsaConfig config, boolean standalone) throws IOException {
     if (environment.disk().exists(config.memberDir())) {
       lockDirectories(config);
     }
@@ -130,14 +138,16 @@ final class ServerComponents implements AutoCloseable {
 
     // Health checks and metrics are served while the member waits for a majority.
     ApiSettings settings = apiSettings(config);
-    HttpPages pages =
-        new HttpPages(replica, settings, metrics, platform.logLevel(), config.showsProfiles());
+    pages = new HttpPages(replica, settings, metrics, platform.logLevel(), config.showsProfiles());
     List<Listener> watched = ListenAddresses.forMonitoring(config);
     if (platform.listens() && !watched.isEmpty()) {
-      monitoring = HttpPort.forMonitoring(watched, tls, pages.forMonitoring());
+      monitoring = HttpPort.forMonitoring(watched, tls, pages.forMonitoring(() -> serving));
     }
     member.repairs().forEach(repair -> LOG.warn(repair));
-    StartupMonitor wait = new StartupMonitor(member, givenUp);
+    if (standalone && peerPort != null) {
+      openOptionalPeerPort();
+    }
+    StartupMonitor wait = new StartupMonitor(member, new AddressCheck(config, replica), givenUp);
     wait.untilReady();
     if (config.initialCorruptCheck()) {
       wait.untilCompared();
@@ -146,8 +156,6 @@ final class ServerComponents implements AutoCloseable {
     ApiServices api =
         new ApiServices(
             replica, settings, metrics, environment.clock(), new CallObservers(tracing, audit));
-    clientEndpoints =
-        ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
     if (platform.listens() && hasConsole(config)) {
       pages.show(
           Console.open(
@@ -158,11 +166,23 @@ final class ServerComponents implements AutoCloseable {
               audit,
               environment));
     }
+    clientEndpoints =
+        ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
     startReencryption(metrics);
     if (!config.get(BackupSettings.DIRECTORY).isEmpty()) {
       backups = BackupSetup.start(config, environment, metrics, replica);
     }
+    serving = true;
     tellReady(replica);
+  }
+
+  /** Several single members on one machine often share the default address. */
+  private void openOptionalPeerPort() {
+    try {
+      peerPort.open();
+    } catch (IOException e) {
+      LOG.warn("no other member could join this one: " + e.getMessage());
+    }
   }
 
   /** Locks the member's directories, unless it has none or has locked them already. */
@@ -231,9 +251,15 @@ final class ServerComponents implements AutoCloseable {
       peerPort = new PeerPortOpener(config, plan.node(), environment, metrics);
       prepareFiles(
           config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
+      boolean hasLog = Wal.exists(environment.disk(), config.walDir());
+      if (!hasLog && expectsPeers(config) && !IdentityResolver.joins(config)) {
+        // Founders ask each other whether the cluster exists; behind a proxy, a closed port is
+        // silent.
+        peerPort.open();
+      }
       plan =
           new IdentityResolver(config, peerPort.transport(), peerPort.etcd())
-              .plan(platform.log(), Wal.exists(environment.disk(), config.walDir()));
+              .plan(platform.log(), hasLog);
       network =
           peerPort.network(
               plan.membership().joined().map(JoinedCluster::members).orElse(List.of()));
@@ -349,13 +375,9 @@ final class ServerComponents implements AutoCloseable {
     return monitoring == null ? List.of() : monitoring.addresses();
   }
 
-  /**
-   * Opens the peer port in the background if it is not open yet, so that other members can join.
-   */
-  void serveMembers() {
-    if (peerPort != null) {
-      peerPort.openWithoutNeed();
-    }
+  /** Makes readiness checks fail, because the server begins to stop. */
+  void stopping() {
+    serving = false;
   }
 
   @Override
@@ -375,6 +397,8 @@ final class ServerComponents implements AutoCloseable {
     }
     if (clientEndpoints != null) {
       steps.add(clientEndpoints::close);
+    } else if (pages != null) {
+      steps.add(pages::stop);
     }
     if (monitoring != null) {
       steps.add(monitoring::close);

@@ -146,7 +146,7 @@ public final class ServerMain {
       CompletableFuture.runAsync(
               RocksBackend::startMergeThreads, platform.environment()::executeLongRead)
           .join();
-      server = BalsaServer.start(config, platform.withLogLevel(logging));
+      server = BalsaServer.startStandalone(config, platform.withLogLevel(logging));
     } catch (MemberRemovedException e) {
       logging.close(); // logged already; etcd also exits with 0 here
       return EXIT_REMOVED;
@@ -165,7 +165,6 @@ public final class ServerMain {
     Shutdown shutdown = Shutdown.install(server, logging, manager);
     manager.report(ServiceManager.READY);
     welcome.ifPresent(words -> logging.print(words.ready(server.endpoints())));
-    server.serveMembers(); // after everything that another process may wait for
     tellOfClassArchive();
     if (config.get(MemberSettings.WARM_UP)) {
       RequestWarmup.beside(server);

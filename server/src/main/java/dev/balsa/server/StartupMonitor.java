@@ -28,12 +28,14 @@ final class StartupMonitor {
   private static final long SAY_EVERY_SECONDS = 5;
 
   private final Member member;
+  private final AddressCheck addresses;
   private final CompletableFuture<?> givenUp;
 
   /**
    * @param givenUp completes when the start is cancelled
    */
-  StartupMonitor(Member member, CompletableFuture<?> givenUp) {
+  StartupMonitor(Member member, AddressCheck addresses, CompletableFuture<?> givenUp) {
+    this.addresses = addresses;
     this.member = member;
     this.givenUp = givenUp;
   }
@@ -45,8 +47,13 @@ final class StartupMonitor {
    * @throws MemberRemovedException if the others report that this member was removed
    */
   void untilReady() throws IOException {
+    boolean addressesChecked = false;
     try {
       while (!isOver()) {
+        if (!addressesChecked && !member.replica().status().hasLeader()) {
+          addresses.withoutLeader();
+          addressesChecked = true;
+        }
         LOG.warn(
             reason(
                 member.replica().status(),
@@ -71,6 +78,7 @@ final class StartupMonitor {
     if (!member.ready().isDone()) {
       throw new StartException("given up while starting");
     }
+    addresses.whenReady();
   }
 
   /**
@@ -161,9 +169,10 @@ final class StartupMonitor {
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; "));
     if (status.hasLeader()) {
-      return "clients are not served yet: the log has to be caught up with; " + others;
+      return "clients are not served yet: catching up with the leader; " + others;
     }
-    return "clients are not served yet: no majority has elected a leader; " + others;
+    // The others may well have a leader that cannot reach this member.
+    return "clients are not served yet: this member has not heard from a leader; " + others;
   }
 
   private static String named(MemberInfo member) {

@@ -8,7 +8,6 @@ import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.http.HttpCalls;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -24,7 +23,7 @@ class LonePeerPortTest {
 
   private BalsaServer start(int peerPort) throws IOException {
     List<URI> peer = List.of(URI.create("http://127.0.0.1:" + peerPort));
-    return BalsaServer.start(
+    BalsaConfig config =
         BalsaConfig.builder()
             .set(MemberSettings.DATA_DIR, directory.toString())
             .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
@@ -33,24 +32,19 @@ class LonePeerPortTest {
             .set(MemberSettings.LISTEN_PEER_URLS, peer)
             .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
             .set(ClusterSettings.INITIAL_CLUSTER, "default=" + peer.get(0))
-            .build());
+            .build();
+    return BalsaServer.startStandalone(config, ServerPlatform.ofTheMachine(config));
   }
 
   private static int status(int port, String path) throws IOException, InterruptedException {
-    while (true) {
-      try {
-        return HttpCalls.get("http://127.0.0.1:" + port + path).statusCode();
-      } catch (ConnectException notYet) {
-        Thread.onSpinWait();
-      }
-    }
+    return HttpCalls.get("http://127.0.0.1:" + port + path).statusCode();
   }
 
   @Test
-  void isOpenSoonAfterTheStart() throws Exception {
+  void isOpenWhenTheMemberIsReady() throws Exception {
     int port = Ports.free();
     try (BalsaServer server = start(port)) {
-      server.serveMembers();
+      assertEquals(200, status(server.clientPort(), "/readyz"));
       assertEquals(200, status(port, "/version"));
       assertEquals(200, status(port, "/members"));
     }
@@ -60,7 +54,6 @@ class LonePeerPortTest {
   void mayBeTakenByTheNextLoneMemberOfTheMachine() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         BalsaServer server = start(taken.getLocalPort())) {
-      server.serveMembers();
       assertEquals(200, status(server.clientPort(), "/health"));
     }
   }

@@ -7,7 +7,6 @@ import dev.balsa.server.peer.PeerTiming;
 import dev.balsa.server.peer.PeerTls;
 import dev.balsa.server.peer.PeerTransport;
 import java.net.URI;
-import java.util.List;
 
 /** Connects to a member as another member would. */
 final class PeerProbe {
@@ -28,7 +27,7 @@ final class PeerProbe {
             tls,
             "");
     try {
-      return ClusterLookup.ask(transport, List.of(URI.create(url)), PATIENCE_MILLIS);
+      return ClusterLookup.ask(transport, URI.create(url), PATIENCE_MILLIS).join();
     } finally {
       transport.close();
       environment.close();

@@ -21,7 +21,7 @@ class StartupMonitorTest {
   @Test
   void aMemberWithoutAMajorityNamesWhomItCannotReachAndWhere() {
     assertEquals(
-        "clients are not served yet: no majority has elected a leader;"
+        "clients are not served yet: this member has not heard from a leader;"
             + " cannot reach m2 at http://10.0.0.2:2380",
         StartupMonitor.reason(status(0), List.of(OTHER), other -> "", List.of(), URL));
   }
@@ -29,7 +29,7 @@ class StartupMonitorTest {
   @Test
   void aMemberThatCatchesUpSaysSo() {
     assertEquals(
-        "clients are not served yet: the log has to be caught up with; all members can be reached",
+        "clients are not served yet: catching up with the leader; all members can be reached",
         StartupMonitor.reason(status(5), List.of(), other -> "", List.of(), URL));
   }
 
@@ -37,7 +37,7 @@ class StartupMonitorTest {
   void aMemberThatIsRefusedSaysByWhomAndWhyAndNotThatNobodyIsThere() {
     MemberInfo third = new MemberInfo(0xc, "m3", List.of("http://10.0.0.3:2380"), List.of(), false);
     assertEquals(
-        "clients are not served yet: no majority has elected a leader;"
+        "clients are not served yet: this member has not heard from a leader;"
             + " cannot reach m3 at http://10.0.0.3:2380;"
             + " refused by m2 at http://10.0.0.2:2380: it belongs to cluster 7",
         StartupMonitor.reason(
@@ -51,7 +51,7 @@ class StartupMonitorTest {
   @Test
   void aMemberThatTheOthersCannotReachSaysSoAndWhereTheyLookForIt() {
     assertEquals(
-        "clients are not served yet: no majority has elected a leader;"
+        "clients are not served yet: this member has not heard from a leader;"
             + " m2 cannot reach this member at its advertised peer URL http://10.0.0.1:2380",
         StartupMonitor.reason(status(0), List.of(), other -> "", List.of(OTHER), URL));
   }

@@ -24,8 +24,7 @@ final class HealthPage implements HttpPage {
 
   @Override
   public void get(HttpQuery query, Consumer<HttpAnswer> reply) {
-    List<String> serializable = query.all("serializable");
-    boolean local = !serializable.isEmpty() && serializable.get(0).equals("true");
+    boolean local = isLocal(query);
     String alarm = alarm(query.all("exclude"));
     if (alarm != null) {
       finish(alarm, reply);
@@ -36,6 +35,12 @@ final class HealthPage implements HttpPage {
     } else {
       checks.linearizableRead(failure -> finish(rangeError(failure), reply));
     }
+  }
+
+  /** Whether only this member is to be checked, as liveness probes ask. */
+  static boolean isLocal(HttpQuery query) {
+    List<String> serializable = query.all("serializable");
+    return !serializable.isEmpty() && serializable.get(0).equals("true");
   }
 
   private String alarm(List<String> excluded) {

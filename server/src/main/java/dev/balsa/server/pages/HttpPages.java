@@ -9,6 +9,7 @@ import dev.balsa.server.node.Replica;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -16,6 +17,10 @@ import java.util.function.Predicate;
 public final class HttpPages {
 
   private static final String GET = "GET";
+  private static final int UNAVAILABLE = 503;
+  private static final String NOT_READY = "[-]serving failed: the client ports are not open\n";
+  private static final String NOT_HEALTHY =
+      "{\"health\":\"false\",\"reason\":\"NOT SERVING CLIENTS\"}";
 
   private final Replica replica;
   private final ApiSettings settings;
@@ -70,15 +75,43 @@ public final class HttpPages {
         });
   }
 
-  /** Returns only the pages for monitoring: metrics, health and probes. */
-  public HttpPages forMonitoring() {
-    return new HttpPages(
-        this,
-        path ->
-            path.equals("/metrics")
-                || path.equals("/health")
-                || path.startsWith("/livez")
-                || path.startsWith("/readyz"));
+  /**
+   * Returns only the pages for monitoring: metrics, health and probes.
+   *
+   * @param serving whether the client ports are open. The monitoring port opens earlier and closes
+   *     later, and must not attract clients meanwhile; liveness is not affected
+   */
+  public HttpPages forMonitoring(BooleanSupplier serving) {
+    HttpPages monitoring =
+        new HttpPages(
+            this,
+            path ->
+                path.equals("/metrics")
+                    || path.equals("/health")
+                    || path.startsWith("/livez")
+                    || path.startsWith("/readyz"));
+    monitoring.pages.put(
+        "/readyz",
+        (query, reply) -> pages.get("/readyz").get(query, unless(serving, NOT_READY, reply)));
+    monitoring.pages.put(
+        "/health",
+        (query, reply) ->
+            pages
+                .get("/health")
+                .get(
+                    query,
+                    HealthPage.isLocal(query) ? reply : unless(serving, NOT_HEALTHY, reply)));
+    return monitoring;
+  }
+
+  /** Replaces a good answer with a failure while clients are not served. */
+  private static Consumer<HttpAnswer> unless(
+      BooleanSupplier serving, String failure, Consumer<HttpAnswer> reply) {
+    return answer ->
+        reply.accept(
+            answer.status() == UNAVAILABLE || serving.getAsBoolean()
+                ? answer
+                : HttpAnswer.error(UNAVAILABLE, failure));
   }
 
   /**

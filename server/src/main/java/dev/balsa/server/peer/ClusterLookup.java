@@ -7,13 +7,14 @@ import dev.balsa.server.logging.Log;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import java.net.URI;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Fetches the member list of a cluster that this member is about to join. Blocks. */
+/** Fetches the member list from a peer URL, for a member that does not know its cluster yet. */
 public final class ClusterLookup {
 
   private static final Log LOG = Log.of(ClusterLookup.class);
@@ -24,55 +25,52 @@ public final class ClusterLookup {
   /**
    * The answer of a member.
    *
-   * @param members the member list as far as the answering member has applied the log; empty if it
-   *     speaks etcd's peer protocol
+   * @param members the member list as far as the answering member has applied the log
    */
   public record Found(long clusterId, List<MemberInfo> members) {
     public Found {
       members = List.copyOf(members);
-    }
-
-    /** Whether the answer came from an etcd member, or from a Balsa member of an etcd cluster. */
-    public boolean usesEtcdProtocol() {
-      return members.isEmpty();
     }
   }
 
   private ClusterLookup() {}
 
   /**
-   * Asks the URLs one after the other until a member answers.
+   * Asks one URL in Balsa's protocol.
    *
    * @param transport provides the threads
-   * @param patienceMillis the timeout for the answer of each URL
-   * @return null if no member answers
+   * @return completes with null if there is no answer; cancelling it closes the connection
    */
-  public static Found ask(PeerTransport transport, List<URI> peerUrls, long patienceMillis) {
+  public static CompletableFuture<Found> ask(PeerTransport transport, URI url, long timeoutMillis) {
     PeerEventLoops loops = transport.loops();
-    for (URI url : peerUrls) {
-      int connectMillis = (int) Math.min(patienceMillis, CONNECT_MILLIS_MAX);
-      ManagedChannel channel = loops.open(url, loops.messages(), connectMillis);
-      try {
-        MemberListResponse answer =
-            ClientCalls.blockingUnaryCall(
-                channel,
-                PeerMethods.MEMBERS,
-                CallOptions.DEFAULT.withDeadlineAfter(patienceMillis, TimeUnit.MILLISECONDS),
-                MemberListRequest.getDefaultInstance());
-        List<MemberInfo> members = MemberInfo.fromWire(answer.getMembersList());
-        if (!members.isEmpty()) {
-          return new Found(answer.getHeader().getClusterId(), members);
-        }
-      } catch (StatusRuntimeException e) {
-        LOG.debug("no answer about the members", "url", url, "status", e.getStatus());
-        Status.Code why = e.getStatus().getCode();
-        if (why == Status.Code.UNIMPLEMENTED || why == Status.Code.INTERNAL) {
-          return new Found(0, List.of()); // and so does its whole cluster
-        }
-      } finally {
-        channel.shutdownNow();
-      }
-    }
-    return null;
+    int connectMillis = (int) Math.min(timeoutMillis, CONNECT_MILLIS_MAX);
+    ManagedChannel channel = loops.open(url, loops.messages(), connectMillis);
+    CompletableFuture<Found> found = new CompletableFuture<>();
+    CompletableFuture<Found> unused = found.whenComplete((any, error) -> channel.shutdownNow());
+    ClientCalls.asyncUnaryCall(
+        channel.newCall(
+            PeerMethods.MEMBERS,
+            CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)),
+        MemberListRequest.getDefaultInstance(),
+        new StreamObserver<>() {
+          @Override
+          public void onNext(MemberListResponse answer) {
+            List<MemberInfo> members = MemberInfo.fromWire(answer.getMembersList());
+            found.complete(
+                members.isEmpty() ? null : new Found(answer.getHeader().getClusterId(), members));
+          }
+
+          @Override
+          public void onError(Throwable error) {
+            LOG.debug("no member list", "url", url, "status", Status.fromThrowable(error));
+            found.complete(null);
+          }
+
+          @Override
+          public void onCompleted() {
+            found.complete(null);
+          }
+        });
+    return found;
   }
 }

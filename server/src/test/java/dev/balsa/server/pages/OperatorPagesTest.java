@@ -71,7 +71,7 @@ class OperatorPagesTest {
       assertEquals("204 ", ask(pages, "PUT", LOG, "{\"level\":\"WARNING\"}"));
       assertEquals("warn", level.get());
       String missing = "404 404 page not found\n";
-      assertEquals(missing, ask(pages.forMonitoring(), "GET", LOG, ""));
+      assertEquals(missing, ask(pages.forMonitoring(() -> true), "GET", LOG, ""));
       assertEquals(missing, ask(pages, "GET", "/debug/pprof/", ""), "not asked for");
       HttpPages embedded = new HttpPages(replica, ApiSettings.DEFAULT, new Metrics());
       assertEquals(missing, ask(embedded, "GET", LOG, ""));

@@ -3,6 +3,7 @@ package dev.balsa.server.peer.etcd;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.apply.MemberJson;
 import dev.balsa.server.logging.Log;
+import dev.balsa.server.peer.ClusterLookup;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -87,6 +88,40 @@ public final class EtcdLookup {
     return null;
   }
 
+  /**
+   * Asks one URL for the member list alone, without blocking.
+   *
+   * @return completes with null if no member answers there in etcd's protocol
+   */
+  public static CompletableFuture<ClusterLookup.Found> members(
+      EtcdLink link, URI url, long timeoutMillis) {
+    EtcdLookup lookup = new EtcdLookup(link, timeoutMillis, 0);
+    Consumer<Throwable> onFailure = why -> LOG.debug("no member list", "url", url, "error", why);
+    return lookup
+        .send(url, PROBE, onFailure)
+        .thenCompose(
+            alive ->
+                alive != null && alive.isOk()
+                    ? lookup.send(url, "/members", onFailure)
+                    : CompletableFuture.completedFuture(null))
+        .thenApply(answer -> memberList(url, answer));
+  }
+
+  /** Returns null if there is no answer or it is unreadable. */
+  private static ClusterLookup.Found memberList(URI url, PeerHttpClient.Answer answer) {
+    if (answer == null || !answer.isOk()) {
+      return null;
+    }
+    try {
+      return new ClusterLookup.Found(
+          Long.parseUnsignedLong(answer.headers().get(PeerIdentityHeaders.CLUSTER, ""), 16),
+          MemberJson.parsePage(answer.text()));
+    } catch (IllegalArgumentException e) {
+      LOG.warn("cannot read what a member says of its cluster", e, "url", url);
+      return null;
+    }
+  }
+
   /** Returns null and logs the reason if there is no answer. */
   private PeerHttpClient.Answer get(URI url, String path) {
     return get(
@@ -97,6 +132,11 @@ public final class EtcdLookup {
   }
 
   private PeerHttpClient.Answer get(URI url, String path, Consumer<Throwable> untold) {
+    return send(url, path, untold).join();
+  }
+
+  private CompletableFuture<PeerHttpClient.Answer> send(
+      URI url, String path, Consumer<Throwable> untold) {
     CompletableFuture<PeerHttpClient.Answer> answer = new CompletableFuture<>();
     PeerIdentityHeaders anonymous = new PeerIdentityHeaders(0, 0, "3.0.0", List.of());
     PeerHttpClient.OutboundRequest question =
@@ -118,18 +158,16 @@ public final class EtcdLookup {
           }
         };
     link.loop().execute(() -> link.calls().ask(url, question, asker));
-    return answer.join();
+    return answer;
   }
 
   private Found from(URI url) {
-    PeerHttpClient.Answer answer = get(url, "/members");
-    if (answer == null || !answer.isOk()) {
+    ClusterLookup.Found list = memberList(url, get(url, "/members"));
+    if (list == null) {
       return null;
     }
     try {
-      long clusterId =
-          Long.parseUnsignedLong(answer.headers().get(PeerIdentityHeaders.CLUSTER, ""), 16);
-      List<MemberInfo> members = MemberJson.parsePage(answer.text());
+      List<MemberInfo> members = list.members();
       List<EtcdVersions> versions = new ArrayList<>();
       for (MemberInfo member : members) {
         if (member.id() != self && member.isStarted() && !member.peerUrls().isEmpty()) {
@@ -140,7 +178,7 @@ public final class EtcdLookup {
       return versions.isEmpty()
           ? null
           : new Found(
-              clusterId,
+              list.clusterId(),
               members,
               versions.stream().map(EtcdVersions::rules).sorted(BY_AGE).toList(),
               versions.get(0).cluster(),

@@ -1,0 +1,147 @@
+package dev.balsa.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.api.ClusterGrpc;
+import dev.balsa.api.MemberAddRequest;
+import dev.balsa.api.MemberRemoveRequest;
+import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Ports;
+import dev.balsa.programs.Scratch;
+import dev.balsa.programs.ServerProcess;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.PeerTlsSettings;
+import dev.balsa.server.config.UnsafeSettings;
+import dev.balsa.wal.Wal;
+import dev.balsa.wal.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Members return with empty disks and their old flags, in a cluster with TLS. */
+class LostDisksTest extends ServerTrio {
+
+  private boolean forceNewCluster;
+
+  @Override
+  String peerScheme() {
+    return "https";
+  }
+
+  @Override
+  void adjust(BalsaConfig.Builder builder) {
+    builder
+        .set(PeerTlsSettings.PEER_AUTO_TLS, true)
+        .set(ClusterSettings.STRICT_RECONFIG_CHECK, false)
+        .set(UnsafeSettings.FORCE_NEW_CLUSTER, forceNewCluster);
+  }
+
+  @Test
+  void wipedMembersOfAClusterThatCameFromEtcdAreRefused() throws Exception {
+    OnPath.assume("etcd");
+    List<ServerProcess> etcds = new ArrayList<>();
+    try {
+      for (int i = 0; i < SIZE; i++) {
+        etcds.add(etcd(i));
+        etcds.get(i).launch();
+      }
+      for (ServerProcess etcd : etcds) {
+        etcd.awaitReady();
+      }
+      for (int i = 0; i < SIZE; i++) {
+        etcds.get(i).close();
+        start(i);
+      }
+    } finally {
+      etcds.forEach(ServerProcess::close);
+    }
+    put(2, "key", "value");
+    wipe(0);
+    wipe(1);
+
+    assertRefused(0, "has already been bootstrapped");
+    assertRefused(1, "has already been bootstrapped");
+  }
+
+  private ServerProcess etcd(int i) {
+    List<String> flags =
+        List.of(
+            "--name=m" + i,
+            "--peer-auto-tls",
+            "--listen-peer-urls=" + peerUrl(i),
+            "--initial-advertise-peer-urls=" + peerUrl(i),
+            "--initial-cluster=" + config(i).initialCluster());
+    return new ServerProcess(
+        Path.of("etcd"), config(i).dataDir(), Ports.free(), peerPort(i), flags, null, Map.of());
+  }
+
+  @Test
+  void aRemovedOrRebuiltMemberThatStartsAsAFounderIsRefusedAndCanStillJoin() throws Exception {
+    form();
+    long id = servers[2].replica().memberId();
+    wipe(2);
+    ClusterGrpc.ClusterBlockingStub cluster = ClusterGrpc.newBlockingStub(channels[0]);
+    put(0, "key", "value");
+    cluster.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+    get(1, "key"); // both have applied the change
+    assertRefused(2, "was removed from it: add it with member add");
+
+    cluster.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peerUrl(2)).build());
+    get(1, "key");
+    assertRefused(2, "start it with --initial-cluster-state existing");
+
+    start(2, config(2, "existing", 0, 1, 2));
+    assertEquals("value", get(2, "key"));
+  }
+
+  @Test
+  void theLastCopyIsKeptWhenTheOthersHaveFoundedTheClusterAgain() throws Exception {
+    form();
+    put(2, "key", "old");
+    long id = servers[2].replica().memberId();
+    stop(2);
+    wipe(0);
+    wipe(1);
+    CompletableFuture<Void> first = CompletableFuture.runAsync(() -> start(0));
+    start(1);
+    first.get();
+    put(0, "key", "new");
+    assertLastCopyStops();
+
+    // Not told to delete its directory either, as a removed member would be.
+    ClusterGrpc.newBlockingStub(channels[0])
+        .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+    assertEquals("new", get(1, "key"));
+    assertLastCopyStops();
+
+    stop(0);
+    stop(1);
+    forceNewCluster = true;
+    start(2);
+    assertEquals("old", get(2, "key"));
+  }
+
+  private void assertLastCopyStops() {
+    String message = assertThrows(IOException.class, () -> start(2, config(2))).getMessage();
+    assertTrue(message.matches(".*has history \\w{14},.* runs history \\w{14} .*"), message);
+  }
+
+  private void wipe(int i) {
+    stop(i);
+    Scratch.delete(config(i).dataDir());
+  }
+
+  private void assertRefused(int i, String reason) throws IOException {
+    String message = assertThrows(IOException.class, () -> start(i, config(i))).getMessage();
+    assertTrue(message.contains(reason), message);
+    assertFalse(Wal.exists(new FileDisk(), config(i).walDir()), "no log was created");
+  }
+}

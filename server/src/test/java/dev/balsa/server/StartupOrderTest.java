@@ -1,0 +1,151 @@
+package dev.balsa.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.programs.Ports;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.GuardSettings;
+import dev.balsa.server.config.MemberSettings;
+import dev.balsa.server.config.MonitoringSettings;
+import dev.balsa.server.config.UnsafeSettings;
+import dev.balsa.server.http.HttpCalls;
+import dev.balsa.server.logging.LogTap;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a starting member opens and reports, and when. */
+@Timeout(120)
+class StartupOrderTest {
+
+  @TempDir Path directory;
+
+  private BalsaConfig.Builder member(int peerPort, String others) {
+    List<URI> peer = List.of(URI.create(Ports.url(peerPort)));
+    return BalsaConfig.builder()
+        .set(MemberSettings.DATA_DIR, directory.toString())
+        .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:0")))
+        .set(ClusterSettings.ADVERTISE_CLIENT_URLS, List.of(URI.create("http://127.0.0.1:2379")))
+        .set(MemberSettings.LISTEN_PEER_URLS, peer)
+        .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, peer)
+        .set(ClusterSettings.INITIAL_CLUSTER, "default=" + peer.get(0) + others);
+  }
+
+  private static int status(int port, String path) {
+    try {
+      return HttpCalls.get(Ports.url(port) + path).statusCode();
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Runs an action on the thread that logs a line with the given text. */
+  private static LogTap on(String text, Runnable action) {
+    return new LogTap(
+        "dev.balsa.server",
+        record -> {
+          String line = String.valueOf(record.getParameters()[0]);
+          if (line.contains(text)) {
+            action.run();
+          }
+          return line;
+        });
+  }
+
+  /** Starts a member without a majority in the background; it ends when the start is cancelled. */
+  private static FutureTask<IOException> startAlone(
+      BalsaConfig config, CompletableFuture<Void> cancel) {
+    FutureTask<IOException> start =
+        new FutureTask<>(
+            () ->
+                assertThrows(
+                    IOException.class,
+                    () -> BalsaServer.start(config, ServerPlatform.ofTheMachine(config), cancel)));
+    new Thread(start).start();
+    return start;
+  }
+
+  @Test
+  void aFounderOpensItsPortFirstAsksSilentPeersAtOnceAndLogsTheWait() throws Exception {
+    int own = Ports.free();
+    CountDownLatch waiting = new CountDownLatch(1);
+    CompletableFuture<Void> cancel = new CompletableFuture<>();
+    FutureTask<IOException> start;
+    try (ServerSocket one = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        ServerSocket two = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        LogTap log = on("waiting for peers", waiting::countDown)) {
+      String others = ",a=" + Ports.url(one.getLocalPort()) + ",b=" + Ports.url(two.getLocalPort());
+      start = startAlone(member(own, others).build(), cancel);
+      try (Socket first = one.accept();
+          Socket second = two.accept()) {
+        assertEquals(503, status(own, "/members"), "it answers that it is starting");
+        waiting.await();
+        assertTrue(first.isConnected() && second.isConnected(), log.lines::toString);
+      }
+    } finally {
+      cancel.complete(null);
+    }
+    assertEquals("given up while starting", start.get().getMessage());
+  }
+
+  @Test
+  void aMemberIsAliveButNotReadyDuringTheInitialCorruptionCheck() throws Exception {
+    int port = Ports.free();
+    List<String> pages = List.of("/readyz", "/health", "/livez", "/health?serializable=true");
+    CompletableFuture<List<Integer>> during = new CompletableFuture<>();
+    BalsaConfig config =
+        member(Ports.free(), "")
+            .set(MonitoringSettings.LISTEN_METRICS_URLS, List.of(URI.create(Ports.url(port))))
+            .set(GuardSettings.FEATURE_GATES, "InitialCorruptCheck=true")
+            .build();
+    try (LogTap log =
+            on(
+                "starting initial corruption check",
+                () -> during.complete(pages.stream().map(page -> status(port, page)).toList()));
+        BalsaServer server = BalsaServer.start(config)) {
+      assertEquals(List.of(503, 503, 200, 200), during.getNow(null), log.lines::toString);
+      pages.forEach(page -> assertEquals(200, status(port, page), page));
+      assertEquals(200, status(server.clientPort(), "/readyz"));
+    }
+  }
+
+  @Test
+  void aMemberWithANewAddressSaysThatTheStoredOneCountsAndHowToChangeIt() throws Exception {
+    int[] ports = Ports.free(2);
+    try (LogTap log = new LogTap("dev.balsa.server")) {
+      BalsaServer.start(member(ports[0], "").build()).close();
+      assertFalse(log.lines.toString().contains("stored peer URLs"), log.lines::toString);
+
+      BalsaConfig moved = member(ports[1], "").set(UnsafeSettings.FORCE_NEW_CLUSTER, true).build();
+      try (BalsaServer server = BalsaServer.start(moved)) {
+        String command =
+            "member update %x --peer-urls %s"
+                .formatted(server.replica().memberId(), Ports.url(ports[1]));
+        assertLogged(log, "--force-new-cluster keeps the stored peer URLs", command);
+
+        new AddressCheck(moved, server.replica()).withoutLeader();
+        assertLogged(log, "only the list counts", Ports.url(ports[0]), Ports.url(ports[1]));
+      }
+    }
+  }
+
+  private static void assertLogged(LogTap log, String... parts) {
+    assertTrue(
+        log.lines.stream().anyMatch(line -> List.of(parts).stream().allMatch(line::contains)),
+        log.lines::toString);
+  }
+}
