@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import dev.balsa.client.tls.TlsLibrary;
+import dev.balsa.client.x509.UnknownAuthorityException;
 import io.grpc.Status;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
@@ -64,10 +66,16 @@ record ConnectionError(String text, Throwable cause) {
       return "its certificate has expired";
     } else if (thrown instanceof CertificateNotYetValidException) {
       return "its certificate is not valid yet";
-    } else if (said.contains("valid certification path") || said.contains("trust anchors")) {
+    } else if (thrown instanceof UnknownAuthorityException
+        || said.contains("valid certification path")
+        || said.contains("trust anchors")) {
       return "its certificate comes from an authority that is not trusted here";
-    } else if (said.startsWith("No name matching") || said.startsWith("No subject alternative")) {
+    } else if (said.startsWith("x509: certificate is valid for")
+        || said.startsWith("No name matching")
+        || said.startsWith("No subject alternative")) {
       return "its certificate is for another name";
+    } else if (said.startsWith("Empty issuer DN") || said.contains("subject field is empty")) {
+      return "Java's TLS cannot read its certificate; " + TlsLibrary.REMEDY;
     } else if (thrown.getClass().getSimpleName().equals(NO_TLS)) {
       return "it does not speak TLS; is it http?";
     } else if (alert.contains("certificate_required") || alert.contains("bad_certificate")) {

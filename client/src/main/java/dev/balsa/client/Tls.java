@@ -46,12 +46,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * <p>The client always checks that a server's certificate contains the endpoint's host name (or
  * {@link BalsaClient.Builder#authority}). It reads the files when it is built, and again before it
  * reconnects after a failure. Private keys may be in any unencrypted format that OpenSSL writes.
+ *
+ * <p>Certificates are verified by the same rules as in etcd's Go client. An {@link SSLContext}
+ * keeps its own rules.
  */
 public final class Tls {
 
   private static final String HTTP_2 = "h2";
 
-  /** The trusted authorities, read again for each connection. */
+  /** The trusted authorities, read again for each connection; null to accept every server. */
   @FunctionalInterface
   private interface Trust {
     X509ExtendedTrustManager read() throws IOException, GeneralSecurityException;
@@ -103,6 +106,14 @@ public final class Tls {
   /** Trusts the certificate authorities in a key store. */
   public static Tls trusting(KeyStore authorities) {
     return trusting(() -> Authorities.in(authorities), true);
+  }
+
+  /**
+   * Accepts every server, like etcdctl's {@code --insecure-skip-tls-verify}. Anyone on the network
+   * path can then read and change the traffic.
+   */
+  public static Tls insecureSkipVerify() {
+    return trusting(() -> null, false);
   }
 
   /** Uses the trusted authorities and the client certificate of an {@link SSLContext}. */
@@ -189,7 +200,7 @@ public final class Tls {
   /**
    * Returns credentials for the client's own transport.
    *
-   * @param odd the servers that are known from earlier connections to need the JDK's TLS
+   * @param odd the servers that are known from earlier connections to need one TLS library
    */
   ChannelCredentials credentials(OddServers odd) {
     if (context.isPresent()) {
@@ -198,10 +209,11 @@ public final class Tls {
     return read(
         () -> {
           X509ExtendedTrustManager authorities = trust.read();
+          X509ExtendedKeyManager keys = identity.read();
           ContextRecipe recipe =
               new ContextRecipe(
                   true,
-                  identity.read(),
+                  keys,
                   new OutgoingTrust(() -> authorities, server -> {}, odd),
                   false,
                   ContextRecipe.ALL_VERSIONS,
@@ -209,8 +221,9 @@ public final class Tls {
                   List.of(HTTP_2));
           List<X509Certificate> examples =
               ownAuthorities ? List.of(authorities.getAcceptedIssuers()) : List.of();
+          List<X509Certificate> own = keys instanceof OwnKeys files ? files.chain() : List.of();
           return NettySslContextChannelCredentials.create(
-              new CallingContext(recipe, TlsLibrary.forSignaturesLike(examples), odd));
+              new CallingContext(recipe, TlsLibrary.forPeersLike(own, examples), odd));
         });
   }
 

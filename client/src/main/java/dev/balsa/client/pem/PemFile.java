@@ -1,5 +1,6 @@
 package dev.balsa.client.pem;
 
+import dev.balsa.client.x509.ParsedCertificate;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -33,12 +34,9 @@ public final class PemFile {
   public List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> found = new ArrayList<>();
     try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
       for (PemBlock block : blocks()) {
-        if (block.label().equals("CERTIFICATE")) {
-          found.add(
-              (X509Certificate)
-                  factory.generateCertificate(new ByteArrayInputStream(block.content())));
+        if (block.label().equals("CERTIFICATE") || block.label().equals("X509 CERTIFICATE")) {
+          found.add(ParsedCertificate.decode(block.content()));
         }
       }
     } catch (GeneralSecurityException e) {

@@ -1,5 +1,6 @@
 package dev.balsa.client.pem;
 
+import dev.balsa.client.x509.DerReader;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
 import java.security.KeyFactory;
@@ -30,6 +31,13 @@ public final class PrivateKeys {
   private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
   static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
+  private static final List<String> LABELS =
+      List.of(
+          "PRIVATE KEY",
+          "RSA PRIVATE KEY",
+          "EC PRIVATE KEY",
+          "ECDSA PRIVATE KEY",
+          "ED25519 PRIVATE KEY");
   private static final byte[] SAMPLE = {'b', 'a', 'l', 's', 'a'};
 
   private PrivateKeys() {}
@@ -39,25 +47,29 @@ public final class PrivateKeys {
     return block.label().endsWith("PRIVATE KEY");
   }
 
-  /** Reads a key. */
+  /** Reads a key. As in Go, its content decides on the format: labels are often wrong. */
   public static PrivateKey read(PemBlock block) throws GeneralSecurityException {
+    if (!LABELS.contains(block.label())) {
+      throw new KeyException("keys of the form \"" + block.label() + "\" are not read");
+    }
     byte[] content = block.content();
-    return switch (block.label()) {
-      case "PRIVATE KEY" -> ofPkcs8(content);
-      case "RSA PRIVATE KEY" ->
+    DerReader fields = new DerReader(content).enter(DerReader.SEQUENCE);
+    fields.next(DerReader.INTEGER); // the version
+    return switch (fields.tag()) {
+      case DerReader.INTEGER ->
           ofPkcs8(
               DerReader.wrap(
                   DerReader.SEQUENCE, VERSION_0, RSA, DerReader.wrap(DerReader.OCTETS, content)));
-      case "EC PRIVATE KEY" -> ofPkcs8(ecInPkcs8(content));
-      default -> throw new KeyException("keys of the form \"" + block.label() + "\" are not read");
+      case DerReader.OCTETS -> ofPkcs8(ecInPkcs8(content));
+      default -> ofPkcs8(content);
     };
   }
 
-  private static byte[] ecInPkcs8(byte[] content) throws KeyException {
+  private static byte[] ecInPkcs8(byte[] content) throws GeneralSecurityException {
     DerReader key = new DerReader(new DerReader(content).next(DerReader.SEQUENCE));
     key.next(DerReader.INTEGER);
     key.next(DerReader.OCTETS);
-    if (!key.hasMore() || key.tag() != DerReader.CONTEXT_0) {
+    if (key.tag() != DerReader.CONTEXT_0) {
       throw new KeyException("an EC key does not say which curve it is on");
     }
     byte[] curve = key.next(DerReader.CONTEXT_0);

@@ -1,11 +1,11 @@
 package dev.balsa.client.pem;
 
-import java.io.ByteArrayInputStream;
+import dev.balsa.client.x509.DerReader;
+import dev.balsa.client.x509.ParsedCertificate;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
-import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.X509EncodedKeySpec;
 
@@ -32,10 +32,7 @@ public final class PublicKeys {
                   DerReader.SEQUENCE,
                   PrivateKeys.RSA,
                   DerReader.wrap(DerReader.BITS, new byte[1], block.content())));
-      case "CERTIFICATE" ->
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(block.content()))
-              .getPublicKey();
+      case "CERTIFICATE" -> ParsedCertificate.decode(block.content()).getPublicKey();
       default -> throw new KeyException("keys of the form \"" + block.label() + "\" are not read");
     };
   }

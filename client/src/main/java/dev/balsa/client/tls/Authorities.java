@@ -5,54 +5,73 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
 
-/** Creates trust managers from certificate authorities. */
+/** Creates trust managers from certificate authorities; they verify certificates as Go does. */
 public final class Authorities {
 
   private Authorities() {}
 
   /**
-   * Returns the JDK's trust manager, which checks chain, validity and purpose, for these
-   * authorities.
+   * Returns a trust manager for the authorities in a file.
    *
    * @param file PEM; null for the authorities that the runtime trusts
    */
   public static X509ExtendedTrustManager read(Path file) throws IOException {
     try {
-      return in(file == null ? null : storeOf(file));
+      return file == null ? in(null) : of(new PemFile(file).certificates());
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot use the authorities in " + file + ": " + e.getMessage(), e);
     }
   }
 
   /**
-   * Returns the JDK's trust manager for the authorities in a key store.
+   * Returns a trust manager for the authorities in a key store.
    *
    * @param store null for the authorities that the runtime trusts
    */
   public static X509ExtendedTrustManager in(KeyStore store) throws GeneralSecurityException {
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    for (TrustManager manager : factory.getTrustManagers()) {
-      if (manager instanceof X509ExtendedTrustManager found) {
-        return found;
+    if (store == null) {
+      return of(ofRuntime());
+    }
+    List<X509Certificate> authorities = new ArrayList<>();
+    for (String alias : Collections.list(store.aliases())) {
+      if (store.getCertificate(alias) instanceof X509Certificate found) {
+        authorities.add(found);
       }
     }
-    throw new GeneralSecurityException("this Java runtime cannot check certificates");
+    return of(authorities);
   }
 
-  private static KeyStore storeOf(Path file) throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    int number = 0;
-    for (X509Certificate certificate : new PemFile(file).certificates()) {
-      store.setCertificateEntry("authority-" + number++, certificate);
+  private static X509ExtendedTrustManager of(List<X509Certificate> authorities)
+      throws CertificateException {
+    if (!authorities.isEmpty()
+        && authorities.stream().allMatch(TlsLibrary::hasEmptySubject)
+        && TlsLibrary.fastest() == TlsLibrary.JDK) {
+      throw new CertificateException(
+          "Java's TLS, the only one on this platform, cannot read a certificate without an issuer; "
+              + TlsLibrary.REMEDY);
     }
-    return store;
+    return new AuthorityTrust(authorities);
+  }
+
+  private static List<X509Certificate> ofRuntime() throws GeneralSecurityException {
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init((KeyStore) null);
+    for (TrustManager manager : factory.getTrustManagers()) {
+      if (manager instanceof X509TrustManager found) {
+        return List.of(found.getAcceptedIssuers());
+      }
+    }
+    throw new GeneralSecurityException("this Java runtime has no trusted authorities");
   }
 }

@@ -5,12 +5,14 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * The TLS context of outgoing connections. It uses one library, and the JDK for servers that need
+ * The TLS context of outgoing connections. It uses one library, and the other for servers that need
  * it; see {@link OddServers}. Thread-safe.
  *
  * <p>Netty requires implementing a deprecated method, hence the suppressed warning.
@@ -19,45 +21,45 @@ import javax.net.ssl.SSLSessionContext;
 public final class CallingContext extends SslContext {
 
   private final ContextRecipe recipe;
+  private final TlsLibrary library;
   private final SslContext usual;
 
-  /** Created when the first server needs it. */
-  private SslContext jdk;
+  /** Each context is created for the first server that needs it. */
+  private final Map<TlsLibrary, SslContext> made = new EnumMap<>(TlsLibrary.class);
 
   private final OddServers odd;
 
   /**
    * Creates a context that uses a library for servers that are not known yet.
    *
-   * @param odd the servers that need the JDK; the recipe's trust manager must update the same
+   * @param odd the servers that need one library; the recipe's trust manager must update the same
    *     instance
    */
   public CallingContext(ContextRecipe recipe, TlsLibrary library, OddServers odd)
       throws IOException {
     this.recipe = recipe;
     this.odd = odd;
-    this.usual = recipe.with(library);
+    this.library = library;
+    this.usual = context(recipe.usable(library));
   }
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-    if (odd.has(host, port)) {
-      return jdk().newEngine(allocator, host, port);
+    TlsLibrary chosen = recipe.usable(odd.libraryFor(host, port, library));
+    try {
+      SSLEngine engine = context(chosen).newEngine(allocator, host, port);
+      odd.called(host, port, chosen, engine);
+      return engine;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    SSLEngine engine = usual.newEngine(allocator, host, port);
-    odd.called(host, port, engine);
-    return engine;
   }
 
-  private synchronized SslContext jdk() {
-    if (jdk == null) {
-      try {
-        jdk = recipe.with(TlsLibrary.JDK);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+  private synchronized SslContext context(TlsLibrary chosen) throws IOException {
+    if (!made.containsKey(chosen)) {
+      made.put(chosen, recipe.with(chosen));
     }
-    return jdk;
+    return made.get(chosen);
   }
 
   @Override

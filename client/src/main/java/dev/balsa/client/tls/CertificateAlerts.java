@@ -1,10 +1,8 @@
 package dev.balsa.client.tls;
 
+import dev.balsa.client.x509.UnknownAuthorityException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslCertificateException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -45,19 +43,10 @@ public final class CertificateAlerts {
   }
 
   private static int resultOf(CertificateException refusal) {
-    for (Throwable each = refusal; each != null; each = each.getCause()) {
-      Object reason = each instanceof CertPathValidatorException path ? path.getReason() : null;
-      if (each instanceof CertificateExpiredException
-          || each instanceof CertificateNotYetValidException
-          || reason == BasicReason.EXPIRED
-          || reason == BasicReason.NOT_YET_VALID) {
-        return EXPIRED;
-      } else if (reason == BasicReason.REVOKED) {
-        return REVOKED;
-      } else if (each instanceof CertPathBuilderException) {
-        return UNKNOWN_AUTHORITY;
-      }
+    if (refusal instanceof CertificateExpiredException
+        || refusal instanceof CertificateNotYetValidException) {
+      return EXPIRED;
     }
-    return REJECTED;
+    return refusal instanceof UnknownAuthorityException ? UNKNOWN_AUTHORITY : REJECTED;
   }
 }

@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,6 +58,20 @@ public record ContextRecipe(
   /** Returns a copy without ALPN. */
   public ContextRecipe sayingNothingOfProtocols() {
     return new ContextRecipe(calls, keys, trust, asks, versions, cipherSuites, List.of());
+  }
+
+  /** Returns the wanted library, or the JDK if only that can present the own certificate. */
+  public TlsLibrary usable(TlsLibrary wanted) {
+    if (wanted == TlsLibrary.JDK) {
+      return wanted;
+    }
+    String[] aliases = keys == null ? null : keys.getClientAliases("EC", null);
+    boolean able =
+        aliases == null
+            || Arrays.stream(aliases)
+                .map(keys::getCertificateChain)
+                .allMatch(chain -> TlsLibrary.canBoringSslPresent(chain[0]));
+    return able ? TlsLibrary.fastest() : TlsLibrary.JDK;
   }
 
   /** Creates the context with a library. */

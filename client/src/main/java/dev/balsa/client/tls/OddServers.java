@@ -1,51 +1,60 @@
 package dev.balsa.client.tls;
 
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Remembers servers that need the JDK's TLS, because they have no certificate with a signature
- * algorithm that BoringSSL accepts. Such a server aborts the handshake before it sends its
- * certificate. Thread-safe.
+ * Remembers servers whose certificate only one TLS library accepts. With the other one, the
+ * handshake ends before the trust manager sees the certificate, so after such a handshake the next
+ * connection changes the library. Thread-safe.
  */
 public final class OddServers {
 
-  /** The last connection to each server that has not presented a certificate yet. */
-  private final Map<String, SSLEngine> unanswered = new ConcurrentHashMap<>();
-
-  /** Servers whose certificate is known to need the JDK. */
-  private final Set<String> known = ConcurrentHashMap.newKeySet();
-
-  /** Whether to connect with the JDK. */
-  boolean has(String host, int port) {
-    String name = nameOf(host, port);
-    SSLEngine last = unanswered.get(name);
-    return known.contains(name) || (last != null && brokeOff(last));
-  }
-
   /**
-   * Whether the handshake started and was aborted. If the server does not listen, it does not even
-   * start.
+   * The library of the last connection to a server.
+   *
+   * @param pending that connection, until the server has presented its certificate; then null
    */
-  private static boolean brokeOff(SSLEngine call) {
-    return call.isOutboundDone() && call.getHandshakeSession() != null;
+  private record Attempt(TlsLibrary library, SSLEngine pending) {
+
+    /** Whether the handshake was aborted. If the server does not listen, it does not even start. */
+    private boolean brokeOff() {
+      return pending != null
+          && pending.isOutboundDone()
+          && (library == TlsLibrary.JDK
+              ? pending.isInboundDone()
+              : pending.getHandshakeSession() != null);
+    }
   }
 
-  void called(String host, int port, SSLEngine with) {
-    unanswered.put(nameOf(host, port), with);
+  private final Map<String, Attempt> last = new ConcurrentHashMap<>();
+
+  /** Returns the library for the next connection. */
+  TlsLibrary libraryFor(String host, int port, TlsLibrary usual) {
+    Attempt attempt = last.get(nameOf(host, port));
+    if (attempt == null) {
+      return usual;
+    } else if (!attempt.brokeOff()) {
+      return attempt.library();
+    }
+    return attempt.library() == TlsLibrary.JDK ? TlsLibrary.fastest() : TlsLibrary.JDK;
   }
 
-  /** Records the certificate that a server presented. */
-  void met(SSLEngine with, X509Certificate certificate) {
+  void called(String host, int port, TlsLibrary library, SSLEngine with) {
+    last.put(nameOf(host, port), new Attempt(library, with));
+  }
+
+  /** Records the chain that a server presented. */
+  void met(SSLEngine with, List<X509Certificate> chain) {
     String name = nameOf(with.getPeerHost(), with.getPeerPort());
-    unanswered.remove(name);
-    if (TlsLibrary.isOrdinary(certificate.getPublicKey())) {
-      known.remove(name);
+    List<TlsLibrary> able = TlsLibrary.accepting(chain);
+    if (able.size() == 1) {
+      last.put(name, new Attempt(able.get(0), null));
     } else {
-      known.add(name);
+      last.remove(name);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.client.tls;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -9,9 +10,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * Checks server certificates: a trusted authority must have issued them for the host name, and they
  * must pass an additional check.
- *
- * <p>The JDK rejects host names with an underscore, but Docker Compose creates such names ({@code
- * shop_etcd_1}). Like Go, this class compares them like any other name.
  */
 public final class OutgoingTrust extends Distrust {
 
@@ -46,32 +44,17 @@ public final class OutgoingTrust extends Distrust {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    odd.met(engine, chain[0]);
+    odd.met(engine, List.of(chain));
     X509ExtendedTrustManager trust = current.get();
     if (trust == null) {
       return;
     }
     try {
-      check(trust, chain, authType, engine);
+      trust.checkServerTrusted(chain, authType, engine);
+      further.check(chain[0]);
     } catch (CertificateException e) {
       throw CertificateAlerts.with(e);
     }
-  }
-
-  private void check(
-      X509ExtendedTrustManager trust, X509Certificate[] chain, String authType, SSLEngine engine)
-      throws CertificateException {
-    String host = engine.getPeerHost();
-    if (host != null && host.indexOf('_') >= 0) {
-      trust.checkServerTrusted(chain, authType);
-      if (engine.getSSLParameters().getEndpointIdentificationAlgorithm() != null
-          && !HostNames.matches(chain[0], host)) {
-        throw new CertificateException("No subject alternative DNS name matching " + host);
-      }
-    } else {
-      trust.checkServerTrusted(chain, authType, engine);
-    }
-    further.check(chain[0]);
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -26,6 +27,11 @@ public final class OwnKeys extends X509ExtendedKeyManager {
    */
   public OwnKeys(Supplier<KeyPairFiles> current) {
     this.current = current;
+  }
+
+  /** Returns the current chain. */
+  public List<X509Certificate> chain() {
+    return current.get().chain();
   }
 
   @Override

@@ -1,21 +1,28 @@
 package dev.balsa.client.tls;
 
+import dev.balsa.client.x509.ParsedCertificate;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 
 /**
- * The TLS implementations.
- *
- * <p>BoringSSL signs with every key, but accepts only RSA, P-256 and P-384 signatures from the
- * peer; that is not configurable. The JDK accepts all, but its handshakes cost three times as much.
+ * The TLS implementations. Each rejects some certificates before a trust manager sees them, and
+ * that is not configurable; the package documentation lists them. The JDK's handshakes cost three
+ * times as much.
  */
 public enum TlsLibrary {
   /** BoringSSL, which gRPC includes for common platforms. */
   BORING_SSL,
   JDK;
+
+  /** What to do about a certificate that no library accepts. */
+  public static final String REMEDY =
+      "issue it, and the certificate of its authority, with a subject such as CN=etcd";
 
   private static final int LARGEST_CURVE_BITS = 384;
 
@@ -27,10 +34,49 @@ public enum TlsLibrary {
   /**
    * Returns the library to try first if the peer presents a certificate.
    *
-   * @param examples certificates with the same kind of keys as the peer's
+   * @param examples authorities, or certificates like the peer's
    */
   public static TlsLibrary forSignaturesLike(Collection<X509Certificate> examples) {
-    return examples.stream().allMatch(one -> isOrdinary(one.getPublicKey())) ? fastest() : JDK;
+    if (examples.stream().anyMatch(TlsLibrary::hasEmptySubject)) {
+      return fastest();
+    }
+    boolean ordinary =
+        examples.stream()
+            .allMatch(
+                one ->
+                    isOrdinary(one.getPublicKey())
+                        && (one.getBasicConstraints() >= 0 || maySign(one)));
+    return ordinary ? fastest() : JDK;
+  }
+
+  /**
+   * Returns the library to try first, assuming that the peer's certificate was made like the own.
+   *
+   * @param own the own chain; empty for none
+   */
+  public static TlsLibrary forPeersLike(
+      List<X509Certificate> own, Collection<X509Certificate> authorities) {
+    List<TlsLibrary> able = own.isEmpty() ? List.of() : accepting(own);
+    if (able.size() == 1) {
+      return able.get(0);
+    }
+    List<X509Certificate> examples = new ArrayList<>(own);
+    examples.addAll(authorities);
+    return forSignaturesLike(examples);
+  }
+
+  /** Returns the available libraries that can receive this chain from a peer, the fastest first. */
+  public static List<TlsLibrary> accepting(List<X509Certificate> chain) {
+    List<TlsLibrary> able = new ArrayList<>();
+    X509Certificate leaf = chain.get(0);
+    if (fastest() == BORING_SSL
+        && has(leaf, parsed -> isOrdinary(parsed.publicKey()) && parsed.allowsDigitalSignature())) {
+      able.add(BORING_SSL);
+    }
+    if (chain.stream().allMatch(one -> has(one, ParsedCertificate::isReadableByJdk))) {
+      able.add(JDK);
+    }
+    return able;
   }
 
   /** Returns whether every library accepts signatures of such a key. */
@@ -38,5 +84,30 @@ public enum TlsLibrary {
     return key instanceof ECPublicKey ec
         ? ec.getParams().getCurve().getField().getFieldSize() <= LARGEST_CURVE_BITS
         : key.getAlgorithm().startsWith("RSA");
+  }
+
+  /** Returns whether BoringSSL can present a certificate as its own; the JDK always can. */
+  static boolean canBoringSslPresent(X509Certificate own) {
+    return !(own.getPublicKey() instanceof ECPublicKey) || maySign(own);
+  }
+
+  static boolean hasEmptySubject(X509Certificate certificate) {
+    return has(certificate, ParsedCertificate::hasEmptySubject);
+  }
+
+  private static boolean maySign(X509Certificate certificate) {
+    return has(certificate, ParsedCertificate::allowsDigitalSignature);
+  }
+
+  private interface Property {
+    boolean of(ParsedCertificate certificate) throws CertificateException;
+  }
+
+  private static boolean has(X509Certificate certificate, Property property) {
+    try {
+      return property.of(ParsedCertificate.of(certificate));
+    } catch (CertificateException e) {
+      return false; // this only chooses a library; the verification reports the defect
+    }
   }
 }

@@ -1,10 +1,16 @@
 /**
  * TLS for outgoing connections of clients and members, and the parts that both sides of a
- * connection share.
+ * connection share. Certificates are verified by Go's rules ({@link dev.balsa.client.x509}).
  *
- * <p>It uses BoringSSL if gRPC includes it for the platform, otherwise the JDK. BoringSSL signs
- * with every key, but accepts only RSA, P-256 and P-384 signatures from the peer. So the JDK is
- * used if the own certificate or an authority has another kind of key, and for servers that turn
- * out to have one ({@link dev.balsa.client.tls.OddServers}).
+ * <p>It uses BoringSSL if gRPC includes it for the platform, otherwise the JDK. Each of them
+ * rejects some certificates of peers by itself:
+ *
+ * <pre>
+ *   BoringSSL   P-521 and Ed25519 keys; a key usage without digitalSignature
+ *   JDK         an empty issuer; an empty subject, unless the alternative names are critical
+ * </pre>
+ *
+ * <p>So the first library is chosen by the own certificate and the authorities, and changed for
+ * servers that turn out to need the other one ({@link dev.balsa.client.tls.OddServers}).
  */
 package dev.balsa.client.tls;

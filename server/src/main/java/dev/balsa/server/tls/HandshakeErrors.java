@@ -1,7 +1,9 @@
 package dev.balsa.server.tls;
 
+import dev.balsa.client.tls.TlsLibrary;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,10 +31,21 @@ public final class HandshakeErrors {
           "decrypt error", "error decrypting message",
           "decode error", "error decoding message");
 
-  private static final String NOT_TRUSTED = "tls: failed to verify certificate: x509: ";
+  private static final String NOT_TRUSTED = "tls: failed to verify certificate: ";
 
-  private static final String BROKEN_OFF =
-      "tls: the client broke off the handshake; it may not trust the server's certificate";
+  private static final String RETRY = "; the next connection from this address uses ";
+  private static final String UNREADABLE =
+      "tls: Java's TLS cannot read a certificate with an empty subject or issuer"
+          + RETRY
+          + "BoringSSL if it is available. If that fails too, "
+          + TlsLibrary.REMEDY;
+
+  private static final String BAD_RECORD = "local error: tls: bad record MAC";
+  private static final String CLOSED = "tls: the connection was closed in the handshake";
+
+  /** Alerts with which a peer ends a connection without an error; the libraries' spellings. */
+  private static final Set<String> CLOSING =
+      Set.of("close notify", "user canceled", "user cancelled");
 
   /** Errors that this side found. */
   private static final Map<String, String> OWN =
@@ -42,18 +55,20 @@ public final class HandshakeErrors {
           Map.entry("Empty client certificate chain", "tls: client didn't provide a certificate"),
           Map.entry("UNSUPPORTED_PROTOCOL", "tls: client offered only unsupported versions"),
           Map.entry("NO_SHARED_CIPHER", "tls: no cipher suite supported by both client and server"),
-          // OpenSSL clients send their last alert in a form that servers cannot decrypt.
-          Map.entry("BAD_PACKET_LENGTH", BROKEN_OFF),
-          Map.entry("BAD_DECRYPT", BROKEN_OFF),
-          Map.entry("DECRYPTION_FAILED_OR_BAD_RECORD_MAC", BROKEN_OFF),
-          Map.entry("ClosedChannelException", "tls: the connection was closed in the handshake"),
+          Map.entry("BAD_PACKET_LENGTH", BAD_RECORD),
+          Map.entry("BAD_DECRYPT", BAD_RECORD),
+          Map.entry("DECRYPTION_FAILED_OR_BAD_RECORD_MAC", BAD_RECORD),
+          Map.entry("ClosedChannelException", CLOSED),
+          Map.entry("SSLEngine closed already", CLOSED),
           Map.entry("HTTP_REQUEST", NO_TLS),
           Map.entry("WRONG_VERSION_NUMBER", NO_TLS),
           Map.entry(
-              "unable to find valid certification path",
-              NOT_TRUSTED + "certificate signed by unknown authority"),
-          Map.entry("NotAfter: ", NOT_TRUSTED + "certificate has expired or is not yet valid"),
-          Map.entry("NotBefore: ", NOT_TRUSTED + "certificate has expired or is not yet valid"));
+              "KEY_USAGE_BIT_INCORRECT",
+              "tls: BoringSSL rejects a certificate whose keyUsage lacks digitalSignature"
+                  + RETRY
+                  + "Java's TLS, which accepts it"),
+          Map.entry("Empty issuer DN", UNREADABLE),
+          Map.entry("subject field is empty", UNREADABLE));
 
   private HandshakeErrors() {}
 
@@ -66,12 +81,29 @@ public final class HandshakeErrors {
     return textOf(String.valueOf(root.getMessage() == null ? root : root.getMessage()));
   }
 
+  /** etcd's message for an alert that the peer has sent. */
+  static String textOfAlert(String alert) {
+    String name = alert.toLowerCase(Locale.ROOT).replace('_', ' ');
+    return CLOSING.contains(name)
+        ? CLOSED
+        : "remote error: tls: " + ALERT_TEXTS.getOrDefault(name, name);
+  }
+
+  /** Whether a message of this class only says that the peer went away. */
+  static boolean isClosedByPeer(String text) {
+    return text.equals(CLOSED)
+        || (!text.startsWith("tls: ")
+            && (text.contains("Connection reset") || text.contains("Broken pipe")));
+  }
+
   /** etcd's message for an error text; unknown texts are returned unchanged. */
   static String textOf(String words) {
+    if (words.startsWith("x509: ")) {
+      return NOT_TRUSTED + words;
+    }
     Matcher alert = ALERT.matcher(words);
     if (alert.find()) {
-      String name = alert.group(1).toLowerCase(Locale.ROOT).replace('_', ' ');
-      return "remote error: tls: " + ALERT_TEXTS.getOrDefault(name, name);
+      return textOfAlert(alert.group(1));
     }
     // A text contains at most one of them.
     return OWN.entrySet().stream()

@@ -1,5 +1,6 @@
 package dev.balsa.server.tls;
 
+import dev.balsa.server.logging.Log;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -26,6 +27,8 @@ import javax.net.ssl.SSLSession;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel closes, which is handled
 public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
+  private static final Log LOG = Log.of(HandshakeHandler.class);
+
   private final TlsServer tls;
   private final Executor background;
   private final Secured secured;
@@ -33,6 +36,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   /** Data received after the handshake while the caller's origin is checked: at most one read. */
   private final Queue<Object> early = new ArrayDeque<>();
 
+  private final PlaintextAlerts alerts = new PlaintextAlerts();
   private final boolean http2;
   private Object event;
   private boolean over;
@@ -55,6 +59,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext ctx) {
     SocketAddress from = ctx.channel().remoteAddress();
     ctx.pipeline()
+        .addBefore(ctx.name(), null, alerts)
         .addBefore(ctx.name(), null, tls.newHandler(ctx.alloc(), background, from, http2));
   }
 
@@ -71,10 +76,11 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
   private void handshakeEnded(ChannelHandlerContext ctx, SslHandshakeCompletionEvent end) {
     if (!end.isSuccess()) {
-      tls.failed(ctx.channel().remoteAddress(), rootOf(end.cause()));
+      tls.failed(ctx.channel().remoteAddress(), end.cause());
       refuse(ctx, end.cause());
       return;
     }
+    ctx.pipeline().remove(alerts);
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
     X509Certificate caller = certificateOf(session);
     tls.met(ctx.channel().remoteAddress(), caller);
@@ -127,17 +133,17 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   private void refuse(ChannelHandlerContext ctx, Throwable cause) {
     if (!over) {
       over = true;
-      tls.rejected().log(ctx, HandshakeErrors.textOf(cause));
+      String alert = alerts.first();
+      String reason =
+          alert == null ? HandshakeErrors.textOf(cause) : HandshakeErrors.textOfAlert(alert);
+      if (HandshakeErrors.isClosedByPeer(reason)) {
+        // Peers that restart and TCP health checks do this; as in etcd, it is no warning.
+        LOG.debug(reason, "remote-addr", ctx.channel().remoteAddress());
+      } else {
+        tls.rejected().log(ctx, reason);
+      }
     }
     ctx.close();
-  }
-
-  private static String rootOf(Throwable cause) {
-    Throwable root = cause;
-    while (root.getCause() != null && root.getCause() != root) {
-      root = root.getCause();
-    }
-    return String.valueOf(root.getMessage() == null ? root : root.getMessage());
   }
 
   @Override

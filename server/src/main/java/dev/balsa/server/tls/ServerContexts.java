@@ -8,6 +8,7 @@ import dev.balsa.client.tls.Distrust;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.client.tls.TlsLibrary;
+import dev.balsa.client.x509.ParsedCertificate;
 import dev.balsa.server.logging.Log;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -48,10 +49,11 @@ final class ServerContexts {
         plan.asksForCertificates()
             ? CallerChecks.read(plan)
             : new Distrust("no certificate was requested");
-    this.usual =
+    TlsLibrary first =
         plan.asksForCertificates()
-            ? TlsLibrary.forSignaturesLike(TlsClient.examples(self.chain(), plan.authorities()))
+            ? TlsClient.firstLibrary(self.chain(), plan.authorities())
             : TlsLibrary.fastest();
+    this.usual = recipe(true).usable(first);
   }
 
   /**
@@ -64,8 +66,9 @@ final class ServerContexts {
     ServerContexts contexts =
         new ServerContexts(
             plan, KeyPairFiles.read(plan.server().certificate(), plan.server().key()));
-    contexts.get(false, true); // reports unusable files before the first connection
+    contexts.get(null, true); // reports unusable files before the first connection
     contexts.warnIfNotValid();
+    contexts.warnIfUnreadable();
     return contexts;
   }
 
@@ -88,14 +91,26 @@ final class ServerContexts {
     }
   }
 
+  /** Go clients accept such a certificate, so it does not stop the server. */
+  private void warnIfUnreadable() {
+    if (TlsLibrary.accepting(self.chain()).isEmpty()) {
+      LOG.warn(
+          "Java clients and balsactl cannot accept the certificate; " + TlsLibrary.REMEDY,
+          "endpoint",
+          plan.endpoint(),
+          "file",
+          plan.server().certificate());
+    }
+  }
+
   /**
    * Returns the context for a connection.
    *
-   * @param odd whether the client needs the JDK's TLS
+   * @param needed the library that the client needs; null if that is not known
    * @param http2 whether HTTP/2 is offered, in addition to HTTP/1.1
    */
-  synchronized SslContext get(boolean odd, boolean http2) throws IOException {
-    Kind kind = new Kind(odd ? TlsLibrary.JDK : usual, http2);
+  synchronized SslContext get(TlsLibrary needed, boolean http2) throws IOException {
+    Kind kind = new Kind(needed == null ? usual : recipe(http2).usable(needed), http2);
     SslContext context = made.get(kind);
     if (context == null) {
       context = recipe(http2).with(kind.library());
@@ -149,11 +164,10 @@ final class ServerContexts {
         throw CertificateAlerts.with(e);
       }
       for (X509Certificate certificate : chain) {
-        if (revoked.contains(certificate.getSerialNumber())) {
+        BigInteger serial = ParsedCertificate.of(certificate).serial();
+        if (revoked.contains(serial)) {
           throw CertificateAlerts.revoked(
-              "transport: certificate serial "
-                  + certificate.getSerialNumber().toString(16)
-                  + " revoked");
+              "transport: certificate serial " + serial.toString(16) + " revoked");
         }
       }
     }

@@ -14,7 +14,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -58,7 +57,7 @@ public final class TlsClient {
             new OutgoingTrust(() -> trust, AllowedCertificateNames.ANY::check, odd),
             ContextRecipe.ALL_VERSIONS,
             List.of()),
-        TlsLibrary.forSignaturesLike(examples(own == null ? List.of() : own.chain(), authorities)),
+        firstLibrary(own == null ? List.of() : own.chain(), authorities),
         odd);
   }
 
@@ -71,11 +70,12 @@ public final class TlsClient {
   public static TlsClient open(TlsPlan plan) throws IOException {
     String what = "calls to " + plan.endpoint() + "s";
     TlsPlan.KeyFiles files = plan.outgoing();
+    if (!plan.server().equals(files)) {
+      readForPeers(plan.server());
+    }
     ReloadingValue<KeyPairFiles> keys =
         ReloadingValue.of(
-            what,
-            Arrays.asList(files.certificate(), files.key()),
-            () -> KeyPairFiles.read(files.certificate(), files.key()));
+            what, Arrays.asList(files.certificate(), files.key()), () -> readForPeers(files));
     ReloadingValue<X509ExtendedTrustManager> trust =
         ReloadingValue.of(
             what,
@@ -88,7 +88,7 @@ public final class TlsClient {
             new OutgoingTrust(trust::current, AllowedCertificateNames.of(plan)::check, odd),
             plan.protocols(),
             plan.cipherSuites()),
-        TlsLibrary.forSignaturesLike(examples(keys.current().chain(), plan.authorities())),
+        firstLibrary(keys.current().chain(), plan.authorities()),
         odd);
   }
 
@@ -104,17 +104,24 @@ public final class TlsClient {
         List.of(ApplicationProtocolNames.HTTP_2));
   }
 
-  /**
-   * Certificates from which the key types of other members are guessed: this member's own, and
-   * those of the authorities.
-   */
-  static List<X509Certificate> examples(List<X509Certificate> own, Path authorities)
-      throws IOException {
-    List<X509Certificate> examples = new ArrayList<>(own);
-    if (authorities != null) {
-      examples.addAll(new PemFile(authorities).certificates());
+  /** Reads a certificate, and refuses it if no other member could accept it. */
+  private static KeyPairFiles readForPeers(TlsPlan.KeyFiles files) throws IOException {
+    KeyPairFiles read = KeyPairFiles.read(files.certificate(), files.key());
+    if (TlsLibrary.accepting(read.chain()).isEmpty()) {
+      throw new IOException(
+          "other members cannot accept the certificate in "
+              + files.certificate()
+              + ": only BoringSSL reads an empty subject or issuer, and it is unavailable or"
+              + " rejects the key or its usage; "
+              + TlsLibrary.REMEDY);
     }
-    return examples;
+    return read;
+  }
+
+  /** Guesses from this member's chain and the authorities which library its peers need. */
+  static TlsLibrary firstLibrary(List<X509Certificate> own, Path authorities) throws IOException {
+    return TlsLibrary.forPeersLike(
+        own, authorities == null ? List.of() : new PemFile(authorities).certificates());
   }
 
   /** The context for HTTP/1.1 connections, without ALPN. */

@@ -19,7 +19,7 @@ public final class TlsServer {
 
   private final TlsPlan plan;
   private final ReloadingValue<ServerContexts> contexts;
-  private final JdkTlsFallbackClients oddCallers = new JdkTlsFallbackClients();
+  private final ClientLibraries libraries = new ClientLibraries();
   private final RejectedConnections rejected;
 
   private TlsServer(TlsPlan plan, ReloadingValue<ServerContexts> contexts) {
@@ -67,7 +67,7 @@ public final class TlsServer {
       ByteBufAllocator allocator, Executor tasks, SocketAddress from, boolean http2) {
     try {
       SslHandler handler =
-          contexts.current().get(oddCallers.has(from), http2).newHandler(allocator, tasks);
+          contexts.current().get(libraries.neededBy(from), http2).newHandler(allocator, tasks);
       handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
       return handler;
     } catch (IOException e) {
@@ -82,14 +82,14 @@ public final class TlsServer {
    */
   void met(SocketAddress from, X509Certificate caller) {
     if (caller != null) {
-      oddCallers.met(from, caller);
+      libraries.met(from, caller);
     }
   }
 
   /** Records a failed handshake, for the same purpose. */
-  void failed(SocketAddress from, String why) {
+  void failed(SocketAddress from, Throwable failure) {
     if (plan.asksForCertificates()) {
-      oddCallers.failed(from, why);
+      libraries.failed(from, failure);
     }
   }
 }

@@ -28,10 +28,10 @@
  *
  * <p>Sessions are not resumed: there is one handshake for each connection, and every connection is
  * checked. {@link dev.balsa.client.tls} describes which TLS library is used; clients that turn out
- * to need the JDK's are remembered by their address ({@link
- * dev.balsa.server.tls.JdkTlsFallbackClients}): their first connection fails, their second
- * succeeds. This package also creates certificates, for {@code --auto-tls}, with BouncyCastle,
- * which an application that embeds the server has to add as a dependency for that ({@link
+ * to need the other one are remembered by their address ({@link
+ * dev.balsa.server.tls.ClientLibraries}): their first connection fails, their second succeeds. This
+ * package also creates certificates, for {@code --auto-tls}, with BouncyCastle, which an
+ * application that embeds the server has to add as a dependency for that ({@link
  * dev.balsa.server.tls.SelfSigned}).
  */
 package dev.balsa.server.tls;

@@ -24,8 +24,9 @@ class HandshakeErrorsTest {
           Received fatal alert: handshake_failure | remote error: tls: handshake failure
           UNSUPPORTED_PROTOCOL                    | tls: client offered only unsupported versions
           PEER_DID_NOT_RETURN_A_CERTIFICATE       | tls: client didn't provide a certificate
-          BAD_PACKET_LENGTH | "tls: the client broke off the handshake; it may not trust the server's certificate"
-          NotAfter: Mon Dec 21 12:00:00 UTC 2026  | tls: failed to verify certificate: x509: certificate has expired or is not yet valid
+          BAD_PACKET_LENGTH                       | local error: tls: bad record MAC
+          TLSV1_ALERT_USER_CANCELLED              | tls: the connection was closed in the handshake
+          x509: unhandled critical extension      | tls: failed to verify certificate: x509: unhandled critical extension
           io.netty.channel.StacklessClosedChannelException | tls: the connection was closed in the handshake
           Connection reset by peer                | Connection reset by peer
           """)

@@ -81,7 +81,7 @@ final class TlsGreeter implements AutoCloseable {
     public void handlerAdded(ChannelHandlerContext ctx) {
       String name = caller == null ? STRANGER : CertificateSubject.commonName(caller);
       ByteBuf words = ctx.alloc().buffer();
-      ByteBufUtil.writeUtf8(words, name);
+      ByteBufUtil.writeUtf8(words, name.isEmpty() ? "no common name" : name);
       ctx.writeAndFlush(words).addListener(written -> ctx.close());
     }
   }
@@ -90,15 +90,21 @@ final class TlsGreeter implements AutoCloseable {
    * Connects with this member's own TLS client. Returns what it receives; empty if it was rejected.
    */
   String greets(SslContext caller) throws IOException {
-    return greets(caller, failure -> "");
+    return greets(caller, "127.0.0.1");
+  }
+
+  /** The same for a caller that knows the server under this host name. */
+  String greets(SslContext caller, String host) throws IOException {
+    return greets(caller, host, failure -> "");
   }
 
   /** The same, but returns the logged reason if it was rejected. */
   String answers(SslContext caller) throws IOException {
-    return greets(caller, HandshakeErrors::textOf);
+    return greets(caller, "127.0.0.1", HandshakeErrors::textOf);
   }
 
-  private String greets(SslContext caller, Function<Throwable, String> failed) throws IOException {
+  private String greets(SslContext caller, String host, Function<Throwable, String> failed)
+      throws IOException {
     CompletableFuture<String> heard = new CompletableFuture<>();
     new Bootstrap()
         .group(loops)
@@ -109,7 +115,7 @@ final class TlsGreeter implements AutoCloseable {
               protected void initChannel(Channel channel) {
                 channel
                     .pipeline()
-                    .addLast(caller.newHandler(channel.alloc(), "127.0.0.1", port()))
+                    .addLast(caller.newHandler(channel.alloc(), host, port()))
                     .addLast(new Ear(heard, failed));
               }
             })
@@ -154,6 +160,7 @@ final class TlsGreeter implements AutoCloseable {
   String greets(SSLContext caller) throws IOException {
     try (SSLSocket socket =
         (SSLSocket) caller.getSocketFactory().createSocket("127.0.0.1", port())) {
+      socket.setTcpNoDelay(true);
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (javax.net.ssl.SSLException | java.net.SocketException e) {
       return "";

@@ -156,10 +156,8 @@ final class ConnectionFlags {
     if ((certificate == null) != (key == null)) {
       throw new UserError(UserError.BAD_ARGS, "--cert and --key belong together");
     }
-    if (unverified) {
-      return Tls.of(sslContext());
-    }
-    Tls tls = authorities == null ? Tls.system() : Tls.trusting(authorities);
+    Tls verifying = authorities == null ? Tls.system() : Tls.trusting(authorities);
+    Tls tls = unverified ? Tls.insecureSkipVerify() : verifying;
     return certificate == null ? tls : tls.identity(certificate, key);
   }
 

@@ -1,0 +1,15 @@
+/**
+ * Parses and verifies X.509 certificates by the rules of Go's {@code crypto/x509}, so that a
+ * certificate works with Balsa if and only if it works with etcd.
+ *
+ * <p>The JDK's validator cannot be configured to do that. It rejects certificates that Go accepts
+ * (key usage without {@code digitalSignature}, empty names, {@code anyExtendedKeyUsage}), and
+ * accepts some that Go rejects: it ignores the validity, basic constraints and path length of a
+ * trusted certificate, and the extended key usage of authorities. Only the rules are here; the JDK
+ * verifies the signatures.
+ *
+ * <p>{@link dev.balsa.client.x509.ParsedCertificate} reads a certificate, and {@link
+ * dev.balsa.client.x509.ChainVerifier} finds a path to a trusted one. Error messages begin like
+ * Go's. This package is not part of the API.
+ */
+package dev.balsa.client.x509;
