@@ -98,15 +98,15 @@ final class MigrateCommand implements Callable<Integer> {
   private static Source read(Path dataDir, Path walDir) throws IOException {
     Path db = dataDir.resolve("member").resolve("snap").resolve("db");
     boolean balsas = Files.exists(dataDir.resolve(DataDirectories.MEMBER).resolve("store"));
+    if (EtcdStub.isInstalled(new FileDisk(), dataDir.resolve(DataDirectories.MEMBER))) {
+      throw new UtlException(
+          dataDir + " was an etcd's and is Balsa's now: start Balsa on it, or convert-to-etcd");
+    }
     if (!Files.exists(db)) {
       throw new UtlException(
           balsas
               ? dataDir + " is a data directory of Balsa already: start Balsa on it"
               : dataDir + " is no data directory of an etcd: it has no member/snap/db");
-    }
-    if (EtcdStub.isInstalled(new FileDisk(), dataDir.resolve(DataDirectories.MEMBER))) {
-      throw new UtlException(
-          dataDir + " was an etcd's and is Balsa's now: start Balsa on it, or convert-to-etcd");
     }
     StoppedMemberDirectories member = StoppedMemberDirectories.in(dataDir, walDir).withLog();
     DirectoryLock lock = member.lockToRead();
