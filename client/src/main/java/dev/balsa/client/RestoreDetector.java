@@ -105,7 +105,7 @@ final class RestoreDetector {
   /**
    * Checks whether a server that has answered on a new stream continues the history that the client
    * knows. If it does not, a new epoch has begun when the result completes. The result is complete
-   * at once unless there is a doubt, and fails if the server could not resolve the doubt for now.
+   * at once unless there is a doubt, and fails if the server could not resolve the doubt in time.
    *
    * @param before the position when the stream was opened
    * @param readable a key to read if the client has not read any yet
