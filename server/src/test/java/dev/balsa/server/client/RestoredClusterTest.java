@@ -18,11 +18,20 @@ import dev.balsa.client.Watch;
 import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -171,13 +180,46 @@ class RestoredClusterTest {
   @Test
   void aClientLogsInAgainAlthoughItsTokenIsFromTheLostPartOfTheLog() {
     EmbeddedBalsa original = secured(fromBackup(), 20);
-    BalsaClient client = closeLater(clientOf(original.member(0)).user("root", "secret").build());
-    Recorder seen = Recorder.of(client, Watch.prefix("config/"));
+    List<Status.Code> results = new CopyOnWriteArrayList<>();
+    BalsaClient client =
+        closeLater(
+            clientOf(original.member(0))
+                .user("root", "secret")
+                .interceptors(recording(results))
+                .build());
+    client.kv().get("config/limit").await();
 
     switchTo(secured(fromBackup(), 0).member(0));
 
-    assertInstanceOf(ClusterRestoredException.class, seen.awaitEnd());
     assertEquals("saved", client.kv().get("config/limit").await().orElseThrow().valueText());
+    // A server waits for the index in an old token before it rejects it; etcd does so for ever.
+    assertFalse(results.contains(Status.Code.UNAUTHENTICATED), results::toString);
+  }
+
+  private static ClientInterceptor recording(List<Status.Code> results) {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, A> ClientCall<Q, A> interceptCall(
+          MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        ClientStreamTracer tracer =
+            new ClientStreamTracer() {
+              @Override
+              public void streamClosed(Status status) {
+                results.add(status.getCode());
+              }
+            };
+        return next.newCall(
+            method,
+            options.withStreamTracerFactory(
+                new ClientStreamTracer.Factory() {
+                  @Override
+                  public ClientStreamTracer newClientStreamTracer(
+                      ClientStreamTracer.StreamInfo info, Metadata headers) {
+                    return tracer;
+                  }
+                }));
+      }
+    };
   }
 
   private static EmbeddedBalsa secured(EmbeddedBalsa balsa, int writes) {

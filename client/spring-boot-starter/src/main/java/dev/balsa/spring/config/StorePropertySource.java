@@ -37,6 +37,9 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
   private long backoffMillis = FIRST_BACKOFF_MILLIS;
   private boolean closed;
 
+  /** After a restore, the same revision may have other content. Guarded by telling. */
+  private long restoresSeen;
+
   /**
    * Takes ownership of the client and the cache, and closes both.
    *
@@ -151,7 +154,9 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
   private void refresh(KeyRangeCache from) {
     synchronized (telling) {
       long revision = from.revision();
-      if (revision != current.revision()) {
+      long restores = source.restoresDetected();
+      if (revision != current.revision() || restores != restoresSeen) {
+        restoresSeen = restores;
         current = current.next(prefix, revision, from.snapshot());
         tell();
       }
