@@ -82,9 +82,6 @@ final class PeerPortOpener implements AutoCloseable {
           self.etcdMode().release(),
           "says-to-run",
           self.version());
-      LOG.warn(
-          "the move from etcd is unfinished: times of changes are unknown, and observers count as"
-              + " learners; when every member runs Balsa, run balsactl finish-move");
       usesEtcdProtocol = true;
       etcd.join(self, joined);
       return new SwitchingLink(

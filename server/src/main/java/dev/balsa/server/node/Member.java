@@ -21,6 +21,7 @@ import dev.balsa.server.auth.TokenProvider;
 import dev.balsa.server.env.AgentHandle;
 import dev.balsa.server.env.Environment;
 import dev.balsa.server.errors.EtcdError;
+import dev.balsa.server.logging.Log;
 import dev.balsa.server.metrics.Metrics;
 import dev.balsa.server.times.EntryClock;
 import dev.balsa.server.times.RevisionTimeRecorder;
@@ -56,6 +57,8 @@ public final class Member implements AutoCloseable {
    * for election first: etcd draws its timeout from one to two.
    */
   private static final int PATIENCE = 2;
+
+  private static final Log LOG = Log.of(Member.class);
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -272,7 +275,7 @@ public final class Member implements AutoCloseable {
                 version,
                 cluster,
                 replica,
-                () -> ready.complete(null)),
+                () -> becomeReady(etcdMode.isOn() && !config.membership().observer())),
             new Snapshots(
                 core,
                 log,
@@ -297,6 +300,16 @@ public final class Member implements AutoCloseable {
         new MemberAgents(
                 environment, peers, nodeAgent, nodeWaker, walAgent, walWaker, apply, applyWaker)
             .start();
+  }
+
+  /** The reminder waits until now, because the log that was replayed may have finished the move. */
+  private void becomeReady(boolean remindsOfMove) {
+    if (remindsOfMove && !ready.isDone()) {
+      LOG.warn(
+          "the move from etcd is unfinished: times of changes are unknown, and observers count as"
+              + " learners; when every member runs Balsa, run balsactl finish-move");
+    }
+    ready.complete(null);
   }
 
   /** Makes snapshots for members that lag: in a cluster with etcd members, in etcd's format. */

@@ -8,6 +8,8 @@ import dev.balsa.programs.Etcdctl;
 import dev.balsa.programs.OnPath;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.errors.EtcdError;
+import dev.balsa.server.node.LeaseReply;
 import dev.balsa.server.node.Replica;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,7 +75,7 @@ class FinishMoveTest extends OwnDirectory {
       assertSays("denied", cluster.refused("a", "finish-move", "--yes", "--user=ann:secret"));
       assertSays("closes the member-by-member way back", cluster.refused("a", "finish-move"));
       String before = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-      assertSays("is finished", cluster.ok("b", "finish-move", "--yes"));
+      finishWhileRenewingALease(cluster);
       assertSays("Nothing to finish", cluster.ok("c", "finish-move"));
       assertEquals("", cluster.run("c", "endpoint", "status").err());
       assertSays("times are known from", cluster.refused("a", "undo", "key", "--to", before, "-y"));
@@ -98,6 +102,52 @@ class FinishMoveTest extends OwnDirectory {
         cluster.ok("a", "get", "key"); // until the cluster version has risen
       }
     }
+  }
+
+  /** Followers pass renewals on to the leader, which does not switch at the same moment. */
+  private static void finishWhileRenewingALease(MovedCluster cluster) {
+    long lease =
+        Long.parseUnsignedLong(cluster.ok("a", "lease", "grant", "600").split(" ", -1)[1], 16);
+    long term = cluster.balsa("a").replica().status().term();
+    CompletableFuture<String> finish =
+        CompletableFuture.supplyAsync(() -> cluster.ok("b", "finish-move", "--yes"));
+    List<Replica> replicas =
+        Stream.of("a", "b", "c").map(name -> cluster.balsa(name).replica()).toList();
+    boolean switched = false;
+    while (!switched && !finish.isCompletedExceptionally()) {
+      switched = true;
+      for (Replica replica : replicas) {
+        EtcdError error = renew(replica, lease);
+        // A busy machine may cause an election, during which renewals do fail.
+        assertTrue(
+            error == null || replica.status().leaderId() == 0 || replica.status().term() > term,
+            () -> "" + error);
+        CompletableFuture<Object> status = new CompletableFuture<>();
+        // Only Balsa's protocol has this query.
+        replica.statusOf(
+            replicas.get(replica == replicas.get(0) ? 1 : 0).memberId(), status::complete);
+        switched &= status.join() != null;
+      }
+    }
+    assertSays("is finished", finish.join());
+  }
+
+  private static EtcdError renew(Replica replica, long lease) {
+    CompletableFuture<EtcdError> outcome = new CompletableFuture<>();
+    replica.keepAlive(
+        lease,
+        new LeaseReply() {
+          @Override
+          public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
+            outcome.complete(ttl > 0 ? null : EtcdError.LEASE_NOT_FOUND);
+          }
+
+          @Override
+          public void failed(EtcdError error) {
+            outcome.complete(error);
+          }
+        });
+    return outcome.join();
   }
 
   private static Optional<Instant> timeOfNewest(MovedCluster cluster, String member) {

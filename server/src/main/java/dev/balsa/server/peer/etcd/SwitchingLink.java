@@ -4,9 +4,11 @@ import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.server.env.Agent;
 import dev.balsa.server.env.AgentHandle;
+import dev.balsa.server.errors.EtcdError;
 import dev.balsa.server.logging.Log;
 import dev.balsa.server.node.CommandReply;
 import dev.balsa.server.node.EtcdSnapshot;
+import dev.balsa.server.node.LeaseReply;
 import dev.balsa.server.node.PeerHost;
 import dev.balsa.server.node.PeerLink;
 import dev.balsa.server.node.PeerQueryService;
@@ -28,6 +30,9 @@ public final class SwitchingLink implements PeerLink {
 
   /** The election timeouts for which the old streams stay open after the switch. */
   private static final int OVERLAP_ELECTIONS = 10;
+
+  private static final int LEASE_ATTEMPTS = 30;
+  private static final long LEASE_RETRY_MILLIS = 100;
 
   private static final Log LOG = Log.of(SwitchingLink.class);
 
@@ -53,6 +58,7 @@ public final class SwitchingLink implements PeerLink {
   private volatile boolean prepared;
 
   private volatile boolean switched;
+  private volatile boolean etcdClosed;
 
   // Node agent only.
   private Members members = Members.NONE;
@@ -73,7 +79,7 @@ public final class SwitchingLink implements PeerLink {
 
   @Override
   public void tick() {
-    if (!preparing && (host.cluster().moveFinished() || etcd.isUpgradeRequired())) {
+    if (!preparing && isFinished()) {
       prepare();
     }
     if (prepared && !switched) {
@@ -87,7 +93,7 @@ public final class SwitchingLink implements PeerLink {
     if (overlapTicksLeft > 0) {
       etcd.tick();
       if (switched && --overlapTicksLeft == 0) {
-        etcd.close();
+        closeEtcd();
       }
     }
   }
@@ -195,8 +201,48 @@ public final class SwitchingLink implements PeerLink {
   }
 
   @Override
-  public void close() {
+  public void keepAlive(long leaderId, long leaseId, LeaseReply reply) {
+    askLeader(next -> current().keepAlive(leaderId, leaseId, next), reply, LEASE_ATTEMPTS);
+  }
+
+  @Override
+  public void timeToLive(long leaderId, long leaseId, boolean withKeys, LeaseReply reply) {
+    askLeader(
+        next -> current().timeToLive(leaderId, leaseId, withKeys, next), reply, LEASE_ATTEMPTS);
+  }
+
+  /** Repeats a lease request while this member and the leader may be using different protocols. */
+  private void askLeader(Consumer<LeaseReply> request, LeaseReply reply, int attempts) {
+    request.accept(
+        new LeaseReply() {
+          @Override
+          public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
+            reply.lease(revision, ttl, granted, keys);
+          }
+
+          @Override
+          public void failed(EtcdError error) {
+            if (error == EtcdError.NO_LEADER && attempts > 1 && !etcdClosed && isFinished()) {
+              etcd.later(() -> askLeader(request, reply, attempts - 1), LEASE_RETRY_MILLIS);
+            } else {
+              reply.failed(error);
+            }
+          }
+        });
+  }
+
+  private boolean isFinished() {
+    return host.cluster().moveFinished() || etcd.isUpgradeRequired();
+  }
+
+  private void closeEtcd() {
+    etcdClosed = true;
     etcd.close();
+  }
+
+  @Override
+  public void close() {
+    closeEtcd();
     balsa.close();
   }
 }
