@@ -75,12 +75,12 @@ final class EncryptedData extends InjectionPoints {
     return EncryptedBackend.open(() -> stored, records);
   }
 
-  /** The keys of a member, for simulated disks, which contain nothing but its log. */
+  /** The keys of a member, for the data directory of a simulated disk. */
   private record KeysForAllFiles(FileKeys keys) implements FileKeys {
 
     @Override
     public boolean covers(Path file) {
-      return true;
+      return file.startsWith("/data");
     }
 
     @Override

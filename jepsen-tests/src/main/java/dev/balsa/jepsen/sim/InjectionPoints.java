@@ -4,8 +4,8 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.raft.Message;
+import dev.balsa.server.audit.AuditFilter;
 import dev.balsa.server.env.Clock;
-import dev.balsa.server.node.Replica;
 import dev.balsa.wal.disk.Disk;
 import java.util.List;
 
@@ -65,8 +65,13 @@ class InjectionPoints {
     // unchanged
   }
 
-  MemberServices counter(Replica replica, Clock clock) {
-    return new MemberServices(replica, clock);
+  MemberServices counter(Machine machine, Clock clock) {
+    return new MemberServices(machine, clock);
+  }
+
+  /** The requests that the audit log records. */
+  AuditFilter auditFilter() {
+    return AuditFilter.WRITES;
   }
 
   /** The messages that a watching client receives instead of this one, in order. */

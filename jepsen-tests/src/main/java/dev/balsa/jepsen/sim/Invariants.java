@@ -49,7 +49,9 @@ final class Invariants {
   }
 
   void sent(Machine sender, Message message) {
-    messages.sent(sender.id(), message);
+    if (!world.hasTwoHistories()) {
+      messages.sent(sender.id(), message);
+    }
   }
 
   /** Checks a member after an event. */

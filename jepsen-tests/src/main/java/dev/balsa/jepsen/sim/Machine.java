@@ -3,12 +3,13 @@ package dev.balsa.jepsen.sim;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.apply.MemberInfo;
-import dev.balsa.server.auth.AuthConfig;
 import dev.balsa.server.metrics.Metrics;
+import dev.balsa.server.node.HistoryMismatchException;
 import dev.balsa.server.node.Member;
 import dev.balsa.server.node.MemberConfig;
 import dev.balsa.server.node.MemberIds;
 import dev.balsa.server.node.MemberRemovedException;
+import dev.balsa.server.node.NodeConfig;
 import dev.balsa.server.node.Replica;
 import dev.balsa.server.upkeep.Upkeep;
 import dev.balsa.wal.disk.Disk;
@@ -39,7 +40,7 @@ final class Machine {
   final SimWorld world;
   final int place;
   private final MemberInfo self;
-  private final SimulatedDisk disk;
+  private SimulatedDisk disk;
   final SimClock clock;
   private final SimRandom lives;
   private final MemberConfig.Membership membership;
@@ -47,6 +48,8 @@ final class Machine {
   /** Actions that became due while the process was paused, in order. */
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
 
+  private NodeConfig node;
+  private List<MemberInfo> firstMembers;
   private SimStoreLocation home;
   private State state = State.DOWN;
   private int life;
@@ -70,6 +73,8 @@ final class Machine {
       SimWorld world, int place, MemberInfo self, MemberConfig.Membership membership, long seed) {
     this.membership = membership.observing(MemberIds.isObserver(self.id()));
     this.world = world;
+    this.node = world.settings.node;
+    this.firstMembers = world.firstMembers;
     this.place = place;
     this.self = self;
     this.disk = new SimulatedDisk(SimRandom.of(seed, "disk"));
@@ -80,6 +85,10 @@ final class Machine {
 
   SimTrace trace() {
     return world.trace;
+  }
+
+  String name() {
+    return self.name();
   }
 
   long id() {
@@ -209,6 +218,10 @@ final class Machine {
       losePower(crash.getMessage());
       return;
     }
+    if (disk.crashed()) { // the agents of backups survive every exception
+      losePower("during a backup");
+      return;
+    }
     if (member != null && member.failure().isDone()) {
       endedByItself(member.failure().join());
     }
@@ -230,6 +243,12 @@ final class Machine {
     if (cause instanceof MemberRemovedException && world.operator.isRetiring(this)) {
       note("stops because it was removed");
       losePower("removed");
+      return;
+    }
+    if (world.hasTwoHistories() && cause instanceof HistoryMismatchException) {
+      note("stops: " + cause.getMessage());
+      gone();
+      disk.kill();
       return;
     }
     if (!isOfTheDisk(cause)) {
@@ -282,9 +301,17 @@ final class Machine {
       world.injectionPoints.beforeBoot(this);
       member =
           Member.start(
-              config(), environment, home, new Metrics(), world.network.port(place), Upkeep::tasks);
+              config(WAL),
+              environment,
+              home,
+              new Metrics(),
+              world.network.port(place),
+              Upkeep::tasks);
       store = member.store();
-      counter = world.injectionPoints.counter(member.replica(), environment.clock());
+      counter = world.injectionPoints.counter(this, environment.clock());
+      if (world.settings.has(SimFeature.BACKUPS)) {
+        SimBackups.start(environment, member.replica());
+      }
     } catch (SimulatedCrash crash) {
       losePower(crash.getMessage());
     } catch (IOException | MvccException refusal) {
@@ -314,19 +341,45 @@ final class Machine {
     bootLater();
   }
 
-  private MemberConfig config() {
+  /** Changes the flags for the next start; other first members make the machine a cluster alone. */
+  void changeFlags(NodeConfig limits, boolean otherFirstMembers) {
+    node = limits;
+    firstMembers = otherFirstMembers ? List.of(self) : firstMembers;
+  }
+
+  /** A copy of the store of a machine that is down. */
+  SimStoreLocation copyOfStore() {
+    return home.duplicate();
+  }
+
+  boolean hasStoredData() {
+    try (SimStoreLocation copy = copyOfStore()) {
+      return copy.open(0).revision() > 1;
+    }
+  }
+
+  /** Gives a machine that is down an empty disk, and the flags of its first start. */
+  void wipe() {
+    note("is wiped");
+    disk = new SimulatedDisk(new SimRandom(lives.nextLong()));
+    home = new SimStoreLocation(this);
+    firstMembers = world.firstMembers;
+    damaged = false;
+  }
+
+  MemberConfig config(Path wal) {
     return new MemberConfig(
         self.name(),
         self.id(),
-        world.firstMembers,
+        firstMembers,
         List.of("http://" + self.name() + ":2379"),
         "3.7.0",
-        WAL,
+        wal,
         world.settings.wal(),
         world.settings.watch,
-        world.settings.node,
+        node,
         membership,
-        AuthConfig.DEFAULT);
+        SimUsers.CONFIG);
   }
 
   /** Cuts the machine's power: data that was not durable is lost. */

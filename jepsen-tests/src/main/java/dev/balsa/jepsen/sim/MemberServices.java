@@ -1,15 +1,16 @@
 package dev.balsa.jepsen.sim;
 
-import com.google.protobuf.MessageLite;
+import dev.balsa.api.AuthGrpc;
+import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.jepsen.history.ApiRequestConverter;
 import dev.balsa.jepsen.history.ApiResponseConverter;
 import dev.balsa.jepsen.history.Request;
 import dev.balsa.server.api.ApiServices;
 import dev.balsa.server.api.ApiSettings;
+import dev.balsa.server.api.CallObservers;
 import dev.balsa.server.api.ReplyLoop;
 import dev.balsa.server.env.Clock;
 import dev.balsa.server.metrics.Metrics;
-import dev.balsa.server.node.Replica;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -22,6 +23,7 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /**
  * Gives simulated clients access to a member's gRPC services: from the bytes of a request to the
@@ -47,11 +49,23 @@ class MemberServices {
 
   private long calls;
 
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final Machine machine;
+  private final boolean needsToken;
+
+  /** The token that all clients of this process share; null if they have none. */
+  private String token;
+
   @SuppressWarnings("unchecked") // guaranteed by useInputStreamMessages
-  MemberServices(Replica replica, Clock clock) {
+  MemberServices(Machine machine, Clock clock) {
+    this.machine = machine;
+    needsToken = machine.world.settings.has(SimFeature.USERS);
+    CallObservers observers = new CallObservers(null, machine.world.audit.logOf(machine));
     ApiSettings settings = ApiSettings.DEFAULT.withSlowCallNanos(0);
     for (ServerServiceDefinition service :
-        new ApiServices(replica, settings, new Metrics(), clock).services()) {
+        new ApiServices(machine.replica(), settings, new Metrics(), clock, observers).services()) {
       for (var method : ServerInterceptors.useInputStreamMessages(service).getMethods()) {
         methods.put(
             method.getMethodDescriptor().getFullMethodName(),
@@ -117,28 +131,72 @@ class MemberServices {
             return served.getMethodDescriptor();
           }
         };
-    return served.getServerCallHandler().startCall(call, new Metadata());
+    Metadata headers = new Metadata();
+    if (token != null && !method.equals(AuthGrpc.getAuthenticateMethod())) {
+      headers.put(TOKEN, token);
+    }
+    return served.getServerCallHandler().startCall(call, headers);
   }
 
-  void serve(Request request, SimAnswer answer) {
-    ApiRequestConverter.Call call = ApiRequestConverter.call(request);
+  /** Sends one request. */
+  <Q, A> void unary(
+      MethodDescriptor<Q, A> method, Q request, Consumer<A> answered, Consumer<Status> failed) {
     ServerCall.Listener<InputStream> member =
         call(
-            call.method(),
-            new Caller<MessageLite>() {
+            method,
+            new Caller<A>() {
               @Override
-              public void told(MessageLite message) {
-                answer.reply(ApiResponseConverter.reply(message));
+              public void told(A message) {
+                answered.accept(message);
               }
 
               @Override
               public void ended(Status status) {
+                if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+                  forgetToken();
+                }
                 if (!status.isOk()) {
-                  answer.failed(String.valueOf(status.getDescription()));
+                  failed.accept(status);
                 }
               }
             });
-    member.onMessage(call.method().streamRequest(call.message()));
+    member.onMessage(method.streamRequest(request));
     member.onHalfClose();
+  }
+
+  /** Runs an action as soon as calls carry a token, if they need one. */
+  void loggedIn(Runnable action, Consumer<Status> failed) {
+    if (!needsToken || token != null) {
+      action.run();
+      return;
+    }
+    unary(
+        AuthGrpc.getAuthenticateMethod(),
+        AuthenticateRequest.newBuilder()
+            .setName(SimUsers.NAME)
+            .setPassword(SimUsers.PASSWORD)
+            .build(),
+        response -> {
+          token = response.getToken();
+          machine.after(0, Kind.CLIENT, action);
+        },
+        failed);
+  }
+
+  void forgetToken() {
+    token = null;
+  }
+
+  void serve(Request request, SimAnswer answer) {
+    ApiRequestConverter.Call call = ApiRequestConverter.call(request);
+    Consumer<Status> failed = status -> answer.failed(String.valueOf(status.getDescription()));
+    loggedIn(
+        () ->
+            unary(
+                call.method(),
+                call.message(),
+                message -> answer.reply(ApiResponseConverter.reply(message)),
+                failed),
+        failed);
   }
 }

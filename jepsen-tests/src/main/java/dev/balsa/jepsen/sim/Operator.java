@@ -11,7 +11,9 @@ import dev.balsa.server.apply.Alarm;
 import dev.balsa.server.apply.CommandKind;
 import dev.balsa.server.apply.CommandOutcome;
 import dev.balsa.server.apply.MemberInfo;
+import dev.balsa.server.auth.Caller;
 import dev.balsa.server.errors.EtcdError;
+import dev.balsa.server.node.CommandReply;
 import dev.balsa.server.node.MemberChange;
 import dev.balsa.server.node.MemberIds;
 import dev.balsa.server.node.ReadReply;
@@ -32,6 +34,7 @@ final class Operator {
   private static final long MILLI = 1_000_000L;
 
   private static final int CLIENT = 9_999;
+  static final String MOVES_FINISHED = "moves finished";
 
   private static final long UNKNOWN_ID = 0xbadL;
 
@@ -56,6 +59,34 @@ final class Operator {
     this.world = world;
     this.dice = SimRandom.of(seed, "operator");
     this.settled = world.settings.observers == 0;
+  }
+
+  /**
+   * Finishes the move from etcd at a random time. It always does so, because a store on the heap
+   * cannot receive a snapshot in etcd's format: a member that needs one waits until then.
+   */
+  void finishMoveLater() {
+    SimRandom chance = SimRandom.of(world.seed, "finish of the move");
+    world.schedule.after(
+        chance.between(0, world.settings.safetyMillis) * MILLI, () -> finishMove(chance));
+  }
+
+  private void finishMove(SimRandom chance) {
+    if (world.counts.containsKey(MOVES_FINISHED)) {
+      return;
+    }
+    Machine asked = chance.pick(world.members());
+    CommandReply reply =
+        outcome -> {
+          if (!(outcome instanceof CommandOutcome.Failed)) {
+            world.count(MOVES_FINISHED);
+          }
+        };
+    asked.after(
+        0,
+        Kind.MEMBER,
+        () -> asked.replica().propose(CommandKind.FINISH_MOVE, new byte[0], Caller.SERVER, reply));
+    world.schedule.after(1_000 * MILLI, () -> finishMove(chance));
   }
 
   /** Starts managing the members. */
@@ -170,6 +201,7 @@ final class Operator {
     replica.propose(
         CommandKind.COMPACTION,
         compaction.toByteArray(),
+        Caller.SERVER,
         outcome -> {
           if (outcome instanceof CommandOutcome.Compacted compacted) {
             record.answered(new RecordedReply.Compact(compacted.revision()));
@@ -194,7 +226,7 @@ final class Operator {
             .setMemberID(alarm.memberId())
             .setAlarm(AlarmType.NOSPACE)
             .build();
-    replica.propose(CommandKind.ALARM, request.toByteArray(), outcome -> {});
+    replica.propose(CommandKind.ALARM, request.toByteArray(), Caller.SERVER, outcome -> {});
   }
 
   /** Takes the next step that the member list requires; the list is read again afterwards. */

@@ -47,6 +47,7 @@ final class SeedRun {
       safety();
       liveness();
       judge();
+      checkFeatures();
     } catch (BrokenPromiseException found) {
       broken = found;
     } catch (Stopped stopped) {
@@ -55,6 +56,8 @@ final class SeedRun {
       broken =
           new BrokenPromiseException(
               BrokenPromiseException.Promise.CRASH, "exception", unexpected.toString(), unexpected);
+    } finally {
+      world.audit.close();
     }
     return new SeedResult(
         world.seed,
@@ -69,21 +72,56 @@ final class SeedRun {
     for (Machine machine : world.machines) {
       machine.boot();
     }
+    if (world.settings.has(SimFeature.USERS)) {
+      SimUsers users = new SimUsers(world);
+      users.enable();
+      await(users::isEnabled, timeoutNanos(), "authentication is enabled");
+    }
+    MistakenOperator mistakes = new MistakenOperator(world);
+    mistakes.start();
     world.clients.forEach(Client::start);
     world.subscribers.forEach(Subscriber::start);
     world.nemesis.start();
     world.operator.start();
-    long end = world.settings.safetyMillis * MILLI;
+    if (world.settings.has(SimFeature.FROM_ETCD)) {
+      world.operator.finishMoveLater();
+    }
+    long end = world.schedule.nowNanos() + world.settings.safetyMillis * MILLI;
     while (world.schedule.step(end)) {
       checkStop();
+    }
+    mistakes.end();
+  }
+
+  private long timeoutNanos() {
+    return GRACE_NANOS + ELECTIONS * world.settings.electionNanos();
+  }
+
+  /** Checks what the history does not hold, and ends with the mistake that destroys the cluster. */
+  private void checkFeatures() {
+    SimDates dates = new SimDates(world);
+    await(dates::areComplete, timeoutNanos(), "all members date the revisions");
+    dates.compare();
+    world.audit.check();
+    if (world.settings.has(SimFeature.BACKUPS)) {
+      SimBackups.check(world);
+    }
+    if (world.settings.deployment.mistakes().contains(SimMistake.LAST_COPY)) {
+      new LastCopy(this, world).play(timeoutNanos());
     }
   }
 
   private void liveness() {
     world.nemesis.end();
+    if (world.settings.has(SimFeature.FROM_ETCD)) {
+      await(
+          () -> world.counts.containsKey(Operator.MOVES_FINISHED),
+          timeoutNanos(),
+          "the move from etcd is finished");
+    }
     long replacing = 3 * GRACE_NANOS + ELECTIONS * world.settings.electionNanos();
     await(world.operator::isSettled, replacing, "the operator has replaced a member");
-    long patience = GRACE_NANOS + ELECTIONS * world.settings.electionNanos();
+    long patience = timeoutNanos();
     await(this::isUnited, patience, "all members follow one leader");
     Long before = world.counts.get("writes");
     await(
@@ -152,7 +190,7 @@ final class SeedRun {
     return world.recorder.history();
   }
 
-  private void await(BooleanSupplier condition, long patienceNanos, String what) {
+  void await(BooleanSupplier condition, long patienceNanos, String what) {
     long end = world.schedule.nowNanos() + patienceNanos;
     while (!condition.getAsBoolean()) {
       if (!world.schedule.step(end)) {

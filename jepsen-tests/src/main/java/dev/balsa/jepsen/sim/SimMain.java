@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -72,7 +74,23 @@ public final class SimMain implements Callable<Integer> {
   @Option(names = "--threads", description = "Seeds that run side by side.")
   private int threads = 1;
 
-  @Option(names = "--encrypted", description = "Members encrypt their data.")
+  @Option(
+      names = "--features",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "all, none, or some of users, encryption, audit, backups, from-etcd; each seed selects its own if not set.")
+  private List<String> features = new ArrayList<>();
+
+  @Option(
+      names = "--mistakes",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "all, none, or some of second-process, changed-flags, last-copy; each seed selects its own if not set.")
+  private List<String> mistakes = new ArrayList<>();
+
+  @Option(names = "--encrypted", description = "Members encrypt their data in every seed.")
   private boolean encrypted;
 
   @Option(
@@ -128,8 +146,9 @@ public final class SimMain implements Callable<Integer> {
     if (seeds == null) {
       seeds = minutes > 0 ? Long.MAX_VALUE : 1;
     }
+    SimDeployment first = deployment(seed);
     LogManager.getLogManager().reset(); // members' log output would hide the progress
-    say("seeds from " + seed + " on, commit " + COMMIT);
+    say("seeds from " + seed + " on, commit " + COMMIT + (seeds == 1 ? ", " + first : ""));
     nextSeed.set(seed);
     List<Thread> helpers = new ArrayList<>();
     for (int i = 1; i < threads; i++) {
@@ -153,8 +172,10 @@ public final class SimMain implements Callable<Integer> {
         next - seed < seeds && !timeIsOver();
         next = nextSeed.getAndIncrement()) {
       InjectionPoints plain = new InjectionPoints();
-      InjectionPoints points = encrypted ? new EncryptedData(plain) : plain;
-      SeedRun run = new SeedRun(next, SimSettings.draw(next), points, filter);
+      SimSettings settings = SimSettings.draw(next, deployment(next));
+      InjectionPoints points =
+          settings.has(SimFeature.ENCRYPTION) ? new EncryptedData(plain) : plain;
+      SeedRun run = new SeedRun(next, settings, points, filter);
       SeedResult result = run.run();
       if (history != null) {
         try {
@@ -165,6 +186,31 @@ public final class SimMain implements Callable<Integer> {
       }
       add(result);
     }
+  }
+
+  private SimDeployment deployment(long of) {
+    SimDeployment drawn = SimDeployment.draw(of);
+    Set<SimFeature> chosen = chosen(features, SimFeature.values(), drawn.features());
+    if (encrypted) {
+      chosen.add(SimFeature.ENCRYPTION);
+    }
+    return new SimDeployment(chosen, chosen(mistakes, SimMistake.values(), drawn.mistakes()));
+  }
+
+  private <T> Set<T> chosen(List<String> names, T[] all, Set<T> drawn) {
+    Set<T> chosen = new HashSet<>(names.isEmpty() ? drawn : Set.of());
+    for (String name : names) {
+      List<T> named =
+          Arrays.stream(all)
+              .filter(each -> name.equals("all") || name.equals(each.toString()))
+              .toList();
+      if (named.isEmpty() && !name.equals("none")) {
+        throw new ParameterException(
+            spec.commandLine(), name + " is none of " + Arrays.toString(all));
+      }
+      chosen.addAll(named);
+    }
+    return chosen;
   }
 
   private boolean timeIsOver() {
@@ -178,7 +224,7 @@ public final class SimMain implements Callable<Integer> {
     result.counts().forEach((what, times) -> counts.merge(what, times, Long::sum));
     if (!result.isClean()) {
       broken++;
-      say(failure(result) + (encrypted ? " --encrypted" : ""));
+      say(failure(result) + " " + deployment(result.seed()));
       BrokenPromiseException.Promise promise = result.broken().promise;
       worst = worst == null || promise.exitCode < worst.exitCode ? promise : worst;
     }

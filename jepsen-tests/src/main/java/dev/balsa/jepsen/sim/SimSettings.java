@@ -70,7 +70,14 @@ final class SimSettings {
 
   final NodeConfig node;
 
+  final SimDeployment deployment;
+
+  /** The settings of a seed without features and mistakes. */
   static SimSettings draw(long seed) {
+    return draw(seed, SimDeployment.PLAIN);
+  }
+
+  static SimSettings draw(long seed, SimDeployment deployment) {
     SimRandom dice = SimRandom.of(seed, "faults");
     EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
     int share = (int) dice.between(1, 9); // some seeds enable few kinds of faults, some nearly all
@@ -86,7 +93,7 @@ final class SimSettings {
     if (observers > 0 && replicas.nextBoolean()) {
       faults.add(Fault.OBSERVERS_LOST);
     }
-    return new SimSettings(seed, faults, dice.logBetween(200, 8_000), etcds, observers);
+    return new SimSettings(seed, faults, dice.logBetween(200, 8_000), etcds, observers, deployment);
   }
 
   SimSettings(long seed, Set<Fault> faults, long faultMillis, int etcds) {
@@ -94,6 +101,17 @@ final class SimSettings {
   }
 
   SimSettings(long seed, Set<Fault> faults, long faultMillis, int etcds, int observers) {
+    this(seed, faults, faultMillis, etcds, observers, SimDeployment.PLAIN);
+  }
+
+  SimSettings(
+      long seed,
+      Set<Fault> faults,
+      long faultMillis,
+      int etcds,
+      int observers,
+      SimDeployment deployment) {
+    this.deployment = deployment;
     SimRandom dice = SimRandom.of(seed, "settings");
     this.faults = faults;
     this.faultMillis = faultMillis;
@@ -106,7 +124,8 @@ final class SimSettings {
     jitterNanos = dice.logBetween(1_000, 10 * MILLI);
     bulkBytes = (int) dice.logBetween(1, 1 << 16);
     syncNanos = dice.logBetween(20_000, 20 * MILLI);
-    segmentBytes = dice.logBetween(4_096, 1 << 18);
+    // With a tiny log, the archive would lose its place all the time and ask for a new backup.
+    segmentBytes = Math.max(dice.logBetween(4_096, 1 << 18), has(SimFeature.BACKUPS) ? 1 << 17 : 0);
     watch = watchLimits(dice);
     clients = (int) dice.between(2, 10);
     subscribers = (int) dice.between(0, 4);
@@ -125,14 +144,26 @@ final class SimSettings {
     long snapshotCount = dice.logBetween(5, 2_000);
     long catchupEntries = dice.logBetween(1, 2_000);
     long quotaBytes = dice.oneIn(4) ? dice.between(400_000, 800_000) : 0;
-    node =
-        NodeConfig.of(
-            heartbeatMillis,
-            heartbeatMillis * electionTicks,
-            snapshotCount,
-            catchupEntries,
-            1 << 20,
-            quotaBytes);
+    node = node(snapshotCount, catchupEntries, quotaBytes);
+  }
+
+  private NodeConfig node(long snapshotCount, long catchupEntries, long quotaBytes) {
+    return NodeConfig.of(
+        heartbeatMillis,
+        heartbeatMillis * electionTicks,
+        snapshotCount,
+        catchupEntries,
+        1 << 20,
+        quotaBytes);
+  }
+
+  /** The settings of a member whose operator has changed the limits of its log. */
+  NodeConfig otherLimits(SimRandom dice) {
+    return node(dice.logBetween(5, 2_000), dice.logBetween(1, 2_000), node.quotaBytes());
+  }
+
+  boolean has(SimFeature feature) {
+    return deployment.features().contains(feature);
   }
 
   private static WatchConfig watchLimits(SimRandom dice) {
@@ -156,7 +187,7 @@ final class SimSettings {
   WalConfig wal() {
     return WalConfig.DEFAULT
         .withSegmentBytes(segmentBytes)
-        .withMaxSegments(2)
+        .withMaxSegments(has(SimFeature.BACKUPS) ? 8 : 2)
         .withAllocateAheadBytes(segmentBytes / 4);
   }
 

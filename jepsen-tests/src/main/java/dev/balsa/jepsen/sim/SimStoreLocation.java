@@ -11,6 +11,7 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.server.store.MemoryStoreLocation;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
@@ -30,6 +31,15 @@ final class SimStoreLocation extends MemoryStoreLocation {
   private SimStoreLocation(Machine machine, MemoryBackend backend) {
     super(backend);
     this.machine = machine;
+  }
+
+  /** A location with a copy of the data; this one must not be open. */
+  SimStoreLocation duplicate() {
+    try {
+      return new SimStoreLocation(machine, read(bytes(backend())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private InjectionPoints seams() {

@@ -4,6 +4,7 @@ import dev.balsa.jepsen.history.HistoryRecorder;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.node.JoinedCluster;
 import dev.balsa.server.node.MemberConfig.Membership;
+import dev.balsa.server.node.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ final class SimWorld {
 
   /** Member IDs are their places plus this; short, so that traces are readable. */
   private static final long FIRST_ID = 1;
+
+  /** With older ones, members refuse some transactions that the checkers' model allows. */
+  private static final String ETCD_RELEASE = "3.7.1";
 
   private static final String URL_HEAD = "http://m";
   private static final String URL_TAIL = ":2380";
@@ -36,6 +40,8 @@ final class SimWorld {
 
   final SimNemesis nemesis;
   final Operator operator;
+  final SimAudit audit = new SimAudit(this);
+  private boolean twoHistories;
   private final SimRandom seeds;
 
   final Map<String, Long> counts = new TreeMap<>();
@@ -55,8 +61,12 @@ final class SimWorld {
       String name = "m" + (place + 1);
       firstMembers.add(
           new MemberInfo(FIRST_ID + place, name, List.of(peerUrl(place)), List.of(), false));
-      machines.add(
-          new Machine(this, place, firstMembers.get(place), Membership.DEFAULT, seeds.nextLong()));
+    }
+    long clusterId = MemberIds.clusterId(firstMembers.stream().map(MemberInfo::id).toList());
+    Membership founding =
+        settings.has(SimFeature.FROM_ETCD) ? joining(clusterId) : Membership.DEFAULT;
+    for (int place = 0; place < settings.members; place++) {
+      machines.add(new Machine(this, place, firstMembers.get(place), founding, seeds.nextLong()));
     }
     for (int i = 0; i < settings.clients; i++) {
       clients.add(new Client(this, i, seed));
@@ -65,6 +75,23 @@ final class SimWorld {
       subscribers.add(new Subscriber(this, i, seed));
     }
     this.nemesis = new SimNemesis(this, seed);
+  }
+
+  private Membership joining(long clusterId) {
+    // By etcd's rules, observers count as learners.
+    return settings.has(SimFeature.FROM_ETCD)
+        ? new Membership(true, capacity(), false, List.of())
+            .joining(new JoinedCluster(clusterId, ETCD_RELEASE, List.of()))
+        : Membership.DEFAULT.joining(new JoinedCluster(clusterId, "", List.of()));
+  }
+
+  /** Notes that wiped members begin a second history, which the invariants do not cover. */
+  void splitHistory() {
+    twoHistories = true;
+  }
+
+  boolean hasTwoHistories() {
+    return twoHistories;
   }
 
   Machine machine(int place) {
@@ -102,13 +129,7 @@ final class SimWorld {
     MemberInfo named =
         new MemberInfo(
             member.id(), "m" + (place + 1), member.peerUrls(), List.of(), member.learner());
-    Machine machine =
-        new Machine(
-            this,
-            place,
-            named,
-            Membership.DEFAULT.joining(new JoinedCluster(clusterId, "", List.of())),
-            seeds.nextLong());
+    Machine machine = new Machine(this, place, named, joining(clusterId), seeds.nextLong());
     machines.add(machine);
     schedule.after(0, machine::boot);
   }
@@ -125,7 +146,7 @@ final class SimWorld {
 
   /** Checks the invariants after an event in that machine's process. */
   void happened(Machine machine) {
-    if (machine.isUp()) {
+    if (machine.isUp() && !twoHistories) {
       invariants.look(machine);
     }
   }
@@ -137,6 +158,7 @@ final class SimWorld {
   /** Handles the end of a process; its clients notice sooner or later. */
   void processEnded(Machine machine) {
     invariants.forget(machine);
+    audit.processEnded(machine);
     for (Client client : clients) {
       client.connectionLost(machine);
     }

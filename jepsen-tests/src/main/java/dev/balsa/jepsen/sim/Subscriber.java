@@ -136,11 +136,19 @@ final class Subscriber {
 
     /** Starts the call at the member, after the network latency. */
     private void begin(WatchCreateRequest create) {
+      Runnable start =
+          () -> {
+            if (open) {
+              member = machine.counter().call(WatchGrpc.getWatchMethod(), this);
+              member.onMessage(
+                  WatchGrpc.getWatchMethod()
+                      .streamRequest(WatchRequest.newBuilder().setCreateRequest(create).build()));
+            }
+          };
       machine.after(
           world.settings.latencyNanos,
           Kind.WATCH,
-          () -> member = machine.counter().call(WatchGrpc.getWatchMethod(), this));
-      say(WatchRequest.newBuilder().setCreateRequest(create).build());
+          () -> machine.counter().loggedIn(start, this::ended));
     }
 
     /** Sends a message to the member, which arrives later and only if the call itself did. */
@@ -200,6 +208,11 @@ final class Subscriber {
     }
 
     private void learn(WatchResponse message) {
+      if (message.getCancelReason().endsWith("invalid auth token")) {
+        tell(listener -> machine.counter().forgetToken());
+        leave("the member has forgotten the token");
+        return;
+      }
       log.told(message);
       if (message.getCanceled()) {
         toldRevision = Math.max(toldRevision, message.getCompactRevision() - 1);

@@ -60,6 +60,8 @@ class LiveTest {
   private static final int KILLS = Integer.getInteger("live.kills", 4);
 
   private static final int WRITERS = 24;
+  private static final int FEW_WRITERS = 8;
+  private static final int PAUSE_MILLIS = 10;
 
   private static Setup setup(Path directory) throws IOException, InterruptedException {
     return setup(directory, Set.of());
@@ -101,6 +103,41 @@ class LiveTest {
       throws IOException, InterruptedException {
     new Soak(1, 0, 0, KILLS, List.of(LiveWorkload.PUT), List.of(Nemesis.KILL_ALL), WRITERS, 0)
         .run(setup(directory), List.of(), LiveTest::assertKept);
+  }
+
+  @Test
+  void neitherASecondProcessNorWipedDisksDestroyTheDataOfAClusterWithManyFeatures(
+      @TempDir Path directory) throws IOException, InterruptedException {
+    assertSurvives(
+        EnumSet.of(Feature.USERS, Feature.ENCRYPTION, Feature.AUDIT, Feature.BACKUPS),
+        List.of(Nemesis.SECOND_PROCESS, Nemesis.LAST_COPY),
+        directory);
+  }
+
+  @Test
+  void wipedMembersOfAClusterFromEtcdWithTlsDoNotFoundAnother(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    assertSurvives(
+        EnumSet.of(Feature.TLS, Feature.FROM_ETCD), List.of(Nemesis.WIPE_MOST), directory);
+  }
+
+  private static void assertSurvives(Set<Feature> features, List<Nemesis> mistakes, Path directory)
+      throws IOException, InterruptedException {
+    Setup setup = setup(directory, features);
+    for (Feature feature : features) {
+      String missing = feature.missing(setup.program(), setup.etcd());
+      assumeTrue(missing == null, missing);
+    }
+    new Soak(
+            3,
+            0,
+            0,
+            mistakes.size(),
+            List.of(LiveWorkload.PUT, LiveWorkload.TXN),
+            mistakes,
+            FEW_WRITERS,
+            PAUSE_MILLIS)
+        .run(setup, List.of(), LiveTest::assertKept);
   }
 
   private static void assertKept(ScenarioResult result) {

@@ -9,7 +9,6 @@ import dev.balsa.mvcc.backend.ForwardingBackend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.env.Clock;
-import dev.balsa.server.node.Replica;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 
 /** Bugs that are planted between a member and its environment or clients. */
 enum PlantedBug {
@@ -39,7 +39,9 @@ enum PlantedBug {
   VOTE_FORGOTTEN("vote"),
   ENTRIES_MIXED_UP("log-matching"),
   COMMITTED_TOO_EARLY("committed-prefix"),
-  REFUSED_AND_PASSED_ON;
+  REFUSED_AND_PASSED_ON,
+  TRANSACTIONS_NOT_AUDITED("audit"),
+  SNAPSHOT_WITHOUT_DATES("revision-date");
 
   private static final long OFTEN_MILLIS = 300;
 
@@ -72,6 +74,8 @@ enum PlantedBug {
       case ENTRIES_MIXED_UP -> new PlantedMessages.EntriesMixedUp();
       case COMMITTED_TOO_EARLY -> new PlantedMessages.CommittedTooEarly();
       case REFUSED_AND_PASSED_ON -> new RefusedAndPassedOn();
+      case TRANSACTIONS_NOT_AUDITED -> new PlantedOmissions.TransactionsNotAudited();
+      case SNAPSHOT_WITHOUT_DATES -> new PlantedOmissions.SnapshotWithoutDates();
     };
   }
 
@@ -80,6 +84,9 @@ enum PlantedBug {
    * often.
    */
   SimSettings settings(long seed) {
+    if (this == TRANSACTIONS_NOT_AUDITED) {
+      return SimSettings.draw(seed, new SimDeployment(Set.of(SimFeature.AUDIT), Set.of()));
+    }
     return this == REFUSED_AND_PASSED_ON
         ? new SimSettings(seed, EnumSet.of(Fault.TRANSFER, Fault.DELAY), OFTEN_MILLIS, 2)
         : SimSettings.draw(seed);
@@ -138,8 +145,8 @@ enum PlantedBug {
   /** A member answers linearizable reads from local state, without contacting a quorum. */
   private static final class StaleRead extends InjectionPoints {
     @Override
-    MemberServices counter(Replica replica, Clock clock) {
-      return new MemberServices(replica, clock) {
+    MemberServices counter(Machine machine, Clock clock) {
+      return new MemberServices(machine, clock) {
         @Override
         void serve(Request request, SimAnswer answer) {
           Request served = request;

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,11 @@ class SimulationTest {
 
   private static final long FIXED_SEEDS = 50;
   private static final long FRESH_SEEDS = 30;
+  private static final long SEEDS_WITH_FEATURES = 11;
   private static final int THREADS = 2;
+
+  /** Features make a seed several times slower, encryption above all. */
+  private static final List<String> PLAIN = List.of("--features=none", "--mistakes=none");
 
   @BeforeAll
   static void silence() {
@@ -31,22 +36,46 @@ class SimulationTest {
 
   @Test
   void aClusterKeepsItsPromisesUnderEverySeedOfThisList() {
-    String said = assertClean(1, FIXED_SEEDS);
+    String said = assertClean(1, FIXED_SEEDS, PLAIN);
     assertTrue(said.contains("snapshots installed="), "no member lagged behind the log: " + said);
   }
 
   @Test
+  void aClusterKeepsItsPromisesWithTheFeaturesAndMistakesThatItsSeedSelects() {
+    var unused = assertClean(2, SEEDS_WITH_FEATURES, List.of());
+  }
+
+  /** Seed 1 replaces no member, so that its founders can be wiped at the end. */
+  @Test
+  void aClusterWithAllFeaturesSurvivesAllMistakes() {
+    String said = assertClean(1, 1, List.of("--features=all", "--mistakes=all"));
+    for (String count :
+        List.of(
+            "audit logs checked",
+            "backups checked",
+            "dates compared",
+            "moves finished",
+            "mistake second-process",
+            "mistake changed-flags",
+            "mistake last-copy")) {
+      assertTrue(said.contains(count + "="), () -> "no " + count + " in: " + said);
+    }
+  }
+
+  @Test
   void aClusterKeepsItsPromisesUnderSeedsThatNobodyHasSeen() {
-    var unused = assertClean(System.nanoTime() & 0xffff_ffffL, FRESH_SEEDS);
+    var unused = assertClean(System.nanoTime() & 0xffff_ffffL, FRESH_SEEDS, PLAIN);
   }
 
   /** The output names the first seed, and for each failure the command that reproduces it. */
-  private static String assertClean(long first, long count) {
+  private static String assertClean(long first, long count, List<String> options) {
+    List<String> arguments = new ArrayList<>(options);
+    arguments.addAll(List.of("--seed=" + first, "--seeds=" + count, "--threads=" + THREADS));
     StringWriter text = new StringWriter();
     int exitCode =
         new CommandLine(new SimMain())
             .setOut(new PrintWriter(text))
-            .execute("--seed=" + first, "--seeds=" + count, "--threads=" + THREADS);
+            .execute(arguments.toArray(String[]::new));
     String said = text.toString();
     System.out.print(said);
     assertEquals(0, exitCode, said);
@@ -135,13 +164,22 @@ class SimulationTest {
                     "-cp",
                     System.getProperty("java.class.path"),
                     SimMain.class.getName(),
+                    "--features",
+                    "users,audit,backups",
+                    "--mistakes",
+                    "all",
                     "--seed",
                     "103"))
             .redirectErrorStream(true)
             .start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), said);
-    String hash = String.format("trace hash %016x", run(103, SimSettings.draw(103)).traceHash());
+    SimDeployment deployment =
+        new SimDeployment(
+            Set.of(SimFeature.USERS, SimFeature.AUDIT, SimFeature.BACKUPS),
+            Set.of(SimMistake.values()));
+    String hash =
+        String.format("trace hash %016x", run(103, SimSettings.draw(103, deployment)).traceHash());
     assertTrue(said.contains(hash), () -> said + " does not have " + hash);
   }
 

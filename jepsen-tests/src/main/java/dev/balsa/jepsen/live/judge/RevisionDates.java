@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that all members give a revision the same date. A member may also refuse to date it, as
- * etcd and a cluster in the middle of a move from etcd do, but then all must.
+ * Checks that all members give a revision the same date. A member may not know it, as in etcd or
+ * during a move from etcd, but then none may.
  */
 public record RevisionDates(LiveConnections connections, Journal journal) {
 
@@ -60,10 +60,10 @@ public record RevisionDates(LiveConnections connections, Journal journal) {
               .getSeconds();
       return second == 0 ? "unknown" : Instant.ofEpochSecond(second).toString();
     } catch (StatusRuntimeException e) {
-      Status.Code code = e.getStatus().getCode();
-      return code == Status.Code.UNIMPLEMENTED || code == Status.Code.FAILED_PRECONDITION
-          ? "refused"
-          : code.toString();
+      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw e;
+      }
+      return "unknown";
     }
   }
 }

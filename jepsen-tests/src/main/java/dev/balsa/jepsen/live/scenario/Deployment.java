@@ -1,6 +1,10 @@
 package dev.balsa.jepsen.live.scenario;
 
+import com.google.protobuf.Empty;
+import dev.balsa.api.MoveMethods;
 import dev.balsa.jepsen.live.judge.AuditFiles;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +41,7 @@ record Deployment(ScenarioRun run) {
     List<String> flags = new ArrayList<>();
     if (run.setup.has(Feature.FROM_ETCD)) {
       flags.addAll(Soak.SHORT_LOG);
+      flags.add("--max-learners=8"); // observers count as learners until the move is finished
     }
     if (run.setup.has(Feature.ENCRYPTION)) {
       flags.add(KEY_FILE + "=" + newKey());
@@ -68,6 +73,19 @@ record Deployment(ScenarioRun run) {
   void install(int member) throws IOException {
     run.cluster.reconfigure(
         member, run.setup.program(), run.cluster.flags(member).plus(ownFlags(member)));
+  }
+
+  /** Finishes the move from etcd while clients are working; a second time changes nothing. */
+  void finishMove() throws InterruptedException {
+    run.awaitProgress();
+    run.fault("move from etcd finished", "through the leader");
+    var unused =
+        ClientCalls.blockingUnaryCall(
+            run.administrators.channel(run.awaitLeader()),
+            MoveMethods.getFinishMoveMethod(),
+            CallOptions.DEFAULT,
+            Empty.getDefaultInstance());
+    run.awaitProgress();
   }
 
   /** Takes the steps that follow the start of the first members. */

@@ -41,6 +41,7 @@ public enum Nemesis {
   /** Killed during a graceful stop that saves the key index. */
   AMID_INDEX(run -> UpkeepWork.INDEX.killAmid(run, run.randomMember())),
   AMID_RESTORE(run -> KilledRestore.of(run, run.randomMember())),
+  FINISH_MOVE(run -> new Deployment(run).finishMove()),
   // The mistakes of operators.
   SECOND_PROCESS(run -> SecondProcess.start(run, run.randomMember())),
   CHANGED_FLAGS(run -> ChangedFlags.restart(run, run.randomMember())),
@@ -73,6 +74,7 @@ public enum Nemesis {
               ? null
               : "faketime is not installed (Debian: apt-get install faketime)";
       case DISK_FULL -> LoopDisk.obstacle(setup.directory());
+      case FINISH_MOVE -> setup.has(Feature.FROM_ETCD) ? null : "the cluster is not from etcd";
       case WIPE_ONE, WIPE_MOST, LAST_COPY -> voters < 3 ? "it needs three members" : null;
       case AMID_RESTORE, RESTORE ->
           Files.isExecutable(setup.balsautl()) ? null : setup.balsautl() + " is not there";

@@ -142,7 +142,12 @@ public final class ScenarioRun implements AutoCloseable {
 
   /** A new client of Balsa's own for all voters, with the account for administration. */
   BalsaClient javaClient() {
-    String[] endpoints = voters().stream().map(connections::address).toArray(String[]::new);
+    String[] endpoints =
+        voters().stream()
+            .map(
+                voter ->
+                    (setup.tls() == null ? "http://" : "https://") + connections.address(voter))
+            .toArray(String[]::new);
     BalsaClient.Builder builder =
         setup.tls() == null
             ? BalsaClient.builder().requestTimeout(Duration.ofSeconds(PROGRESS_SECONDS_MAX))

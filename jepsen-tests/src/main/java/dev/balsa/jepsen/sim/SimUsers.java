@@ -1,0 +1,75 @@
+package dev.balsa.jepsen.sim;
+
+import com.google.protobuf.MessageLite;
+import dev.balsa.api.AuthEnableRequest;
+import dev.balsa.api.AuthRoleAddRequest;
+import dev.balsa.api.AuthUserAddRequest;
+import dev.balsa.api.AuthUserGrantRoleRequest;
+import dev.balsa.server.apply.CommandKind;
+import dev.balsa.server.apply.CommandOutcome;
+import dev.balsa.server.auth.AuthConfig;
+import dev.balsa.server.auth.Caller;
+import dev.balsa.server.node.Replica;
+
+/** Enables authentication before the clients start. */
+final class SimUsers {
+
+  static final String NAME = "root";
+  static final String PASSWORD = "secret";
+
+  /** The lowest cost of bcrypt. */
+  static final AuthConfig CONFIG = new AuthConfig(AuthConfig.DEFAULT.tokens(), 4);
+
+  private static final long RETRY_NANOS = 200_000_000L;
+
+  private final SimWorld world;
+  private boolean enabled;
+
+  SimUsers(SimWorld world) {
+    this.world = world;
+  }
+
+  /** Repeats the commands until they have taken effect; a repeated one is refused. */
+  void enable() {
+    if (isEnabled()) {
+      return;
+    }
+    Machine machine = world.machine(0);
+    machine.after(
+        0,
+        Kind.MEMBER,
+        () -> {
+          Replica replica = machine.replica();
+          String hash = replica.authority().hash(PASSWORD);
+          propose(
+              replica, CommandKind.AUTH_ROLE_ADD, AuthRoleAddRequest.newBuilder().setName(NAME));
+          propose(
+              replica,
+              CommandKind.AUTH_USER_ADD,
+              AuthUserAddRequest.newBuilder()
+                  .setName(NAME)
+                  .setHashedPassword(hash)
+                  .setPassword(replica.isEtcdLog() ? PASSWORD : ""));
+          propose(
+              replica,
+              CommandKind.AUTH_USER_GRANT_ROLE,
+              AuthUserGrantRoleRequest.newBuilder().setUser(NAME).setRole(NAME));
+          propose(replica, CommandKind.AUTH_ENABLE, AuthEnableRequest.newBuilder());
+        });
+    world.schedule.after(RETRY_NANOS + world.settings.electionNanos(), this::enable);
+  }
+
+  private void propose(Replica replica, CommandKind kind, MessageLite.Builder request) {
+    replica.propose(
+        kind,
+        request.build().toByteArray(),
+        Caller.ANONYMOUS,
+        outcome ->
+            enabled |=
+                kind == CommandKind.AUTH_ENABLE && !(outcome instanceof CommandOutcome.Failed));
+  }
+
+  boolean isEnabled() {
+    return enabled;
+  }
+}
