@@ -148,6 +148,7 @@ final class PendingRequests {
    * @param appliedTerm the term of an entry that has been applied and answered
    */
   List<NodeInbox.Proposal> takeLost(long appliedTerm) {
+    // The order of the map does not matter, because the result is sorted.
     List<Waiting> lost =
         waiting.values().stream()
             .filter(each -> each.retry != null && each.term < appliedTerm)
@@ -160,6 +161,7 @@ final class PendingRequests {
 
   /** Rules out retries of what is proposed, because a snapshot may contain it. Node agent. */
   void forbidRetries() {
+    // The order does not matter.
     waiting.values().forEach(each -> each.retry = null);
   }
 
