@@ -4,6 +4,7 @@ import dev.balsa.api.MemberListRequest;
 import dev.balsa.api.MemberListResponse;
 import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.logging.Log;
+import dev.balsa.server.tls.HandshakeErrors;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -42,10 +43,19 @@ public final class ClusterLookup {
    * @return completes with null if there is no answer; cancelling it closes the connection
    */
   public static CompletableFuture<Found> ask(PeerTransport transport, URI url, long timeoutMillis) {
-    PeerEventLoops loops = transport.loops();
+    CompletableFuture<Found> found = new CompletableFuture<>();
+    ask(transport.loops(), url, timeoutMillis, true, found);
+    return found;
+  }
+
+  private static void ask(
+      PeerEventLoops loops,
+      URI url,
+      long timeoutMillis,
+      boolean mayRetry,
+      CompletableFuture<Found> found) {
     int connectMillis = (int) Math.min(timeoutMillis, CONNECT_MILLIS_MAX);
     ManagedChannel channel = loops.open(url, loops.messages(), connectMillis);
-    CompletableFuture<Found> found = new CompletableFuture<>();
     CompletableFuture<Found> unused = found.whenComplete((any, error) -> channel.shutdownNow());
     ClientCalls.asyncUnaryCall(
         channel.newCall(
@@ -63,7 +73,11 @@ public final class ClusterLookup {
           @Override
           public void onError(Throwable error) {
             LOG.debug("no member list", "url", url, "status", Status.fromThrowable(error));
-            found.complete(null);
+            if (mayRetry && !found.isDone() && HandshakeErrors.isTlsFailure(error)) {
+              loops.messages().execute(() -> ask(loops, url, timeoutMillis, false, found));
+            } else {
+              found.complete(null);
+            }
           }
 
           @Override
@@ -71,6 +85,5 @@ public final class ClusterLookup {
             found.complete(null);
           }
         });
-    return found;
   }
 }

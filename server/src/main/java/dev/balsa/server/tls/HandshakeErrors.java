@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 
 /**
  * Translates the causes of failed handshakes into the messages of etcd's log, for both TLS
@@ -71,6 +72,19 @@ public final class HandshakeErrors {
           Map.entry("subject field is empty", UNREADABLE));
 
   private HandshakeErrors() {}
+
+  /**
+   * Whether TLS caused a failure. A second attempt may then succeed, because either side may change
+   * its TLS library.
+   */
+  public static boolean isTlsFailure(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof SSLException) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** The message for the root cause of a failure. */
   public static String textOf(Throwable failure) {

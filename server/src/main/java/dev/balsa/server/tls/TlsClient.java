@@ -17,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -28,9 +29,17 @@ public final class TlsClient {
   private final SslContext context;
   private final SslContext http1;
 
-  private TlsClient(ContextRecipe recipe, TlsLibrary library, OddServers odd) throws IOException {
-    this.context = new CallingContext(recipe, library, odd);
-    this.http1 = new CallingContext(recipe.sayingNothingOfProtocols(), library, odd);
+  /**
+   * Each context remembers its own servers: an etcd aborts every handshake that asks for HTTP/2,
+   * which says nothing about its certificate.
+   */
+  private TlsClient(Function<OddServers, ContextRecipe> recipe, TlsLibrary library)
+      throws IOException {
+    OddServers ofGrpc = new OddServers();
+    OddServers ofHttp1 = new OddServers();
+    this.context = new CallingContext(recipe.apply(ofGrpc), library, ofGrpc);
+    this.http1 =
+        new CallingContext(recipe.apply(ofHttp1).sayingNothingOfProtocols(), library, ofHttp1);
   }
 
   /** Uses the JVM's default trust store and no client certificate. */
@@ -49,16 +58,15 @@ public final class TlsClient {
   public static TlsClient forCalls(
       Path authorities, TlsPlan.KeyFiles keys, boolean skipsVerification) throws IOException {
     KeyPairFiles own = keys == null ? null : KeyPairFiles.read(keys.certificate(), keys.key());
-    OddServers odd = new OddServers();
     X509ExtendedTrustManager trust = skipsVerification ? null : Authorities.read(authorities);
     return new TlsClient(
-        recipe(
-            own == null ? null : new OwnKeys(() -> own),
-            new OutgoingTrust(() -> trust, AllowedCertificateNames.ANY::check, odd),
-            ContextRecipe.ALL_VERSIONS,
-            List.of()),
-        firstLibrary(own == null ? List.of() : own.chain(), authorities),
-        odd);
+        odd ->
+            recipe(
+                own == null ? null : new OwnKeys(() -> own),
+                new OutgoingTrust(() -> trust, AllowedCertificateNames.ANY::check, odd),
+                ContextRecipe.ALL_VERSIONS,
+                List.of()),
+        firstLibrary(own == null ? List.of() : own.chain(), authorities));
   }
 
   /**
@@ -81,15 +89,14 @@ public final class TlsClient {
             what,
             Collections.singletonList(plan.authorities()),
             () -> plan.selfSigned() ? null : Authorities.read(plan.authorities()));
-    OddServers odd = new OddServers();
     return new TlsClient(
-        recipe(
-            new OwnKeys(keys::current),
-            new OutgoingTrust(trust::current, AllowedCertificateNames.of(plan)::check, odd),
-            plan.protocols(),
-            plan.cipherSuites()),
-        firstLibrary(keys.current().chain(), plan.authorities()),
-        odd);
+        odd ->
+            recipe(
+                new OwnKeys(keys::current),
+                new OutgoingTrust(trust::current, AllowedCertificateNames.of(plan)::check, odd),
+                plan.protocols(),
+                plan.cipherSuites()),
+        firstLibrary(keys.current().chain(), plan.authorities()));
   }
 
   private static ContextRecipe recipe(

@@ -7,10 +7,12 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
+import dev.balsa.server.tls.CommonRecipe;
 import dev.balsa.server.tls.TestAuthority;
 import dev.balsa.server.tls.TestAuthority.Wish;
 import dev.balsa.server.tls.TlsPlan.KeyFiles;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,18 +56,37 @@ class JoinedOverTlsTest {
     TestAuthority authority = TestAuthority.in(directory, "members");
     KeyFiles theirs = authority.issue("etcd", Wish.of("etcd", "127.0.0.1"));
     KeyFiles own = authority.issue("balsa", Wish.of("balsa", "127.0.0.1"));
+    joinsAndLeads(theirs, own, authority.certificate());
+  }
+
+  /** Nothing in the member's own files hints at the TLS library that etcd's certificate needs. */
+  @Test
+  void aMemberJoinsAnEtcdWhoseCertificateNeedsTheOtherTlsLibrary() throws Exception {
+    TestAuthority authority = TestAuthority.in(directory, "members");
+    CommonRecipe.Issued theirs = CommonRecipe.KUBERNETES.issue(directory);
+    Path both =
+        Files.writeString(
+            directory.resolve("both.pem"),
+            Files.readString(authority.certificate()) + Files.readString(theirs.trusted()));
+    joinsAndLeads(
+        new KeyFiles(theirs.certificate(), theirs.key()),
+        authority.issue("balsa", Wish.of("balsa", "127.0.0.1")),
+        both);
+  }
+
+  private static void joinsAndLeads(KeyFiles theirs, KeyFiles own, Path trusted) {
     try (EtcdProcess etcd =
         EtcdProcess.start(
             "--peer-cert-file=" + theirs.certificate(),
             "--peer-key-file=" + theirs.key(),
-            "--peer-trusted-ca-file=" + authority.certificate(),
+            "--peer-trusted-ca-file=" + trusted,
             "--peer-client-cert-auth")) {
       Etcdctl there = new Etcdctl(etcd.endpoint());
       try (EmbeddedBalsa balsa =
           EmbeddedBalsa.start(
               HEARTBEAT,
               ELECTION_TIMEOUT,
-              settings -> join(settings, there, etcd.peerPort(), authority.certificate(), own))) {
+              settings -> join(settings, there, etcd.peerPort(), trusted, own))) {
         String id =
             run(there, "member", "list")
                 .lines()

@@ -3,8 +3,10 @@ package dev.balsa.tools.balsactl;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
 import dev.balsa.client.tls.Authorities;
+import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
+import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.tools.output.FailureText;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -15,9 +17,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -162,14 +166,21 @@ final class ConnectionFlags {
   }
 
   /** The TLS settings, for connections that do not use gRPC. */
-  SSLContext sslContext() {
+  SSLContext sslContext(TlsLibrary library) {
     try {
       KeyPairFiles own = certificate == null ? null : KeyPairFiles.read(certificate, key);
+      OwnKeys keys = own == null ? null : new OwnKeys(() -> own);
+      X509ExtendedTrustManager trust =
+          unverified ? new AnyCertificate() : Authorities.read(authorities);
+      if (library == TlsLibrary.BORING_SSL) {
+        List<String> suites = ContextRecipe.suites(List.of());
+        return new BoringSslContext(
+            new ContextRecipe(
+                    true, keys, trust, false, ContextRecipe.ALL_VERSIONS, suites, List.of())
+                .with(library));
+      }
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          own == null ? null : new KeyManager[] {new OwnKeys(() -> own)},
-          new TrustManager[] {unverified ? new AnyCertificate() : Authorities.read(authorities)},
-          null);
+      context.init(keys == null ? null : new KeyManager[] {keys}, new TrustManager[] {trust}, null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new UserError(

@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.config.RawArguments;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
@@ -295,8 +296,8 @@ final class GlobalFlags {
   }
 
   /** The TLS settings of the flags, for connections that do not use gRPC. */
-  SSLContext sslContext() {
-    return connection.sslContext();
+  SSLContext sslContext(TlsLibrary library) {
+    return connection.sslContext(library);
   }
 
   /** The URL of an endpoint. */

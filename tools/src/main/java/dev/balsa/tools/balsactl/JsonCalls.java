@@ -5,13 +5,19 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthenticateRequest;
+import dev.balsa.client.tls.TlsLibrary;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLException;
 
 /**
  * Balsa's own API, {@code POST /balsa/...}, for what etcd's API does not offer: JSON over HTTP, on
@@ -49,11 +55,6 @@ record JsonCalls(BalsaCtl ctl) {
   Optional<JsonObject> find(List<String> endpoints, String call, JsonObject question) {
     Optional<String> token =
         ctl.flags().token().or(() -> ctl.flags().login(ctl.terminal()).map(this::token));
-    HttpClient http =
-        HttpClient.newBuilder()
-            .connectTimeout(ctl.flags().dialTimeout())
-            .sslContext(ctl.flags().sslContext())
-            .build();
     IOException last = null;
     for (String endpoint : endpoints) {
       HttpRequest.Builder request =
@@ -62,7 +63,7 @@ record JsonCalls(BalsaCtl ctl) {
               .POST(HttpRequest.BodyPublishers.ofString(question.toString()));
       token.ifPresent(shown -> request.header("Authorization", shown));
       try {
-        return read(http.send(request.build(), HttpResponse.BodyHandlers.ofString()));
+        return read(send(request.build()));
       } catch (IOException e) {
         last = e;
       } catch (InterruptedException e) {
@@ -71,6 +72,35 @@ record JsonCalls(BalsaCtl ctl) {
       }
     }
     throw new UserError(UserError.BAD_CONNECTION, "no server answers: " + last);
+  }
+
+  private HttpClient http(TlsLibrary library) {
+    return HttpClient.newBuilder()
+        .connectTimeout(ctl.flags().dialTimeout())
+        .version(library == TlsLibrary.JDK ? Version.HTTP_2 : Version.HTTP_1_1)
+        .sslContext(ctl.flags().sslContext(library))
+        .build();
+  }
+
+  /**
+   * Repeats a request after a TLS failure, because this side may need BoringSSL, and the server may
+   * change its library. That is safe: all requests are reads.
+   */
+  private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
+    Set<String> failures = new LinkedHashSet<>();
+    for (TlsLibrary library : List.of(TlsLibrary.JDK, TlsLibrary.fastest(), TlsLibrary.JDK)) {
+      try {
+        return http(library).send(request, BodyHandlers.ofString());
+      } catch (SSLException e) {
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+          if (String.valueOf(cause.getMessage()).startsWith("x509: ")) {
+            throw new SSLException(cause.getMessage(), e); // the same with every library
+          }
+        }
+        failures.add(String.valueOf(e.getMessage()));
+      }
+    }
+    throw new SSLException(String.join("; ", failures));
   }
 
   private String token(GlobalFlags.Login login) {

@@ -52,6 +52,7 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.client.dns",
                   "dev.balsa.client.pem",
                   "dev.balsa.client.tls",
+                  "dev.balsa.client.x509",
                   "io.grpc.",
                   "io.opentelemetry.",
                   "io.prometheus.",

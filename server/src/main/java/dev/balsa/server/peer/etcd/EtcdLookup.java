@@ -4,6 +4,7 @@ import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.apply.MemberJson;
 import dev.balsa.server.logging.Log;
 import dev.balsa.server.peer.ClusterLookup;
+import dev.balsa.server.tls.HandshakeErrors;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -143,6 +144,8 @@ public final class EtcdLookup {
         PeerHttpClient.OutboundRequest.get(path, anonymous, patienceMillis);
     PeerHttpClient.ResponseHandler asker =
         new PeerHttpClient.ResponseHandler() {
+          private boolean retried;
+
           @Override
           public void answered(PeerHttpClient.Answer given) {
             if (!given.isOk()) {
@@ -153,8 +156,13 @@ public final class EtcdLookup {
 
           @Override
           public void failed(Throwable cause, boolean left) {
-            untold.accept(cause);
-            answer.complete(null);
+            if (!retried && HandshakeErrors.isTlsFailure(cause)) {
+              retried = true;
+              link.loop().execute(() -> link.calls().ask(url, question, this));
+            } else {
+              untold.accept(cause);
+              answer.complete(null);
+            }
           }
         };
     link.loop().execute(() -> link.calls().ask(url, question, asker));
