@@ -635,7 +635,7 @@
                   <!-- Broken links, HTML and tags fail it; that public types have Javadoc at all is a rule of TidyTest. -->
                   <doclint>all,-missing</doclint>
                   <failOnWarnings>true</failOnWarnings>
-                  <excludePackageNames>dev.balsa.api:dev.balsa.server.command</excludePackageNames>
+                  <excludePackageNames>dev.balsa.api:dev.balsa.server.state.command</excludePackageNames>
                   <quiet>true</quiet>
                 </configuration>
               </execution>

@@ -380,7 +380,7 @@
                 -->
                 <jar destfile="${project.build.directory}/launch/lib/0-first.jar" basedir="${project.build.outputDirectory}"
                     includes="dev/balsa/server/version.properties">
-                  <service type="java.lang.System$$LoggerFinder" provider="dev.balsa.server.logging.ServerLoggerFinder"/>
+                  <service type="java.lang.System$$LoggerFinder" provider="dev.balsa.server.platform.logging.ServerLoggerFinder"/>
                 </jar>
                 <copy file="${project.build.directory}/launch/lib/0-first.jar" tofile="${project.build.directory}/launch/lib/1-second.jar"/>
                 <!-- New files: a server that runs from here has the old ones mapped, and would crash if they changed. -->

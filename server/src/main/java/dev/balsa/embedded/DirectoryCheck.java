@@ -2,9 +2,9 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.node.MemberIds;
-import dev.balsa.server.node.Replica;
-import dev.balsa.server.node.StartException;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalMetadata;
 import dev.balsa.wal.disk.FileDisk;

@@ -2,12 +2,12 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.ServerPlatform;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.encryption.DataEncryption;
-import dev.balsa.server.env.BackgroundTask;
-import dev.balsa.server.env.Environment;
-import dev.balsa.server.env.SystemEnvironment;
-import dev.balsa.server.store.DirectoryLock;
-import dev.balsa.server.store.StoreDirectory;
+import dev.balsa.server.platform.env.BackgroundTask;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.store.DirectoryLock;
+import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;

@@ -2,7 +2,7 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
-import dev.balsa.server.logging.LoggedThread;
+import dev.balsa.server.platform.logging.LoggedThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.ServerPlatform;
-import dev.balsa.server.env.SystemEnvironment;
-import dev.balsa.server.store.MemoryStoreLocation;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.storage.store.MemoryStoreLocation;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.MemoryDisk;
 import java.net.SocketAddress;

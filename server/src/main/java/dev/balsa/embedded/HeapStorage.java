@@ -1,9 +1,9 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.ServerPlatform;
-import dev.balsa.server.env.Environment;
-import dev.balsa.server.env.SystemEnvironment;
-import dev.balsa.server.store.HeapStoreLocation;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.storage.store.HeapStoreLocation;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.MemoryDisk;

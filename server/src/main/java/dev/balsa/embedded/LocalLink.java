@@ -2,11 +2,11 @@ package dev.balsa.embedded;
 
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
-import dev.balsa.server.env.Environment;
-import dev.balsa.server.node.PeerHost;
-import dev.balsa.server.node.PeerLink;
-import dev.balsa.server.node.PeerQueryService;
-import dev.balsa.server.node.StoreLocation;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.PeerQueryService;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.storage.store.StoreLocation;
 import java.util.List;
 import java.util.function.Consumer;
 

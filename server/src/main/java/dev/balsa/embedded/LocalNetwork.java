@@ -2,11 +2,11 @@ package dev.balsa.embedded;
 
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
-import dev.balsa.server.env.Environment;
-import dev.balsa.server.logging.Log;
-import dev.balsa.server.node.PeerHost;
-import dev.balsa.server.node.PeerLink;
-import dev.balsa.server.node.StoreLocation;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.store.StoreLocation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

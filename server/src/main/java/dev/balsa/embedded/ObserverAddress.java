@@ -5,7 +5,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
-import dev.balsa.server.node.StartException;
+import dev.balsa.server.platform.errors.StartException;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet6Address;

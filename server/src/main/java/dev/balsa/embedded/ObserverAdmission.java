@@ -6,7 +6,7 @@ import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.MemberInfo;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.dns.HostPort;
-import dev.balsa.server.env.SystemEnvironment;
+import dev.balsa.server.platform.env.SystemEnvironment;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

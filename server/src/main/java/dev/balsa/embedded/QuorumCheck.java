@@ -1,6 +1,6 @@
 package dev.balsa.embedded;
 
-import dev.balsa.server.node.PeerHost;
+import dev.balsa.server.member.PeerHost;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,7 +1,7 @@
 package dev.balsa.embedded;
 
-import dev.balsa.server.env.Clock;
-import dev.balsa.server.env.SystemEnvironment;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.SystemEnvironment;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The machine's clock plus an adjustable offset. Thread-safe. */

@@ -1,12 +1,14 @@
 package dev.balsa.server;
 
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.server.bootstrap.ClientEndpoints;
+import dev.balsa.server.bootstrap.ServerComponents;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.logging.Log;
-import dev.balsa.server.node.Member;
-import dev.balsa.server.node.MemberRemovedException;
-import dev.balsa.server.node.Replica;
-import dev.balsa.server.node.StartException;
+import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -252,12 +254,12 @@ public final class BalsaServer implements AutoCloseable {
   }
 
   /** Whether the server is stopping or has stopped. */
-  boolean isClosing() {
+  public boolean isClosing() {
     return closing.get();
   }
 
   /** Returns the size of all requests since the start. */
-  double bytesFromClients() {
+  public double bytesFromClients() {
     return parts.metrics().network.clientReceivedBytes.get();
   }
 

@@ -1,14 +1,14 @@
 package dev.balsa.server;
 
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.encryption.DataEncryption;
-import dev.balsa.server.env.BackgroundTask;
-import dev.balsa.server.env.Environment;
-import dev.balsa.server.env.SystemEnvironment;
-import dev.balsa.server.logging.LogLevel;
-import dev.balsa.server.node.PeerLink;
-import dev.balsa.server.node.StoreLocation;
-import dev.balsa.server.store.StoreDirectory;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.platform.env.BackgroundTask;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.logging.LogLevel;
+import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.store.StoreDirectory;
+import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.disk.FileDisk;
 import java.net.SocketAddress;

@@ -14,46 +14,23 @@
  * }</pre>
  *
  * <p>{@link dev.balsa.server.BalsaServer} opens, in this order, the directory of the store ({@link
- * dev.balsa.server.store.StoreDirectory}), the member with its log ({@link
- * dev.balsa.server.node.Member}) and, when the member is ready, the client port. It closes each of
- * them, even if closing another one fails. {@link dev.balsa.server.ServerMain} runs the same server
- * as a process, with flags, environment variables, a JSON log and signals.
+ * dev.balsa.server.storage.store.StoreDirectory}), the member with its log ({@link
+ * dev.balsa.server.member.Member}) and, when the member is ready, the client port. It closes each
+ * of them, even if closing another one fails. {@link dev.balsa.server.ServerMain} runs the same
+ * server as a process, with flags, environment variables, a JSON log and signals.
  *
- * <p>The packages below form layers, from the outermost to the innermost. Each may use those below
- * it, never those above:
- *
- * <pre>
- *   http        the client port: gRPC and HTTP on the same sockets
- *   pages       HTTP endpoints for health, metrics and debugging
- *   console     the web console
- *   gateway     the JSON gateway to the gRPC services
- *   api         etcd's gRPC services
- *   audit       the audit log
- *   recipe      locks and elections, built from keys, leases and watches
- *   peer        communication with other members, both Balsa and etcd
- *   store       the directories on disk
- *   upkeep      periodic maintenance of the cluster
- *   node        the running member: consensus, log and state machine
- *   encryption  encryption at rest: keys, and what they encrypt
- *   backup      backups in etcd's snapshot format, on request and on a schedule
- *   archive     the log archived beside the backups
- *   apply       the state machine: applies log entries
- *   times       the time of each revision
- *   auth        authentication and permissions
- *   discovery   finds the initial members through DNS or a registry
- *   tls         certificates and trust
- * </pre>
- *
- * <p>All of them may use the following packages, which use none of those above:
+ * <p>The packages below this one form nine groups. Each may use only those below it:
  *
  * <pre>
- *   errors      etcd's error codes and messages
- *   command     the format of log entries (generated)
+ *   bootstrap   wiring, identity, signals, systemd
+ *   api         what clients call: ports, gRPC services, gateway, console, audit log
+ *   etcdcompat  etcd's peer protocol, and the takeover of its directories
+ *   cluster     the transport between members, and discovery
+ *   member      the running member: state machine, leases, membership, maintenance
+ *   storage     the store's directory, backups, the log archive, encryption
+ *   state       the effect of log entries: apply, auth, history
  *   config      the settings
- *   metrics     counters, gauges and histograms
- *   logging     the server's log
- *   env         the interface to time, randomness, threads and the disk
- *   tracing     traces of calls
+ *   platform    time, threads, logging, metrics, tracing, TLS, errors
  * </pre>
  */
 package dev.balsa.server;

@@ -2,7 +2,7 @@ package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.balsa.server.env.Environment;
+import dev.balsa.server.platform.env.Environment;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 

@@ -14,7 +14,7 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.server.api.StreamProbe;
+import dev.balsa.server.api.services.StreamProbe;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.ExecutorService;

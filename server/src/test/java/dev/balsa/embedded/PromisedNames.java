@@ -44,7 +44,7 @@ final class PromisedNames {
    * the types in those, which are most of the server's internals.
    */
   private static final List<String> BOUNDARY =
-      List.of("dev.balsa.server.node.Replica", "dev.balsa.server.ServerPlatform");
+      List.of("dev.balsa.server.member.Replica", "dev.balsa.server.ServerPlatform");
 
   private final SortedSet<String> classes = new TreeSet<>();
 

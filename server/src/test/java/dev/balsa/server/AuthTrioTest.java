@@ -1,8 +1,8 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.fails;
-import static dev.balsa.server.api.Calls.putOf;
-import static dev.balsa.server.api.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.fails;
+import static dev.balsa.server.api.services.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,10 +20,10 @@ import dev.balsa.api.Permission;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.server.api.TestUsers;
+import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.errors.EtcdError;
+import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

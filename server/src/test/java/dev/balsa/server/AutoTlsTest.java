@@ -1,6 +1,6 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -8,7 +8,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
-import dev.balsa.server.tls.CommonRecipe;
+import dev.balsa.server.platform.tls.CommonRecipe;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

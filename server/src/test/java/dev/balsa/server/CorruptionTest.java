@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.failureOf;
-import static dev.balsa.server.api.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.failureOf;
+import static dev.balsa.server.api.services.Calls.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,10 +17,10 @@ import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.server.apply.Alarm;
+import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.GuardSettings;
-import dev.balsa.server.http.HttpCalls;
+import dev.balsa.server.state.apply.Alarm;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

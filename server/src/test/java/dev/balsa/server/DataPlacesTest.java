@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.bootstrap.BackupSetup;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
@@ -12,7 +13,7 @@ import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.Setting;
-import dev.balsa.server.logging.LogTap;
+import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

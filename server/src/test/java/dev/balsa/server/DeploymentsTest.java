@@ -1,16 +1,16 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
+import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.HistorySettings;
-import dev.balsa.server.http.HttpCalls;
-import dev.balsa.server.tls.TestAuthority;
-import dev.balsa.server.tls.TestAuthority.Wish;
+import dev.balsa.server.platform.tls.TestAuthority;
+import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;

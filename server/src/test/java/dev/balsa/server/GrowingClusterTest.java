@@ -1,8 +1,8 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.fails;
-import static dev.balsa.server.api.Calls.putOf;
-import static dev.balsa.server.api.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.fails;
+import static dev.balsa.server.api.services.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,11 +19,11 @@ import dev.balsa.api.MemberPromoteRequest;
 import dev.balsa.api.MemberRemoveRequest;
 import dev.balsa.api.Permission;
 import dev.balsa.api.PutRequest;
-import dev.balsa.server.api.TestUsers;
+import dev.balsa.server.api.services.TestUsers;
+import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.errors.EtcdError;
-import dev.balsa.server.http.HttpCalls;
+import dev.balsa.server.platform.errors.EtcdError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.fails;
-import static dev.balsa.server.api.Calls.putOf;
-import static dev.balsa.server.api.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.fails;
+import static dev.balsa.server.api.services.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,13 +14,13 @@ import dev.balsa.api.Permission;
 import dev.balsa.api.PutRequest;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Ports;
-import dev.balsa.server.api.TestUsers;
+import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.errors.EtcdError;
+import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.programs.Ports;
+import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.http.HttpCalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

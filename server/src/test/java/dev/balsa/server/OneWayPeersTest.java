@@ -12,9 +12,9 @@ import dev.balsa.server.client.Proxy;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
-import dev.balsa.server.tls.TestAuthority;
-import dev.balsa.server.tls.TestAuthority.Wish;
-import dev.balsa.server.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TestAuthority;
+import dev.balsa.server.platform.tls.TestAuthority.Wish;
+import dev.balsa.server.platform.tls.TlsPlan;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

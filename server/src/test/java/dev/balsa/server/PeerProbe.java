@@ -1,11 +1,11 @@
 package dev.balsa.server;
 
-import dev.balsa.server.env.SystemEnvironment;
-import dev.balsa.server.metrics.Metrics;
-import dev.balsa.server.peer.ClusterLookup;
-import dev.balsa.server.peer.PeerTiming;
-import dev.balsa.server.peer.PeerTls;
-import dev.balsa.server.peer.PeerTransport;
+import dev.balsa.server.cluster.peer.ClusterLookup;
+import dev.balsa.server.cluster.peer.PeerTiming;
+import dev.balsa.server.cluster.peer.PeerTls;
+import dev.balsa.server.cluster.peer.PeerTransport;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.metrics.Metrics;
 import java.net.URI;
 
 /** Connects to a member as another member would. */

@@ -4,15 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.bootstrap.TlsConfigFactory;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
-import dev.balsa.server.env.Clock;
-import dev.balsa.server.env.SystemEnvironment;
-import dev.balsa.server.tls.TestAuthority;
-import dev.balsa.server.tls.TestAuthority.Wish;
-import dev.balsa.server.tls.TlsPlan;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.tls.TestAuthority;
+import dev.balsa.server.platform.tls.TestAuthority.Wish;
+import dev.balsa.server.platform.tls.TlsPlan;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -91,7 +92,8 @@ class SecuredClusterTest extends ServerTrio {
       member = alice;
       BalsaConfig.Builder stranger = BalsaConfig.builder();
       adjust(stranger);
-      dev.balsa.server.peer.PeerTls tls = TlsConfigFactory.forPeers(stranger.build(), CLOCK);
+      dev.balsa.server.cluster.peer.PeerTls tls =
+          TlsConfigFactory.forPeers(stranger.build(), CLOCK);
       assertNull(PeerProbe.ask(tls, "https://127.0.0.1:" + peerPort(0)));
       member = own;
       BalsaConfig.Builder friend = BalsaConfig.builder();

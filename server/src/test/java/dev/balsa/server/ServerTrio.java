@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.putOf;
-import static dev.balsa.server.api.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
@@ -14,7 +14,7 @@ import dev.balsa.programs.Ports;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.errors.EtcdError;
+import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.PeerTlsSettings;
-import dev.balsa.server.tls.TestAuthority;
-import dev.balsa.server.tls.TestAuthority.Wish;
-import dev.balsa.server.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TestAuthority;
+import dev.balsa.server.platform.tls.TestAuthority.Wish;
+import dev.balsa.server.platform.tls.TlsPlan;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -84,6 +84,6 @@ class SocketPeersTest extends ServerTrio {
   }
 
   private static String pathOf(String url) {
-    return dev.balsa.server.env.SocketFiles.of(URI.create(url)).getPath().toString();
+    return dev.balsa.server.platform.env.SocketFiles.of(URI.create(url)).getPath().toString();
   }
 }

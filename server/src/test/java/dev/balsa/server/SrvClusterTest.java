@@ -3,11 +3,11 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.DiscoverySettings;
+import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

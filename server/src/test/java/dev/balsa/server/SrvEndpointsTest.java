@@ -3,8 +3,8 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.balsa.server.discovery.DiscoveryException;
-import dev.balsa.server.discovery.SrvEndpoints;
+import dev.balsa.server.cluster.discovery.DiscoveryException;
+import dev.balsa.server.cluster.discovery.SrvEndpoints;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Ports;
+import dev.balsa.server.api.transport.HttpCalls;
+import dev.balsa.server.bootstrap.AddressCheck;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.GuardSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.UnsafeSettings;
-import dev.balsa.server.http.HttpCalls;
-import dev.balsa.server.logging.LogTap;
+import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,7 +1,7 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.Calls.fails;
-import static dev.balsa.server.api.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.fails;
+import static dev.balsa.server.api.services.Calls.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,9 +18,9 @@ import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.server.api.StreamProbe;
-import dev.balsa.server.errors.EtcdError;
-import dev.balsa.server.http.HttpCalls;
+import dev.balsa.server.api.services.StreamProbe;
+import dev.balsa.server.api.transport.HttpCalls;
+import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.DowngradeRequest;
 import dev.balsa.api.MaintenanceGrpc;
-import dev.balsa.server.apply.Downgrade;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.UnsafeSettings;
+import dev.balsa.server.state.apply.Downgrade;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;

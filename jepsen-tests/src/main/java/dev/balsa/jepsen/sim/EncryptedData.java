@@ -7,7 +7,7 @@ import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.encryption.DataEncryption;
+import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.EncryptedDisk;
 import dev.balsa.wal.disk.FileKeys;

@@ -4,8 +4,8 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.raft.Message;
-import dev.balsa.server.audit.AuditFilter;
-import dev.balsa.server.env.Clock;
+import dev.balsa.server.api.audit.AuditFilter;
+import dev.balsa.server.platform.env.Clock;
 import dev.balsa.wal.disk.Disk;
 import java.util.List;
 

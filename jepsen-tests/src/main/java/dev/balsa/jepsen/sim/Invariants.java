@@ -2,7 +2,7 @@ package dev.balsa.jepsen.sim;
 
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.Message;
-import dev.balsa.server.node.ReplicaStatus;
+import dev.balsa.server.member.ReplicaStatus;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -3,7 +3,7 @@ package dev.balsa.jepsen.sim;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.View;
-import dev.balsa.server.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.balsa.jepsen.sim;
 
-import dev.balsa.server.metrics.Metrics;
-import dev.balsa.server.node.Member;
-import dev.balsa.server.node.MemberConfig;
-import dev.balsa.server.node.PeerLink;
-import dev.balsa.server.node.StoreLocation;
-import dev.balsa.server.upkeep.Upkeep;
+import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberConfig;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.maintenance.Upkeep;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.wal.disk.SimulatedCrash;
 import java.io.IOException;
 import java.nio.file.Path;

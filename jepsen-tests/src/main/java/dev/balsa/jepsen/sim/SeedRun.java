@@ -8,7 +8,7 @@ import dev.balsa.jepsen.history.RunHistory;
 import dev.balsa.jepsen.history.StateReading;
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.View;
-import dev.balsa.server.node.ReplicaStatus;
+import dev.balsa.server.member.ReplicaStatus;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;

@@ -2,7 +2,7 @@ package dev.balsa.jepsen.sim;
 
 import dev.balsa.jepsen.check.AuditTrail;
 import dev.balsa.jepsen.history.Operation;
-import dev.balsa.server.audit.AuditLog;
+import dev.balsa.server.api.audit.AuditLog;
 import java.io.ByteArrayOutputStream;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.balsa.jepsen.sim;
 
-import dev.balsa.server.env.Clock;
+import dev.balsa.server.platform.env.Clock;
 
 /**
  * The clock of a machine, with drift and jumps of the wall clock. As on real machines, {@link

@@ -1,10 +1,10 @@
 package dev.balsa.jepsen.sim;
 
-import dev.balsa.server.env.Agent;
-import dev.balsa.server.env.AgentHandle;
-import dev.balsa.server.env.BackgroundTask;
-import dev.balsa.server.env.Clock;
-import dev.balsa.server.env.Environment;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.platform.env.BackgroundTask;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.Environment;
 import dev.balsa.wal.disk.Disk;
 import java.util.random.RandomGenerator;
 

@@ -3,8 +3,8 @@ package dev.balsa.jepsen.sim;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
-import dev.balsa.server.node.PeerHost;
-import dev.balsa.server.node.PeerLink;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.PeerLink;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,9 +12,10 @@ import java.util.function.Consumer;
 
 /**
  * The network between the members. It guarantees exactly what {@link
- * dev.balsa.server.node.PeerLink} promises: messages from one member to another arrive in order or
- * not at all, except that small messages overtake large ones, and no proposal arrives twice. Other
- * messages may be duplicated, which Raft tolerates (section 5.1 of the paper: RPCs are idempotent).
+ * dev.balsa.server.member.PeerLink} promises: messages from one member to another arrive in order
+ * or not at all, except that small messages overtake large ones, and no proposal arrives twice.
+ * Other messages may be duplicated, which Raft tolerates (section 5.1 of the paper: RPCs are
+ * idempotent).
  */
 final class SimNetwork {
 

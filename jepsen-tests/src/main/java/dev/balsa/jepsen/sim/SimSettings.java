@@ -1,7 +1,7 @@
 package dev.balsa.jepsen.sim;
 
 import dev.balsa.jepsen.history.RequestGenerator;
-import dev.balsa.server.node.NodeConfig;
+import dev.balsa.server.member.NodeConfig;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.watch.WatchConfig;
 import java.util.EnumSet;

@@ -9,7 +9,7 @@ import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.View;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
-import dev.balsa.server.store.MemoryStoreLocation;
+import dev.balsa.server.storage.store.MemoryStoreLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.sim;
 
 import dev.balsa.raft.Message;
-import dev.balsa.server.node.PeerHost;
-import dev.balsa.server.node.StoreLocation;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.storage.store.StoreLocation;
 import java.io.IOException;
 
 /**

@@ -5,11 +5,11 @@ import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthRoleAddRequest;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.AuthUserGrantRoleRequest;
-import dev.balsa.server.apply.CommandKind;
-import dev.balsa.server.apply.CommandOutcome;
-import dev.balsa.server.auth.AuthConfig;
-import dev.balsa.server.auth.Caller;
-import dev.balsa.server.node.Replica;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.auth.AuthConfig;
+import dev.balsa.server.state.auth.Caller;
 
 /** Enables authentication before the clients start. */
 final class SimUsers {

@@ -1,10 +1,10 @@
 package dev.balsa.jepsen.sim;
 
 import dev.balsa.jepsen.history.HistoryRecorder;
-import dev.balsa.server.apply.MemberInfo;
-import dev.balsa.server.node.JoinedCluster;
-import dev.balsa.server.node.MemberConfig.Membership;
-import dev.balsa.server.node.MemberIds;
+import dev.balsa.server.member.JoinedCluster;
+import dev.balsa.server.member.MemberConfig.Membership;
+import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.state.apply.MemberInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.ForwardingBackend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.server.env.Clock;
+import dev.balsa.server.platform.env.Clock;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;

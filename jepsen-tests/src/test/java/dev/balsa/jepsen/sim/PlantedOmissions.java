@@ -3,7 +3,7 @@ package dev.balsa.jepsen.sim;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.server.audit.AuditFilter;
+import dev.balsa.server.api.audit.AuditFilter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

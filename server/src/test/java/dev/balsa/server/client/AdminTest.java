@@ -16,7 +16,7 @@ import dev.balsa.client.MemberInfo;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Watch;
-import dev.balsa.server.http.HttpCalls;
+import dev.balsa.server.api.transport.HttpCalls;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Watch;
-import dev.balsa.server.http.HttpCalls;
+import dev.balsa.server.api.transport.HttpCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;

@@ -2,7 +2,7 @@ package dev.balsa.server.interop;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.Permission;
-import dev.balsa.server.api.TestUsers;
+import dev.balsa.server.api.services.TestUsers;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;

@@ -3,7 +3,7 @@ package dev.balsa.tools.balsactl;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.balsa.client.KeyValue;
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import dev.balsa.tools.history.Difference;
 import dev.balsa.tools.history.State;
 import java.util.EnumMap;

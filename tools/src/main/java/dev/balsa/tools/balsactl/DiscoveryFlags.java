@@ -1,8 +1,8 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.client.BalsaClient;
-import dev.balsa.server.discovery.DiscoveryException;
-import dev.balsa.server.discovery.SrvEndpoints;
+import dev.balsa.server.cluster.discovery.DiscoveryException;
+import dev.balsa.server.cluster.discovery.SrvEndpoints;
 import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;

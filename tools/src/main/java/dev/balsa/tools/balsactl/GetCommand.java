@@ -4,7 +4,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package dev.balsa.tools.balsactl;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -3,7 +3,7 @@ package dev.balsa.tools.balsactl;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import dev.balsa.server.console.Console;
+import dev.balsa.server.api.console.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

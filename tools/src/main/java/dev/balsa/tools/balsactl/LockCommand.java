@@ -5,7 +5,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.Reply;
-import dev.balsa.server.env.UserEnvironment;
+import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

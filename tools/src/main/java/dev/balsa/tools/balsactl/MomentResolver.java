@@ -9,7 +9,7 @@ import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchIterator;
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;

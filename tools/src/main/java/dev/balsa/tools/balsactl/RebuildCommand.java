@@ -1,7 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.api.Member;
-import dev.balsa.server.store.DirectoryLock;
+import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.tools.balsautl.EncryptionFlags;
 import dev.balsa.tools.balsautl.StoppedMemberDirectories;
 import dev.balsa.tools.output.FailureText;

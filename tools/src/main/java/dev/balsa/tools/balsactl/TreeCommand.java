@@ -2,7 +2,7 @@ package dev.balsa.tools.balsactl;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

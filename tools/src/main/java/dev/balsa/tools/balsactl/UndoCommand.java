@@ -8,7 +8,7 @@ import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.KeyValue;
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import dev.balsa.tools.history.Difference;
 import dev.balsa.tools.history.State;
 import dev.balsa.tools.history.Undo;

@@ -1,6 +1,6 @@
 package dev.balsa.tools.balsactl;
 
-import dev.balsa.server.Versions;
+import dev.balsa.server.bootstrap.Versions;
 import picocli.CommandLine.Command;
 
 /** The command {@code balsactl version}. */

@@ -10,7 +10,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.WatchBatch;
 import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchListener;
-import dev.balsa.server.env.UserEnvironment;
+import dev.balsa.server.platform.env.UserEnvironment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.archive.Archive;
-import dev.balsa.server.archive.ArchiveDirectory;
-import dev.balsa.server.archive.BackupName;
-import dev.balsa.server.archive.Chunk;
-import dev.balsa.server.archive.ChunkHeader;
-import dev.balsa.server.archive.Identities;
-import dev.balsa.server.archive.LogSegmentName;
+import dev.balsa.server.storage.archive.Archive;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.Chunk;
+import dev.balsa.server.storage.archive.ChunkHeader;
+import dev.balsa.server.storage.archive.Identities;
+import dev.balsa.server.storage.archive.LogSegmentName;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;

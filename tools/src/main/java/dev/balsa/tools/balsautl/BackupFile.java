@@ -1,7 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.bolt.BoltFile;
-import dev.balsa.server.archive.Identities;
+import dev.balsa.server.storage.archive.Identities;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.apply.MemberInfo;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.Setting;
-import dev.balsa.server.node.MemberIds;
+import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.state.apply.MemberInfo;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;

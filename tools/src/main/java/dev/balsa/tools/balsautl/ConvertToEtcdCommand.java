@@ -2,9 +2,9 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.encryption.DataEncryption;
-import dev.balsa.server.store.EtcdStub;
-import dev.balsa.server.store.etcd.EtcdConverter;
+import dev.balsa.server.etcdcompat.takeover.EtcdConverter;
+import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.Closeable;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.encryption.DataEncryption;
+import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;

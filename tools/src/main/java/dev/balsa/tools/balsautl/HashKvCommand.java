@@ -3,7 +3,7 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
-import dev.balsa.server.store.DirectoryLock;
+import dev.balsa.server.storage.store.DirectoryLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.archive.Identities;
+import dev.balsa.server.storage.archive.Identities;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;

@@ -2,7 +2,7 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.SavedIndex;
 import dev.balsa.mvcc.Store;
-import dev.balsa.server.store.StoreDirectory;
+import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskInputStream;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.balsa.tools.balsautl;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.mvcc.Event;
-import dev.balsa.server.apply.AppliedEntry;
-import dev.balsa.server.apply.CommandKind;
+import dev.balsa.server.state.apply.AppliedEntry;
+import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.tools.history.KeyPattern;
 import java.util.Arrays;
 import java.util.List;

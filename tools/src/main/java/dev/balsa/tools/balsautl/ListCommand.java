@@ -1,7 +1,7 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.archive.Archive;
-import dev.balsa.server.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.Archive;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;

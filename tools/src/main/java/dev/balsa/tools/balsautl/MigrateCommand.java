@@ -1,9 +1,9 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.server.store.DataDirectories;
-import dev.balsa.server.store.DirectoryLock;
-import dev.balsa.server.store.EtcdStub;
+import dev.balsa.server.storage.store.DataDirectories;
+import dev.balsa.server.storage.store.DirectoryLock;
+import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;

@@ -1,6 +1,6 @@
 package dev.balsa.tools.balsautl;
 
-import dev.balsa.server.times.Moment;
+import dev.balsa.server.state.history.Moment;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.server.apply.ClusterState;
+import dev.balsa.server.state.apply.ClusterState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.balsa.tools.waldump;
 
-import dev.balsa.server.command.InternalRaftRequest;
+import dev.balsa.server.state.command.InternalRaftRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.Versions;
+import dev.balsa.server.bootstrap.Versions;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;

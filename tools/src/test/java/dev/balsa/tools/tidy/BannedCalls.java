@@ -75,7 +75,7 @@ final class BannedCalls implements Rule {
    */
   private static final Set<String> MODULES = Set.of("raft", "wal", "mvcc", "watch", "server");
 
-  private static final String THE_DOOR = "dev.balsa.server.env";
+  private static final String THE_DOOR = "dev.balsa.server.platform.env";
 
   /** Classes of the process itself, which need a thread before or after the environment exists. */
   private static final Set<String> WITH_THREADS = Set.of("LineQueue", "Shutdown", "BalsaServer");

@@ -35,7 +35,7 @@ class PlantedViolationsTest {
   void bannedCallsAreNoticedEvenInTheServer(String statement) {
     assertEquals(
         1,
-        new BannedCalls().check(inMethod("server", "dev.balsa.server.node", statement)).size(),
+        new BannedCalls().check(inMethod("server", "dev.balsa.server.member", statement)).size(),
         statement);
     assertEquals(
         1,
@@ -43,7 +43,9 @@ class PlantedViolationsTest {
         statement);
     assertEquals(
         0,
-        new BannedCalls().check(inMethod("server", "dev.balsa.server.env", statement)).size(),
+        new BannedCalls()
+            .check(inMethod("server", "dev.balsa.server.platform.env", statement))
+            .size(),
         statement);
   }
 
@@ -75,12 +77,13 @@ class PlantedViolationsTest {
 
   @Test
   void arrowsInsideTheServerAreKept() {
-    assertArrow(1, "server.node", "server.api.KvService");
-    assertArrow(1, "server.config", "server.errors.EtcdError");
-    assertArrow(1, "server.apply", "server.node.Node");
-    assertArrow(1, "server.mystery", "server.node.Node");
-    assertArrow(0, "server.api", "server.node.Replica");
-    assertArrow(0, "server", "server.http.ClientPort");
+    assertArrow(1, "server.member", "server.api.services.KvService");
+    assertArrow(1, "server.platform.logging", "server.config.BalsaConfig");
+    assertArrow(1, "server.state.apply", "server.member.Member");
+    assertArrow(1, "server.mystery", "server.member.Member");
+    assertArrow(0, "server.api.services", "server.member.Member");
+    assertArrow(0, "server.api.services", "server.api.calls.UnaryCall");
+    assertArrow(0, "server", "server.api.transport.ClientPort");
   }
 
   private static void assertArrow(int expected, String from, String to) {

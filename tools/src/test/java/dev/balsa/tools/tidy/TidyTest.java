@@ -31,18 +31,18 @@ class TidyTest {
   }
 
   @Test
-  void roomsOfTheServerKnowOnlyWhatStandsBelow() {
+  void eachGroupOfTheServerUsesOnlyThoseBelowIt() {
     check(new ServerArrows());
   }
 
   @Test
-  void theServersPageListsItsRoomsInTheirOrder() {
+  void theServersPackageDocumentationListsItsGroupsInOrder() {
     SourceFile page =
         sources.stream()
             .filter(file -> file.path().endsWith("dev/balsa/server/package-info.java"))
             .findAny()
             .orElseThrow();
-    assertEquals(ServerArrows.rooms(), ServerArrows.listedOn(page));
+    assertEquals(ServerArrows.GROUPS, ServerArrows.listedOn(page));
   }
 
   @Test

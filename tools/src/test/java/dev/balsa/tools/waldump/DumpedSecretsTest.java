@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
-import dev.balsa.server.command.InternalAuthenticateRequest;
-import dev.balsa.server.command.InternalRaftRequest;
+import dev.balsa.server.state.command.InternalAuthenticateRequest;
+import dev.balsa.server.state.command.InternalRaftRequest;
 import org.junit.jupiter.api.Test;
 
 /** Users share dumps of the log, so a dump must not contain anything that allows a login. */

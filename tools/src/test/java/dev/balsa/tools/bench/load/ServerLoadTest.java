@@ -8,7 +8,7 @@ import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.node.NodeConfig;
+import dev.balsa.server.member.NodeConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,0 +1,40 @@
+package dev.balsa.server.api.calls;
+
+/**
+ * Limits of the services, and what they report about the member.
+ *
+ * @param serverVersion the version that {@code Status} and {@code /version} report, such as {@code
+ *     3.7.0}; clients read features from it
+ * @param maxRequestBytes largest log entry a request may become; gRPC takes {@link
+ *     #RECEIVE_MARGIN_BYTES} more, as etcd does
+ * @param maxTxnOps largest number of compares, or operations in a branch, of a transaction
+ * @param quotaBytes the store's quota that {@code Status} reports
+ * @param electionTimeoutMillis how often streams that need a leader are checked
+ * @param slowCallNanos a unary call that takes longer is logged; 0 or less for never
+ */
+public record ApiSettings(
+    String serverVersion,
+    int maxRequestBytes,
+    int maxTxnOps,
+    long quotaBytes,
+    long electionTimeoutMillis,
+    long slowCallNanos) {
+
+  /** What gRPC accepts beyond the size of a request, for its envelope. */
+  public static final int RECEIVE_MARGIN_BYTES = 512 << 10;
+
+  /** etcd's defaults. */
+  public static final ApiSettings DEFAULT =
+      new ApiSettings("3.7.0", 1_572_864, 128, 2L << 30, 1000, 300_000_000L);
+
+  /** The largest message that is accepted. */
+  public int maxReceiveBytes() {
+    return (int) Math.min(Integer.MAX_VALUE, (long) maxRequestBytes + RECEIVE_MARGIN_BYTES);
+  }
+
+  /** A copy with another threshold for slow calls. */
+  public ApiSettings withSlowCallNanos(long nanos) {
+    return new ApiSettings(
+        serverVersion, maxRequestBytes, maxTxnOps, quotaBytes, electionTimeoutMillis, nanos);
+  }
+}

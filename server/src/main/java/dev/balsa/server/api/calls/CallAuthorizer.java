@@ -1,0 +1,99 @@
+package dev.balsa.server.api.calls;
+
+import dev.balsa.server.member.ReadReply;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.Credentials;
+import java.util.function.Consumer;
+
+/**
+ * Checks whether callers have permission for their calls. While authentication is disabled, a check
+ * is one volatile read.
+ *
+ * <p>Writes are checked again when they are applied, and that result counts; the check here keeps
+ * writes out of the log that would only be refused there. A member that lags must not refuse what
+ * has been permitted meanwhile, so it catches up and checks again before it refuses a call.
+ */
+public record CallAuthorizer(Replica replica) {
+
+  /** Whether authentication is disabled, as far as this member knows. */
+  public boolean isAuthDisabled() {
+    return !replica.authority().isEnabled();
+  }
+
+  /** Checks against this member's state: null if the call is permitted. */
+  EtcdError refusal(Credentials credentials, Authority.AccessRule question) {
+    return replica.authority().check(credentials, question);
+  }
+
+  /** Checks against this member's state and fails the call if it is not permitted. */
+  public boolean isPermitted(UnaryCall call, Authority.AccessRule question) {
+    EtcdError refused = isAuthDisabled() ? null : refusal(call.credentials(), question);
+    if (refused != null) {
+      call.fail(refused);
+    }
+    return refused == null;
+  }
+
+  /** The same for a stream, which is ended if it is not permitted. */
+  public boolean isPermitted(StreamCall call, Authority.AccessRule question) {
+    EtcdError refused = isAuthDisabled() ? null : refusal(call.credentials(), question);
+    if (refused != null) {
+      call.fail(refused);
+    }
+    return refused == null;
+  }
+
+  /**
+   * Runs a step if the call is permitted, and fails the call otherwise. This member catches up
+   * before it refuses a call.
+   */
+  public void authorize(UnaryCall call, Authority.AccessRule question, Runnable go) {
+    if (isAuthDisabled() || refusal(call.credentials(), question) == null) {
+      go.run();
+    } else {
+      afterCatchUp(
+          () -> {
+            if (isPermitted(call, question)) {
+              go.run();
+            }
+          },
+          call::fail);
+    }
+  }
+
+  /**
+   * Runs a step if the call is permitted by the current users and roles of the cluster. For changes
+   * that are not checked again when they are applied: a member that lags may not know yet that a
+   * role was revoked, or that authentication was enabled.
+   */
+  public void authorizeAfterCatchUp(UnaryCall call, Authority.AccessRule rule, Runnable step) {
+    Runnable check =
+        () -> {
+          call.noteUser();
+          if (!call.isEnded() && isPermitted(call, rule)) {
+            step.run();
+          }
+        };
+    afterCatchUp(() -> call.continueOnLoop(check), call::fail);
+  }
+
+  /** Whether the token was issued by a log entry that this member has not applied yet. */
+  boolean isBehind(Credentials credentials) {
+    long index = replica.authority().knownFrom(credentials);
+    return index != 0 && index > replica.status().appliedIndex();
+  }
+
+  /** Continues once this member has applied everything that any member acknowledged before. */
+  public void afterCatchUp(Runnable go, Consumer<EtcdError> failed) {
+    replica.linearize(ReadReply.of(view -> go.run(), failed));
+  }
+
+  /** Permitted to every authenticated caller. */
+  public static final Authority.AccessRule KNOWN = AuthSnapshot::mustBeKnown;
+
+  /** Permitted to root only. */
+  public static final Authority.AccessRule ROOT = AuthSnapshot::mayAdminister;
+}

@@ -1,0 +1,118 @@
+package dev.balsa.server.api.calls;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CompletionException;
+
+/** Maps internal failures to gRPC statuses. */
+public final class StatusMapper {
+
+  private static final Log LOG = Log.of(StatusMapper.class);
+
+  /**
+   * For a request that must be audited while the audit log cannot be written; another member may
+   * serve it.
+   */
+  public static final Status NOT_LOGGABLE =
+      Status.UNAVAILABLE.withDescription(
+          "balsa: the audit log cannot be written, and without it no request is served");
+
+  private StatusMapper() {}
+
+  /** The status for an exception that a handler threw. Unexpected exceptions are logged. */
+  public static Status of(Throwable failure) {
+    if (failure instanceof MvccException refused) {
+      return of(refused);
+    }
+    LOG.error("a request failed unexpectedly", failure);
+    return Status.INTERNAL.withDescription("internal error: " + failure);
+  }
+
+  /**
+   * The status for a failed step of a lock or election call. etcd's lock and election services call
+   * their server through a client, which keeps the text of an error but loses its code.
+   */
+  public static Status ofStep(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return cause instanceof StatusRuntimeException refused
+        ? Status.UNKNOWN.withDescription(refused.getStatus().getDescription())
+        : of(cause);
+  }
+
+  private static Status of(MvccException refused) {
+    return switch (refused.kind()) {
+      case COMPACTED -> EtcdError.COMPACTED.status();
+      case FUTURE_REVISION -> EtcdError.FUTURE_REV.status();
+      case KEY_NOT_FOUND -> EtcdError.KEY_NOT_FOUND.status();
+      case LEASE_NOT_FOUND -> EtcdError.LEASE_NOT_FOUND.status();
+      case LEASE_EXISTS -> EtcdError.LEASE_EXIST.status();
+      case CLOSED -> EtcdError.STOPPED.status();
+      case CORRUPT, NEWER_FORMAT, STORAGE -> {
+        LOG.error("the store cannot answer", refused);
+        yield Status.UNKNOWN.withDescription("mvcc: " + refused.getMessage());
+      }
+    };
+  }
+
+  /** An error as grpc-go prints it: the cancel reason of a watch that is not permitted. */
+  public static String printed(EtcdError error) {
+    String code =
+        switch (error.code()) {
+          case INVALID_ARGUMENT -> "InvalidArgument";
+          case UNAUTHENTICATED -> "Unauthenticated";
+          case PERMISSION_DENIED -> "PermissionDenied";
+          default -> throw new IllegalStateException("no refusal of the gate: " + error);
+        };
+    return "rpc error: code = " + code + " desc = " + error.text();
+  }
+
+  /** The status for a request that cannot be parsed. */
+  public static Status malformed(java.io.IOException cause) {
+    return Status.INTERNAL.withDescription(
+        "grpc: error unmarshalling request: " + cause.getMessage());
+  }
+
+  /**
+   * Logs that a client's transport threw when it was handed a message: in-process because the
+   * client's executor is shut down, over a socket because Netty's buffers are exhausted. The
+   * failure ends that call, which the transport has already aborted. It must not reach the calling
+   * thread, which may be the apply thread or the thread that runs consensus.
+   */
+  static void unreachable(Throwable thrown) {
+    LOG.warn("a client cannot be reached, its call is over", thrown);
+  }
+
+  /** The status for a message beyond the receive limit, with grpc-go's text. */
+  public static Status tooLargeToReceive(long bytes, long limit) {
+    return Status.RESOURCE_EXHAUSTED.withDescription(
+        "grpc: received message larger than max (" + bytes + " vs. " + limit + ")");
+  }
+
+  /** The status for a response that is too large for any client. */
+  static Status tooLargeToSend(long bytes) {
+    return Status.RESOURCE_EXHAUSTED.withDescription(
+        "grpc: trying to send message larger than max ("
+            + bytes
+            + " vs. "
+            + Integer.MAX_VALUE
+            + ")");
+  }
+
+  /**
+   * The status for an executed request whose response cannot be sent. Clients take this code for an
+   * unknown outcome, not for a refusal, and do not repeat the request.
+   */
+  static Status responseDropped(long bytes, String reason) {
+    return Status.UNKNOWN.withDescription(
+        "balsa: the request was executed, but its response of "
+            + bytes
+            + " bytes was dropped: "
+            + reason);
+  }
+}

@@ -1,0 +1,243 @@
+package dev.balsa.server.api.calls;
+
+import io.grpc.Attributes;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Limits the bytes of responses that a connection's client has not read yet. A call is over for the
+ * member when it is answered; if the client never opens its flow-control window, the response stays
+ * in memory, and the client could send further requests. Thread-safe.
+ *
+ * <p>A response is counted when it is made, on any thread, and removed when the transport has sent
+ * all of it or has given up. Responses below {@value #COUNTED_BYTES} bytes are not counted, so a
+ * put costs nothing here; they are bounded by the number of streams on a connection.
+ *
+ * <p>There are two limits: one for all connections together, and half of it for each connection, so
+ * that no single client uses up what others need. A response to a connection without unread
+ * responses is always accepted, however large, so that large responses get through one by one.
+ *
+ * <p>Reads whose responses have no room wait, and so do all requests that arrive while the
+ * connection is at its limit. A write that is under way cannot wait or be repeated, so its response
+ * may exceed the limits, up to twice the one for all connections.
+ */
+public final class UnreadResponseLimit {
+
+  /** The limit of a connection; absent if responses are not queued. */
+  public static final Attributes.Key<UnreadResponseLimit> ATTRIBUTE =
+      Attributes.Key.create("dev.balsa.unread-answers");
+
+  /** Smaller responses are not counted. */
+  static final int COUNTED_BYTES = 4 << 10;
+
+  /** The estimated memory of a waiting call without its request. */
+  private static final int CALL_BYTES = 2 << 10;
+
+  /** A connection with less than this share of the total limit unread loses no response. */
+  private static final int SMALL_SHARE = 16;
+
+  /** The unread bytes of all connections of a member. Thread-safe. */
+  public static final class Total {
+
+    private static final int SHARE_OF_HEAP = 4;
+
+    private final long maxBytes;
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** The memory of all waiting calls, which has the same limits. */
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    /**
+     * @param maxBytes how much all clients together may leave unread
+     */
+    public Total(long maxBytes) {
+      this.maxBytes = maxBytes;
+    }
+
+    /**
+     * A quarter of the maximum heap size: Netty's buffers may take as much memory again as the
+     * heap.
+     */
+    public static Total forThisJvm() {
+      return new Total(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
+    }
+
+    /** The number of unread bytes. */
+    public long bytes() {
+      return bytes.get();
+    }
+
+    /** The memory of the calls that wait for their clients to read. */
+    public long waitingBytes() {
+      return waitingBytes.get();
+    }
+
+    /** Adds to a counter of all connections, unless that exceeds one of the two limits. */
+    private boolean tryAdd(AtomicLong all, long ofConnection, long more) {
+      long sum = all.addAndGet(more);
+      if (ofConnection == 0 || (ofConnection + more <= maxBytes / 2 && sum <= maxBytes)) {
+        return true;
+      }
+      all.addAndGet(-more);
+      return false;
+    }
+  }
+
+  /** A call that waits for its client to read. */
+  static final class Waiter {
+    private final long memoryBytes;
+    private final long responseBytes;
+    private final Runnable resume;
+
+    /**
+     * @param responseBytes counted before the call resumes; 0 for a request that has not started
+     * @param resume runs on any thread
+     */
+    Waiter(long requestBytes, long responseBytes, Runnable resume) {
+      this.memoryBytes = CALL_BYTES + requestBytes;
+      this.responseBytes = responseBytes;
+      this.resume = resume;
+    }
+  }
+
+  /** A task that waits until the client has received enough. */
+  private record Waiting(long limitBytes, Runnable task) {}
+
+  private final Total total;
+  private final AtomicLong bytes = new AtomicLong();
+  private final AtomicReference<Waiting> waiting = new AtomicReference<>();
+
+  // Guarded by this, like the changes of bytes. In the order of arrival.
+
+  private final Set<Waiter> requests = new LinkedHashSet<>();
+  private final Set<Waiter> reads = new LinkedHashSet<>();
+  private long waitingBytes;
+
+  public UnreadResponseLimit(Total total) {
+    this.total = total;
+  }
+
+  /** Whether the client has to read responses before its next request is served. */
+  boolean isFull() {
+    return bytes.get() >= total.maxBytes / 2;
+  }
+
+  /** The number of unread bytes. */
+  long bytes() {
+    return bytes.get();
+  }
+
+  /** Counts the response of a read; false if it has no room, or earlier reads wait for room. */
+  synchronized boolean add(long responseBytes) {
+    return reads.isEmpty() && reserve(responseBytes);
+  }
+
+  private boolean reserve(long responseBytes) {
+    boolean fits = total.tryAdd(total.bytes, bytes.get(), responseBytes);
+    if (fits) {
+      bytes.addAndGet(responseBytes);
+    }
+    return fits;
+  }
+
+  /** Counts the response of a request that cannot be repeated; false if it has to be dropped. */
+  synchronized boolean addExecuted(long responseBytes) {
+    if (bytes.get() > total.maxBytes / SMALL_SHARE && total.bytes() / 2 > total.maxBytes) {
+      return false;
+    }
+    bytes.addAndGet(responseBytes);
+    total.bytes.addAndGet(responseBytes);
+    return true;
+  }
+
+  /** Resumes a call when there is room, perhaps at once; false if too many calls wait already. */
+  boolean await(Waiter call) {
+    synchronized (this) {
+      if (!total.tryAdd(total.waitingBytes, waitingBytes, call.memoryBytes)) {
+        return false;
+      }
+      waitingBytes += call.memoryBytes;
+      (call.responseBytes == 0 ? requests : reads).add(call);
+    }
+    resumeWaiters();
+    return true;
+  }
+
+  /** Removes a call that has ended, if it still waits. */
+  void cancel(Waiter call) {
+    if (dequeue(call)) {
+      resumeWaiters(); // smaller responses behind it may fit
+    }
+  }
+
+  private synchronized boolean dequeue(Waiter call) {
+    boolean waited = requests.remove(call) || reads.remove(call);
+    if (waited) {
+      waitingBytes -= call.memoryBytes;
+      total.waitingBytes.addAndGet(-call.memoryBytes);
+    }
+    return waited;
+  }
+
+  /**
+   * A call waits only while its own connection has unread responses, so the end of one of those
+   * always follows, and other connections need not wake it.
+   */
+  private void resumeWaiters() {
+    for (Waiter call : takeResumable()) {
+      call.resume.run();
+    }
+  }
+
+  private synchronized List<Waiter> takeResumable() {
+    if (waitingBytes == 0) {
+      return List.of();
+    }
+    List<Waiter> resumable = new ArrayList<>(isFull() ? Set.of() : requests);
+    for (Waiter read : reads) {
+      if (!reserve(read.responseBytes)) {
+        break;
+      }
+      resumable.add(read);
+    }
+    resumable.forEach(this::dequeue);
+    return resumable;
+  }
+
+  /** The response was sent or dropped. */
+  void remove(long responseBytes) {
+    synchronized (this) {
+      bytes.addAndGet(-responseBytes);
+      total.bytes.addAndGet(-responseBytes);
+    }
+    resumeWaiters();
+    Waiting next = waiting.get();
+    if (next != null && isEndOf(next)) {
+      next.task.run();
+    }
+  }
+
+  /** Whether a wait has ended; true once at most. */
+  private boolean isEndOf(Waiting wait) {
+    return bytes.get() <= wait.limitBytes && waiting.compareAndSet(wait, null);
+  }
+
+  /**
+   * Whether no more than this many bytes are unread.
+   *
+   * @param whenTrue runs as soon as that is so, if the result is false; only one task at a time can
+   *     wait
+   */
+  boolean isBelow(long limitBytes, Runnable whenTrue) {
+    if (bytes.get() <= limitBytes) {
+      return true;
+    }
+    Waiting wait = new Waiting(limitBytes, whenTrue);
+    waiting.set(wait);
+    return isEndOf(wait); // the last response may have been sent just before
+  }
+}

@@ -1,0 +1,74 @@
+package dev.balsa.server.api.calls;
+
+import dev.balsa.server.api.recipe.QueueAcquisition;
+import dev.balsa.server.platform.errors.EtcdError;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Unary calls that wait without a time limit, for a lock or an election. Thread-safe. */
+public final class WaitingCalls {
+
+  /** Further calls are refused, because each needs a watcher. */
+  static final int MAX_WAITING = 65_536;
+
+  /** Each call, and its place in the queue. */
+  private final Map<UnaryCall, QueueAcquisition> calls = new ConcurrentHashMap<>();
+
+  private volatile boolean stopped;
+
+  /**
+   * Registers a waiting call.
+   *
+   * @param contest given up if the call ends in any other way than by {@link #done}
+   * @return false if the call was refused, and has failed
+   */
+  public boolean add(UnaryCall call, QueueAcquisition contest) {
+    if (calls.size() >= MAX_WAITING) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      return false;
+    }
+    calls.put(call, contest);
+    call.onAbandoned(() -> giveUp(call));
+    if (stopped) {
+      stop(call);
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Removes a call whose result is available. False if the call has ended, and its place has been
+   * given up.
+   */
+  public boolean done(UnaryCall call) {
+    return calls.remove(call) != null;
+  }
+
+  private void giveUp(UnaryCall call) {
+    QueueAcquisition contest = calls.remove(call);
+    if (contest != null) {
+      contest.leave();
+    }
+  }
+
+  /** Renews the leases of the waiting calls; one thread. */
+  public void tick(long nowNanos) {
+    // The order of renewals does not matter.
+    calls.values().forEach(contest -> contest.tick(nowNanos));
+  }
+
+  /** Fails all waiting calls and all later ones. */
+  public void stop() {
+    stopped = true;
+    // The order in which calls end does not matter.
+    List.copyOf(calls.keySet()).forEach(this::stop);
+  }
+
+  private void stop(UnaryCall call) {
+    if (calls.remove(call) != null) {
+      // The place in the queue is kept, because the client may repeat its call on another member.
+      call.fail(EtcdError.STOPPED);
+    }
+  }
+}

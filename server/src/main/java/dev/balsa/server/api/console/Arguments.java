@@ -1,0 +1,81 @@
+package dev.balsa.server.api.console;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.Base64;
+
+/** The fields of a call's JSON body, by name. */
+record Arguments(JsonObject json) {
+
+  static Arguments of(String body) {
+    try {
+      JsonObject json = new Gson().fromJson(body, JsonObject.class);
+      return new Arguments(json == null ? new JsonObject() : json);
+    } catch (JsonParseException e) {
+      throw new IllegalArgumentException("the body is no JSON object", e);
+    }
+  }
+
+  String text(String name, String otherwise) {
+    JsonElement found = json.get(name);
+    if (found == null || found.isJsonNull()) {
+      return otherwise;
+    }
+    if (!found.isJsonPrimitive()) {
+      throw new IllegalArgumentException(name + " is a text or a number");
+    }
+    return found.getAsString();
+  }
+
+  byte[] bytes(String name, String otherwise) {
+    try {
+      return Base64.getDecoder().decode(text(name, otherwise));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(name + ": illegal base64 data", e);
+    }
+  }
+
+  long revision(String name) {
+    return whole(name, "a revision");
+  }
+
+  long millis(String name) {
+    return whole(name, "a time in milliseconds");
+  }
+
+  private long whole(String name, String what) {
+    try {
+      return Long.parseLong(text(name, "0"));
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(name + " is " + what + ", a whole number", e);
+    }
+  }
+
+  /** A time zone such as {@code Europe/Berlin}; UTC if none is given. */
+  ZoneId zone(String name) {
+    String given = text(name, "UTC");
+    try {
+      return ZoneId.of(given);
+    } catch (DateTimeException e) {
+      throw new IllegalArgumentException(name + ": there is no time zone " + given, e);
+    }
+  }
+
+  /** A member ID, which needs all 64 bits. */
+  long id(String name) {
+    try {
+      return Long.parseUnsignedLong(text(name, "0"));
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(name + " is a member's id, a whole number", e);
+    }
+  }
+
+  int number(String name, int otherwise, int most) {
+    long asked = whole(name, "a count");
+    return asked <= 0 ? otherwise : (int) Math.min(asked, most);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.balsa.server.api.console;
+
+import dev.balsa.server.api.audit.AuditLog;
+import dev.balsa.server.api.audit.UsageMeter;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.metrics.Metrics;
+import java.util.function.Consumer;
+
+/** Serves the console's pages and the calls that they need. Thread-safe. */
+public final class Console implements AutoCloseable {
+
+  private static final String PAGES = "/console/";
+  private static final String CALLS = "/balsa/";
+
+  private final StaticFiles files;
+  private final ConsoleAccessFilter accessFilter;
+  private final ConsoleApi api;
+  private final AgentHandle figures;
+
+  private Console(
+      StaticFiles files, ConsoleAccessFilter accessFilter, ConsoleApi api, AgentHandle figures) {
+    this.files = files;
+    this.accessFilter = accessFilter;
+    this.api = api;
+    this.figures = figures;
+  }
+
+  /**
+   * Creates the console and starts to collect metrics. It must be closed before the environment.
+   *
+   * @param audit null for no audit log
+   */
+  public static Console open(
+      ConsoleSettings settings,
+      Replica replica,
+      Metrics metrics,
+      UsageMeter usage,
+      AuditLog audit,
+      Environment environment) {
+    MetricsHistory figures = new MetricsHistory(replica, metrics, environment.clock());
+    return new Console(
+        new StaticFiles(environment.clock().wallMillis(), settings.readOnly()),
+        new ConsoleAccessFilter(settings),
+        new ConsoleApi(
+            replica,
+            settings,
+            figures,
+            usage,
+            ConsoleAudit.of(audit, replica.authority(), environment.clock())),
+        environment.start(figures));
+  }
+
+  /** Whether the console serves a request: its own paths, and {@code /} for browsers. */
+  public boolean owns(ConsoleRequest request) {
+    String path = request.path();
+    return path.startsWith(PAGES)
+        || path.startsWith(CALLS)
+        || path.equals("/console")
+        || (path.equals("/") && request.wantsPage());
+  }
+
+  /** Whether a page of a read-only console calls the gateway to change something. */
+  public boolean isForbiddenChange(ConsoleRequest request) {
+    return accessFilter.isForbiddenChange(request);
+  }
+
+  /**
+   * Answers a request for the console.
+   *
+   * @param reply called once, on any thread
+   */
+  public void serve(ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    String path = request.path();
+    if (path.startsWith(CALLS)) {
+      String refusal = accessFilter.refusal(request);
+      if (refusal != null) {
+        reply.accept(ConsoleAnswer.error(403, 7, refusal));
+      } else {
+        api.serve(path.substring(CALLS.length()), request, reply);
+      }
+    } else if (!request.method().equals("GET")) {
+      reply.accept(ConsoleAnswer.text(405, "Method Not Allowed"));
+    } else if (!path.startsWith(PAGES)) {
+      reply.accept(ConsoleAnswer.redirect(PAGES));
+    } else if (path.equals(PAGES) || path.equals(PAGES + "index.html")) {
+      reply.accept(files.page(request.header().apply("if-none-match")));
+    } else {
+      String name = path.substring(PAGES.length());
+      reply.accept(files.get(name, request.header().apply("if-none-match")));
+    }
+  }
+
+  @Override
+  public void close() {
+    figures.close();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.balsa.server.api.console;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.grpc.Status;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A response of the console. The array is never modified after construction.
+ *
+ * @param result the gRPC status of an API call; OK for a page
+ * @param headers all headers except type and length; they also prevent pages of other sites from
+ *     reading the response
+ */
+public record ConsoleAnswer(
+    int status,
+    Status.Code result,
+    String contentType,
+    byte[] content,
+    Map<String, String> headers) {
+
+  /** The security headers of every response. */
+  private static final Map<String, String> ALWAYS =
+      Map.of(
+          "X-Content-Type-Options",
+          "nosniff",
+          "Referrer-Policy",
+          "no-referrer",
+          "Cross-Origin-Resource-Policy",
+          "same-origin");
+
+  public ConsoleAnswer {
+    headers = Map.copyOf(headers);
+  }
+
+  static ConsoleAnswer with(
+      int status, String contentType, byte[] content, Map<String, String> headers) {
+    return with(status, Status.Code.OK, contentType, content, headers);
+  }
+
+  private static ConsoleAnswer with(
+      int status,
+      Status.Code result,
+      String contentType,
+      byte[] content,
+      Map<String, String> headers) {
+    Map<String, String> all = new TreeMap<>(ALWAYS);
+    all.putAll(headers);
+    return new ConsoleAnswer(status, result, contentType, content, all);
+  }
+
+  static ConsoleAnswer json(JsonElement json) {
+    return json(200, Status.Code.OK, json);
+  }
+
+  private static ConsoleAnswer json(int status, Status.Code result, JsonElement json) {
+    return with(
+        status,
+        result,
+        "application/json",
+        json.toString().getBytes(StandardCharsets.UTF_8),
+        Map.of("Cache-Control", "no-store"));
+  }
+
+  /** An error in the gateway's format. */
+  static ConsoleAnswer error(int status, int code, String message) {
+    JsonObject error = new JsonObject();
+    error.addProperty("code", code);
+    error.addProperty("message", message);
+    error.add("details", new JsonArray());
+    return json(status, Status.fromCodeValue(code).getCode(), error);
+  }
+
+  static ConsoleAnswer text(int status, String text) {
+    return with(
+        status,
+        "text/plain; charset=utf-8",
+        (text + "\n").getBytes(StandardCharsets.UTF_8),
+        Map.of());
+  }
+
+  static ConsoleAnswer redirect(String where) {
+    return with(302, "text/plain; charset=utf-8", new byte[0], Map.of("Location", where));
+  }
+}

@@ -1,0 +1,447 @@
+package dev.balsa.server.api.console;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import dev.balsa.api.StatusResponse;
+import dev.balsa.api.ZoneLabel;
+import dev.balsa.mvcc.KeyRange;
+import dev.balsa.mvcc.KeyValue;
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.View;
+import dev.balsa.server.api.audit.TopJson;
+import dev.balsa.server.api.audit.UsageFilter;
+import dev.balsa.server.api.audit.UsageMeter;
+import dev.balsa.server.member.MemberStatus;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.Credentials;
+import dev.balsa.server.state.history.Moment;
+import dev.balsa.server.state.history.RevisionByTime;
+import dev.balsa.server.state.history.RevisionTimes;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The calls that the console needs in addition to the gateway, with the gateway's conventions:
+ * JSON, bytes as base64, 64-bit numbers as strings, a token in {@code Authorization}, errors with
+ * code and message. The package's description lists them.
+ */
+final class ConsoleApi {
+
+  private static final int MAX_ENTRIES = 1_000;
+  private static final int MAX_CHANGES = 1_000;
+
+  /** Default length of the preview of a value. */
+  private static final int PREVIEW_BYTES = 256;
+
+  private static final int INVALID_ARGUMENT = 3;
+  private static final int RESOURCE_EXHAUSTED = 8;
+  private static final int INTERNAL = 13;
+  private static final int UNIMPLEMENTED = 12;
+  private static final int UNAVAILABLE = 14;
+
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final Replica replica;
+  private final ConsoleSettings settings;
+  private final MetricsHistory figures;
+  private final UsageMeter usage;
+  private final ConsoleAudit audit;
+
+  ConsoleApi(
+      Replica replica,
+      ConsoleSettings settings,
+      MetricsHistory figures,
+      UsageMeter usage,
+      ConsoleAudit audit) {
+    this.audit = audit;
+    this.usage = usage;
+    this.replica = replica;
+    this.settings = settings;
+    this.figures = figures;
+  }
+
+  /**
+   * Answers one call.
+   *
+   * @param name the last element of the path
+   */
+  void serve(String name, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    if (!request.method().equals("POST")) {
+      reply.accept(ConsoleAnswer.error(501, UNIMPLEMENTED, "Method Not Allowed"));
+      return;
+    }
+    try {
+      Arguments given = Arguments.of(request.body());
+      switch (name) {
+        case "about" -> reply.accept(ConsoleAnswer.json(about()));
+        case "tree" -> tree(given, request, reply);
+        case "changes" -> changes(given, request, reply);
+        case "moment" -> moment(given, request, reply);
+        case "member" -> member(given, request, reply);
+        case "top" -> top(given, request, reply);
+        case "figures" -> run(request, AuthSnapshot::mustBeKnown, figures::toJson, reply);
+        default -> reply.accept(ConsoleAnswer.error(404, 5, "Not Found"));
+      }
+    } catch (IllegalArgumentException e) {
+      audit.refused(loggedName(name), request, credentials(request), Status.Code.INVALID_ARGUMENT);
+      reply.accept(ConsoleAnswer.error(400, INVALID_ARGUMENT, e.getMessage()));
+    }
+  }
+
+  /** The name of a call in the audit log; empty if it is never logged. */
+  private static String loggedName(String name) {
+    return switch (name) {
+      case "tree" -> ConsoleAudit.TREE;
+      case "changes" -> ConsoleAudit.CHANGES;
+      case "moment" -> ConsoleAudit.REVISION_AT;
+      case "member" -> ConsoleAudit.MEMBER;
+      case "top" -> ConsoleAudit.TOP;
+      default -> "";
+    };
+  }
+
+  private JsonObject about() {
+    JsonObject json = new JsonObject();
+    json.addProperty("member_id", Long.toUnsignedString(replica.memberId()));
+    json.addProperty("cluster_id", Long.toUnsignedString(replica.clusterId()));
+    json.addProperty("version", settings.balsaVersion());
+    json.addProperty("read_only", settings.readOnly());
+    json.addProperty("auth_enabled", replica.authority().isEnabled());
+    json.addProperty("observer", replica.status().observer());
+    json.addProperty("zone", replica.zone());
+    return json;
+  }
+
+  /** The status of a member; of this one if no ID is given. */
+  private void member(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    long id = given.id("id");
+    audit.log(
+        ConsoleAudit.MEMBER,
+        null,
+        request,
+        credentials(request),
+        reply,
+        logged -> member(id, request, logged));
+  }
+
+  private void member(long id, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    EtcdError refused = refusal(request, AuthSnapshot::mustBeKnown);
+    if (refused != null) {
+      reply.accept(refusal(refused));
+    } else if (id == 0 || id == replica.memberId()) {
+      reply.accept(ConsoleAnswer.json(status(MemberStatus.of(replica, settings.apiVersion()))));
+    } else {
+      replica.statusOf(
+          id,
+          status ->
+              reply.accept(
+                  status == null
+                      ? ConsoleAnswer.error(503, UNAVAILABLE, "this member does not reach it")
+                      : ConsoleAnswer.json(status(status))));
+    }
+  }
+
+  private static JsonObject status(StatusResponse status) {
+    JsonObject json = new JsonObject();
+    json.addProperty("version", status.getVersion());
+    json.addProperty("db_size", Long.toString(status.getDbSize()));
+    json.addProperty("db_size_in_use", Long.toString(status.getDbSizeInUse()));
+    json.addProperty("leader", Long.toUnsignedString(status.getLeader()));
+    json.addProperty("raft_term", Long.toString(status.getRaftTerm()));
+    json.addProperty("raft_index", Long.toString(status.getRaftIndex()));
+    json.addProperty("raft_applied_index", Long.toString(status.getRaftAppliedIndex()));
+    json.addProperty("is_learner", status.getIsLearner());
+    json.addProperty("zone", ZoneLabel.of(status));
+    return json;
+  }
+
+  /**
+   * The current load of the member. The response contains keys, so the caller needs permission to
+   * read all keys.
+   */
+  private void top(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    TopJson top =
+        TopJson.of(given.text("sort", "requests"), given.number("limit", 10, MAX_ENTRIES));
+    UsageFilter filter =
+        UsageFilter.of(
+            given.text("client", ""), given.bytes("key", ""), given.bytes("range_end", ""));
+    KeyRange all = KeyRange.prefix(new byte[0]);
+    audit.log(
+        ConsoleAudit.TOP,
+        all,
+        request,
+        credentials(request),
+        reply,
+        logged -> top(top, filter, mayRead(all), request, logged));
+  }
+
+  private void top(
+      TopJson top,
+      UsageFilter filter,
+      Authority.AccessRule mayReadAll,
+      ConsoleRequest request,
+      Consumer<ConsoleAnswer> reply) {
+    EtcdError refused = refusal(request, mayReadAll);
+    if (refused != null) {
+      reply.accept(refusal(refused));
+      return;
+    }
+    replica.watchReport(
+        streams ->
+            run(
+                request,
+                mayReadAll,
+                () -> {
+                  JsonObject json =
+                      top.of(
+                          usage.report(filter), filter.select(streams), replica.expiringLeases());
+                  json.addProperty("member_id", Long.toUnsignedString(replica.memberId()));
+                  return json;
+                },
+                reply));
+  }
+
+  private void tree(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    byte[] prefix = given.bytes("prefix", "");
+    byte[] separator = given.bytes("separator", "Lw==");
+    byte[] from = given.bytes("from", "");
+    int limit = given.number("limit", 200, MAX_ENTRIES);
+    byte[] contains = given.bytes("contains", "");
+    long revision = given.revision("revision");
+    KeyRange range = KeyRange.prefix(prefix);
+    Supplier<JsonElement> answer =
+        () -> {
+          KeyTree tree = new KeyTree(replica.view(), prefix, separator, revision);
+          KeyTree.Level level =
+              contains.length == 0 ? tree.read(from, limit) : tree.search(contains, from, limit);
+          JsonArray entries = new JsonArray();
+          level.entries().forEach(entry -> entries.add(entry(entry)));
+          JsonObject json = revisions();
+          json.addProperty("keys", Long.toString(level.keys()));
+          json.add("entries", entries);
+          if (level.next() != null) {
+            json.addProperty("next", text(level.next()));
+          }
+          return json;
+        };
+    audit.log(
+        ConsoleAudit.TREE,
+        range,
+        request,
+        credentials(request),
+        reply,
+        logged -> run(request, mayRead(range), answer, logged));
+  }
+
+  private static JsonObject entry(KeyTree.Entry entry) {
+    JsonObject json = new JsonObject();
+    if (entry instanceof KeyTree.Branch branch) {
+      json.addProperty("prefix", text(branch.prefix()));
+      json.addProperty("keys", Long.toString(branch.keys()));
+      return json;
+    }
+    return key(((KeyTree.Leaf) entry).key());
+  }
+
+  private static JsonObject key(KeyValue kv) {
+    JsonObject json = new JsonObject();
+    json.addProperty("key", text(kv.key()));
+    json.addProperty("create_revision", Long.toString(kv.createRevision()));
+    json.addProperty("mod_revision", Long.toString(kv.modRevision()));
+    json.addProperty("version", Long.toString(kv.version()));
+    return json;
+  }
+
+  private void changes(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    byte[] end = given.bytes("range_end", "");
+    byte[] key = given.bytes("key", end.length == 0 ? "" : "AA==");
+    KeyRange range = key.length == 0 ? KeyRange.prefix(key) : KeyRange.of(key, end);
+    long before = given.revision("before");
+    int limit = given.number("limit", 50, MAX_CHANGES);
+    int preview = given.number("preview", PREVIEW_BYTES, Integer.MAX_VALUE);
+    Supplier<JsonElement> answer =
+        () -> {
+          ChangeHistory.Part part = new ChangeHistory(replica.view(), range).read(before, limit);
+          JsonArray changes = new JsonArray();
+          part.changes().forEach(change -> changes.add(change(change, preview)));
+          JsonObject json = revisions();
+          json.add("changes", changes);
+          if (part.next() > 0) {
+            json.addProperty("next", Long.toString(part.next()));
+          }
+          return json;
+        };
+    audit.log(
+        ConsoleAudit.CHANGES,
+        range,
+        request,
+        credentials(request),
+        reply,
+        logged -> run(request, mayRead(range), answer, logged));
+  }
+
+  private JsonObject change(ChangeHistory.Change change, int preview) {
+    KeyValue kv = change.kv();
+    JsonObject json = new JsonObject();
+    json.addProperty("type", change.deletion() ? "DELETE" : "PUT");
+    json.add("kv", key(kv));
+    if (!change.deletion()) {
+      json.addProperty("size", Integer.toString(kv.valueLength()));
+      json.addProperty(
+          "preview", text(Arrays.copyOf(kv.value(), Math.min(preview, kv.valueLength()))));
+      json.addProperty("lease", Long.toString(kv.lease()));
+    }
+    replica
+        .times()
+        .timeOf(kv.modRevision())
+        .ifPresent(time -> json.addProperty("time_ms", Long.toString(time.toEpochMilli())));
+    replica.times().userOf(kv.modRevision()).ifPresent(user -> json.addProperty("user", user));
+    return json;
+  }
+
+  /** The revision that was current at a given time, or the time at which a revision was written. */
+  private void moment(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    Moment asked = asked(given);
+    Supplier<JsonElement> answer =
+        () -> {
+          RevisionTimes times = replica.times();
+          View view = replica.view();
+          long found = view.revision();
+          String name = "now";
+          if (asked instanceof Moment.Revision revision) {
+            found = revision.number();
+            name = Long.toString(found);
+          } else if (asked instanceof Moment.Time time) {
+            found = new RevisionByTime(times).revisionAt(time.instant(), view);
+            name = time.instant().truncatedTo(ChronoUnit.SECONDS).toString();
+          }
+          JsonObject json = revisions();
+          json.addProperty("at_revision", Long.toString(found));
+          json.addProperty("moment", name);
+          times
+              .timeOf(found)
+              .ifPresent(time -> json.addProperty("time_ms", Long.toString(time.toEpochMilli())));
+          return json;
+        };
+    audit.log(
+        asked instanceof Moment.Revision ? ConsoleAudit.TIME_OF : ConsoleAudit.REVISION_AT,
+        null,
+        request,
+        credentials(request),
+        reply,
+        logged -> run(request, AuthSnapshot::mustBeKnown, answer, logged));
+  }
+
+  private Moment asked(Arguments given) {
+    String typed = given.text("at", "");
+    if (!typed.isEmpty()) {
+      return Moment.parse(typed, replica.times().now().atZone(given.zone("zone")));
+    }
+    long revision = given.revision("revision");
+    long millis = given.millis("time_ms");
+    return revision > 0
+        ? new Moment.Revision(revision)
+        : millis == 0 ? new Moment.Now() : new Moment.Time(Instant.ofEpochMilli(millis));
+  }
+
+  private JsonObject revisions() {
+    JsonObject json = new JsonObject();
+    json.addProperty("revision", Long.toString(replica.view().revision()));
+    json.addProperty("compact_revision", Long.toString(replica.view().compactRevision()));
+    return json;
+  }
+
+  private static Authority.AccessRule mayRead(KeyRange range) {
+    ByteString key = ByteString.copyFrom(range.key());
+    ByteString end =
+        range.isSingle()
+            ? ByteString.EMPTY
+            : ByteString.copyFrom(range.isUnbounded() ? new byte[1] : range.end());
+    return (now, caller) -> now.mayRead(caller, key, end);
+  }
+
+  /** Answers in the background, if the caller has permission. */
+  private void run(
+      ConsoleRequest request,
+      Authority.AccessRule question,
+      Supplier<JsonElement> answer,
+      Consumer<ConsoleAnswer> reply) {
+    EtcdError refused = refusal(request, question);
+    if (refused != null) {
+      reply.accept(refusal(refused));
+    } else if (!replica.execute(() -> answer(answer, reply))) {
+      reply.accept(
+          ConsoleAnswer.error(429, RESOURCE_EXHAUSTED, EtcdError.REQUEST_TOO_MANY_REQUESTS.text()));
+    }
+  }
+
+  private static void answer(Supplier<JsonElement> answer, Consumer<ConsoleAnswer> reply) {
+    ConsoleAnswer given =
+        ConsoleAnswer.error(500, INTERNAL, "the server's log says what went wrong");
+    try {
+      given = answerTo(answer);
+    } finally {
+      reply.accept(given); // even after an unexpected error, because the client waits
+    }
+  }
+
+  /** Null if the caller has permission. */
+  private EtcdError refusal(ConsoleRequest request, Authority.AccessRule question) {
+    return replica.authority().check(credentials(request), question);
+  }
+
+  private static Credentials credentials(ConsoleRequest request) {
+    Metadata headers = new Metadata();
+    String token = request.header().apply("authorization");
+    if (token != null) {
+      headers.put(AUTHORIZATION, token);
+    }
+    return Credentials.of(headers, Attributes.EMPTY);
+  }
+
+  private static ConsoleAnswer answerTo(Supplier<JsonElement> answer) {
+    try {
+      return ConsoleAnswer.json(answer.get());
+    } catch (StatusRuntimeException e) {
+      return refusal(e.getStatus());
+    } catch (MvccException e) {
+      return switch (e.kind()) {
+        case COMPACTED, FUTURE_REVISION ->
+            refusal(Status.OUT_OF_RANGE.withDescription(e.getMessage()));
+        default -> ConsoleAnswer.error(500, INTERNAL, e.getMessage());
+      };
+    }
+  }
+
+  private static ConsoleAnswer refusal(EtcdError error) {
+    return refusal(error.status());
+  }
+
+  private static ConsoleAnswer refusal(Status refused) {
+    int status =
+        switch (refused.getCode()) {
+          case UNAUTHENTICATED -> 401;
+          case PERMISSION_DENIED -> 403;
+          default -> 400;
+        };
+    return ConsoleAnswer.error(status, refused.getCode().value(), refused.getDescription());
+  }
+
+  private static String text(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}

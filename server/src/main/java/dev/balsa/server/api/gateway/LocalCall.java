@@ -1,0 +1,364 @@
+package dev.balsa.server.api.gateway;
+
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/**
+ * A gRPC call without a transport: the requests come from a list, the responses are converted to
+ * JSON.
+ *
+ * <p>The listener is called only on the reply's executor, one call at a time. The handler may use
+ * any thread; what it sends is processed on the executor, in order. A large response is converted
+ * to JSON in the background, so that other connections of the executor's thread do not wait for it;
+ * meanwhile later steps of the handler are queued.
+ */
+final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
+
+  private static final Log LOG = Log.of(LocalCall.class);
+
+  /** With this many responses on their way to the connection the handler is asked to wait. */
+  private static final int MAX_UNDER_WAY = 16;
+
+  private final ServerMethodDefinition<Q, A> method;
+  private final Routes.Route route;
+  private final ArrayDeque<byte[]> messages = new ArrayDeque<>();
+  private final Predicate<Runnable> background;
+  private final GatewayReply reply;
+  private final Attributes connection;
+  private final AtomicInteger underWay = new AtomicInteger();
+
+  /** The fields below are used only on the executor, except for {@link #cancelled}. */
+  private ServerCall.Listener<Q> listener;
+
+  private int demand;
+  private boolean halfClosed;
+  private boolean begun;
+
+  /** Whether a response is being converted to JSON in the background. */
+  private boolean printing;
+
+  /** Steps of the handler since then: at most {@link #MAX_UNDER_WAY} responses and the end. */
+  private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
+
+  /** Whether the client may send further messages. */
+  private boolean inputOpen;
+
+  private volatile boolean cancelled;
+  private boolean ended;
+
+  /** The timer of the client's timeout; null if there is none. */
+  private Future<?> alarm;
+
+  /**
+   * @param background runs slow tasks; false if it refuses one
+   */
+  LocalCall(
+      ServerMethodDefinition<Q, A> method,
+      Routes.Route route,
+      Predicate<Runnable> background,
+      GatewayReply reply) {
+    this.method = method;
+    this.route = route;
+    this.background = background;
+    this.reply = reply;
+    this.connection = reply.connection();
+  }
+
+  /** Announces that further messages will arrive one by one. To be called before the start. */
+  LocalCall<Q, A> withOpenInput() {
+    inputOpen = true;
+    return this;
+  }
+
+  @Override
+  public void message(String json) {
+    if (ended || !inputOpen) {
+      return;
+    }
+    try {
+      messages.addAll(JsonMessages.parseAll(json, route.request(), Gateway.MAX_MESSAGES, false));
+    } catch (IllegalArgumentException e) {
+      stop(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+      return;
+    }
+    if (messages.size() > Gateway.MAX_MESSAGES) {
+      stop(Status.RESOURCE_EXHAUSTED.withDescription("too many messages wait to be served"));
+      return;
+    }
+    inputOpen = route.takesMany();
+    deliver();
+  }
+
+  /** Ends the call after a time, unless it has ended by then. To be called on the executor. */
+  void limitTime(long nanos) {
+    alarm = reply.executor().schedule(this::timeIsUp, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private void timeIsUp() {
+    if (ended) {
+      return;
+    }
+    Status late = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+    // The handler learns from the context why the call is cancelled, as with grpc-java.
+    try (Context.CancellableContext context =
+        Context.ROOT.withDeadlineAfter(0, TimeUnit.NANOSECONDS, reply.executor())) {
+      context.run(() -> stop(late));
+    }
+  }
+
+  private void ended() {
+    ended = true;
+    if (alarm != null) {
+      alarm.cancel(false);
+    }
+  }
+
+  /** Ends the call from the server's side: after an error of the client, or a timeout. */
+  private void stop(Status status) {
+    end(status);
+    if (listener != null) {
+      listener.onCancel();
+    }
+  }
+
+  /**
+   * Ends the call without calling its handler, because the request is invalid. To be called on the
+   * executor.
+   */
+  void refuse(Status status) {
+    if (!ended) {
+      ended();
+      reply.answer(JsonMessages.httpStatus(status.getCode()), JsonMessages.error(status));
+    }
+  }
+
+  /**
+   * Calls the handler, unless the call has ended. To be called on the executor.
+   *
+   * @param first the messages that the client has sent so far
+   */
+  void start(Metadata headers, List<byte[]> first) {
+    if (ended) {
+      return;
+    }
+    messages.addAll(first);
+    listener = method.getServerCallHandler().startCall(this, headers);
+    listener.onReady();
+    deliver();
+  }
+
+  @Override
+  public void request(int count) {
+    reply
+        .executor()
+        .execute(
+            () -> {
+              demand = (int) Math.min(Integer.MAX_VALUE, (long) demand + count);
+              deliver();
+            });
+  }
+
+  /**
+   * Passes the requested messages to the handler, then the end of the requests; a stream stays open
+   * after that, as in etcd.
+   */
+  private void deliver() {
+    if (listener == null || ended) {
+      return;
+    }
+    while (demand > 0 && !messages.isEmpty() && !ended) {
+      demand--;
+      listener.onMessage(
+          method
+              .getMethodDescriptor()
+              .getRequestMarshaller()
+              .parse(new ByteArrayInputStream(messages.poll())));
+    }
+    if (messages.isEmpty() && !inputOpen && !halfClosed && !ended) {
+      halfClosed = true;
+      listener.onHalfClose();
+    }
+  }
+
+  @Override
+  public void sendHeaders(Metadata headers) {
+    // There are no headers beyond the status line, which is sent with the first part of the
+    // response.
+  }
+
+  @Override
+  public boolean isReady() {
+    return reply.isReady() && underWay.get() < MAX_UNDER_WAY;
+  }
+
+  @Override
+  public void sendMessage(A message) {
+    underWay.incrementAndGet();
+    inOrder(() -> send(message));
+  }
+
+  private void inOrder(Runnable step) {
+    reply
+        .executor()
+        .execute(
+            () -> {
+              if (printing) {
+                afterwards.add(step);
+              } else {
+                step.run();
+              }
+            });
+  }
+
+  private void send(A message) {
+    InputStream in = method.getMethodDescriptor().getResponseMarshaller().stream(message);
+    if (ended || sizeOf(in) <= Gateway.LARGE_BYTES) {
+      send(ended ? "" : print(in));
+      return;
+    }
+    printing = true;
+    Runnable task = () -> printInBackground(in);
+    if (!background.test(task)) {
+      printing = false;
+      stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
+    }
+  }
+
+  private void printInBackground(InputStream in) {
+    Runnable next;
+    try {
+      String json = print(in);
+      next = () -> send(json);
+    } catch (RuntimeException | OutOfMemoryError e) { // the client waits for the end
+      LOG.error("an answer cannot be printed", e);
+      next = () -> stop(Status.INTERNAL.withDescription("the answer cannot be printed: " + e));
+    }
+    Runnable step = next;
+    reply.executor().execute(() -> printed(step));
+  }
+
+  private void printed(Runnable step) {
+    printing = false;
+    step.run();
+    while (!printing && !afterwards.isEmpty()) {
+      afterwards.poll().run();
+    }
+  }
+
+  /** Converts a message to its part of the response. */
+  private String print(InputStream in) {
+    return route.answersMany()
+        ? JsonMessages.printLine(bytes(in), route.response())
+        : JsonMessages.print(bytes(in), route.response());
+  }
+
+  private void send(String json) {
+    boolean wasFull = underWay.getAndDecrement() >= MAX_UNDER_WAY;
+    if (ended) {
+      return;
+    }
+    if (route.answersMany()) {
+      begun = true;
+      reply.line(200, json);
+      if (wasFull) {
+        writable();
+      }
+    } else {
+      ended();
+      reply.answer(200, json);
+      listener.onComplete();
+    }
+  }
+
+  private static int sizeOf(InputStream in) {
+    try {
+      return in.available(); // all of it: gRPC requires this of streams with a known length
+    } catch (IOException e) {
+      throw new UncheckedIOException("an answer in memory cannot be read", e);
+    }
+  }
+
+  private static byte[] bytes(InputStream in) {
+    try (in) {
+      return in.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException("an answer in memory cannot be read", e);
+    }
+  }
+
+  @Override
+  public void close(Status status, Metadata trailers) {
+    inOrder(() -> end(status));
+  }
+
+  private void end(Status status) {
+    if (ended) {
+      return;
+    }
+    ended();
+    if (route.answersMany() && (begun || status.isOk())) {
+      if (!status.isOk()) {
+        reply.line(200, JsonMessages.errorLine(status));
+      }
+      reply.end();
+    } else if (route.answersMany()) {
+      reply.line(JsonMessages.httpStatus(status.getCode()), JsonMessages.errorLine(status));
+      reply.end();
+    } else {
+      reply.answer(JsonMessages.httpStatus(status.getCode()), JsonMessages.error(status));
+    }
+    if (listener != null) {
+      listener.onComplete();
+    }
+  }
+
+  @Override
+  public void writable() {
+    if (!ended && listener != null) {
+      listener.onReady();
+    }
+  }
+
+  @Override
+  public void cancelled() {
+    cancelled = true;
+    if (!ended) {
+      ended();
+      if (listener != null) {
+        listener.onCancel();
+      }
+    }
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return cancelled;
+  }
+
+  @Override
+  public Attributes getAttributes() {
+    return connection;
+  }
+
+  @Override
+  public MethodDescriptor<Q, A> getMethodDescriptor() {
+    return method.getMethodDescriptor();
+  }
+}

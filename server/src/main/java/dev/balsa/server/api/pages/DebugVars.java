@@ -1,0 +1,52 @@
+package dev.balsa.server.api.pages;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.ReplicaStatus;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+
+/** {@code /debug/vars}: the variables that etcd publishes there, as far as they apply to a JVM. */
+final class DebugVars {
+
+  private DebugVars() {}
+
+  static HttpAnswer answer(Replica replica) {
+    MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+    return HttpAnswer.ok(
+        HttpAnswer.JSON + "; charset=utf-8",
+        "{\n\"file_descriptor_limit\": "
+            + descriptorLimit()
+            + ",\n\"memstats\": {\"HeapAlloc\":"
+            + heap.getUsed()
+            + ",\"HeapSys\":"
+            + heap.getCommitted()
+            + "},\n\"raft.status\": "
+            + raft(replica.memberId(), replica.status())
+            + "\n}\n");
+  }
+
+  private static String raft(long memberId, ReplicaStatus status) {
+    String state =
+        status.leader() ? "StateLeader" : status.learner() ? "StateLearner" : "StateFollower";
+    return "{\"id\":\""
+        + Long.toHexString(memberId)
+        + "\",\"term\":"
+        + status.term()
+        + ",\"commit\":"
+        + status.committedIndex()
+        + ",\"lead\":\""
+        + Long.toHexString(status.leaderId())
+        + "\",\"raftState\":\""
+        + state
+        + "\",\"applied\":"
+        + status.appliedIndex()
+        + "}";
+  }
+
+  private static long descriptorLimit() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : 0;
+  }
+}

@@ -1,0 +1,177 @@
+package dev.balsa.server.api.pages;
+
+import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.console.Console;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.logging.LogLevel;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Routes HTTP requests of one server to its pages. Thread-safe. */
+public final class HttpPages {
+
+  private static final String GET = "GET";
+  private static final int UNAVAILABLE = 503;
+  private static final String NOT_READY = "[-]serving failed: the client ports are not open\n";
+  private static final String NOT_HEALTHY =
+      "{\"health\":\"false\",\"reason\":\"NOT SERVING CLIENTS\"}";
+
+  private final Replica replica;
+  private final ApiSettings settings;
+  private final Map<String, HttpPage> pages = new HashMap<>();
+
+  /** Null on ports that serve only metrics and health checks. */
+  private final OperatorPages operator;
+
+  /** Null if the console is off. */
+  private volatile Console console;
+
+  /** Creates the pages without log level and profiles. */
+  public HttpPages(Replica replica, ApiSettings settings, Metrics metrics) {
+    this(replica, settings, metrics, Optional.empty(), false);
+  }
+
+  /**
+   * Creates all pages of one replica.
+   *
+   * @param logLevel lets root change the log level; empty if the log belongs to an embedding
+   *     application
+   * @param profiles whether root may profile the JVM ({@code --enable-pprof})
+   */
+  public HttpPages(
+      Replica replica,
+      ApiSettings settings,
+      Metrics metrics,
+      Optional<LogLevel> logLevel,
+      boolean profiles) {
+    this.replica = replica;
+    this.settings = settings;
+    this.operator = new OperatorPages(replica, logLevel, profiles);
+    HealthChecks checks = new HealthChecks(replica);
+    pages.put("/version", (query, reply) -> reply.accept(versions()));
+    pages.put("/health", new HealthPage(checks, metrics.server));
+    pages.put("/metrics", new MetricsPage(replica, metrics));
+    pages.put("/debug/vars", (query, reply) -> reply.accept(DebugVars.answer(replica)));
+    ProbePages.livez(checks, metrics.server).addTo(pages);
+    ProbePages.readyz(checks, metrics.server).addTo(pages);
+  }
+
+  private HttpPages(HttpPages whole, Predicate<String> kept) {
+    this.replica = whole.replica;
+    this.settings = whole.settings;
+    this.operator = null;
+    // The order does not matter, as each page has its own path.
+    whole.pages.forEach(
+        (path, page) -> {
+          if (kept.test(path)) {
+            pages.put(path, page);
+          }
+        });
+  }
+
+  /**
+   * Returns only the pages for monitoring: metrics, health and probes.
+   *
+   * @param serving whether the client ports are open. The monitoring port opens earlier and closes
+   *     later, and must not attract clients meanwhile; liveness is not affected
+   */
+  public HttpPages forMonitoring(BooleanSupplier serving) {
+    HttpPages monitoring =
+        new HttpPages(
+            this,
+            path ->
+                path.equals("/metrics")
+                    || path.equals("/health")
+                    || path.startsWith("/livez")
+                    || path.startsWith("/readyz"));
+    monitoring.pages.put(
+        "/readyz",
+        (query, reply) -> pages.get("/readyz").get(query, unless(serving, NOT_READY, reply)));
+    monitoring.pages.put(
+        "/health",
+        (query, reply) ->
+            pages
+                .get("/health")
+                .get(
+                    query,
+                    HealthPage.isLocal(query) ? reply : unless(serving, NOT_HEALTHY, reply)));
+    return monitoring;
+  }
+
+  /** Replaces a good answer with a failure while clients are not served. */
+  private static Consumer<HttpAnswer> unless(
+      BooleanSupplier serving, String failure, Consumer<HttpAnswer> reply) {
+    return answer ->
+        reply.accept(
+            answer.status() == UNAVAILABLE || serving.getAsBoolean()
+                ? answer
+                : HttpAnswer.error(UNAVAILABLE, failure));
+  }
+
+  /**
+   * Adds the console.
+   *
+   * @param shown closed together with the pages; null for none
+   */
+  public void show(Console shown) {
+    console = shown;
+  }
+
+  /** Closes the console and stops JVM profiles in progress. Idempotent. */
+  public void stop() {
+    if (console != null) {
+      console.close();
+    }
+    if (operator != null) {
+      operator.stop();
+    }
+  }
+
+  /** Whether authentication is enabled. */
+  public boolean authEnabled() {
+    return replica.authority().isEnabled();
+  }
+
+  /** Whether the request comes from a page of the console that may not make changes. */
+  public boolean isForbiddenChange(HttpRequestIn request) {
+    return console != null && console.isForbiddenChange(request.forConsole());
+  }
+
+  /**
+   * Handles a request. {@code HEAD} is handled like GET, and the transport omits the content.
+   *
+   * @param reply called once, on any thread
+   */
+  public void serve(HttpRequestIn request, Consumer<HttpAnswer> reply) {
+    HttpQuery query = request.query();
+    HttpPage page = pages.get(query.path());
+    if (query.method().equals("HEAD") && !(operator != null && operator.owns(query.path()))) {
+      serve(request.asGet(), reply);
+      return;
+    }
+    if (console != null && page == null && console.owns(request.forConsole())) {
+      console.serve(request.forConsole(), answer -> reply.accept(HttpAnswer.of(answer)));
+    } else if (operator != null && operator.owns(query.path())) {
+      operator.serve(request, reply);
+    } else if (page == null) {
+      reply.accept(HttpAnswer.notFound());
+    } else if (!query.method().equals(GET)) {
+      reply.accept(HttpAnswer.methodNotAllowed(GET));
+    } else {
+      page.get(query, reply);
+    }
+  }
+
+  private HttpAnswer versions() {
+    return HttpAnswer.ok(
+        HttpAnswer.JSON,
+        ClusterSnapshot.versions(
+            settings.serverVersion(), replica.clusterVersion(), replica.downgrade()));
+  }
+}

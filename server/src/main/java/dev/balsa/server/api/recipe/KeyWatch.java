@@ -1,0 +1,83 @@
+package dev.balsa.server.api.recipe;
+
+import dev.balsa.mvcc.Event;
+import dev.balsa.mvcc.KeyRange;
+import dev.balsa.server.member.WatchSession;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.watch.WatchMessage;
+import dev.balsa.watch.WatchRequest;
+import dev.balsa.watch.WatchSink;
+import io.grpc.StatusRuntimeException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Waits for the first put or delete of a key, or of any key with a prefix. Thread-safe.
+ *
+ * <p>Completes with the event, or with null if the history to watch was compacted in the meantime:
+ * the caller must then read the current state again.
+ */
+final class KeyWatch implements WatchSink, AutoCloseable {
+
+  private final CompletableFuture<Event> first = new CompletableFuture<>();
+  private final WatchSession session;
+
+  private KeyWatch(ReplicaCalls steps, WatchRequest request) {
+    this.session = steps.replica().openWatch(this, this::overloaded);
+    StatusRuntimeException refused = steps.refusal(KeyRange.of(request.key(), request.rangeEnd()));
+    if (refused != null) {
+      first.completeExceptionally(refused);
+    } else if (!session.create(request)) {
+      overloaded();
+    }
+    // The session is closed however the wait ends.
+    CompletableFuture<Event> unused = first.whenComplete((event, failure) -> session.close());
+  }
+
+  /** Waits for the deletion of the key. */
+  static KeyWatch deletion(ReplicaCalls steps, byte[] key, long fromRevision) {
+    return new KeyWatch(
+        steps, request(key, new byte[0], fromRevision, Set.of(WatchRequest.Filter.NO_PUT)));
+  }
+
+  /** Waits for a put of any key with the prefix, whose range ends before {@code end}. */
+  static KeyWatch put(ReplicaCalls steps, byte[] prefix, byte[] end, long fromRevision) {
+    return new KeyWatch(
+        steps, request(prefix, end, fromRevision, Set.of(WatchRequest.Filter.NO_DELETE)));
+  }
+
+  private static WatchRequest request(
+      byte[] key, byte[] end, long fromRevision, Set<WatchRequest.Filter> filters) {
+    return new WatchRequest(key, end, fromRevision, false, filters, false, 0, false);
+  }
+
+  CompletableFuture<Event> first() {
+    return first;
+  }
+
+  private void overloaded() {
+    first.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
+  }
+
+  @Override
+  public boolean isReady() {
+    return true; // at most a few messages arrive, and none is kept
+  }
+
+  @Override
+  public void send(WatchMessage message) {
+    if (!message.events().isEmpty()) {
+      first.complete(message.events().get(0));
+    } else if (message.canceled() && message.compactRevision() != 0) {
+      first.complete(null);
+    } else if (message.canceled()) {
+      first.completeExceptionally(EtcdError.WATCH_CANCELED.asException());
+    }
+  }
+
+  /** Cancels the wait. */
+  @Override
+  public void close() {
+    first.completeExceptionally(EtcdError.CANCELED.asException());
+  }
+}

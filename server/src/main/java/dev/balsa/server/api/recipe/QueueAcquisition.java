@@ -1,0 +1,330 @@
+package dev.balsa.server.api.recipe;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.Compare;
+import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.RequestOp;
+import dev.balsa.api.TxnRequest;
+import dev.balsa.mvcc.KeyRange;
+import dev.balsa.mvcc.KeyValue;
+import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.OpResult;
+import dev.balsa.mvcc.SortOrder;
+import dev.balsa.mvcc.SortTarget;
+import dev.balsa.server.platform.errors.EtcdError;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Acquires a lock or an election for one participant, and waits for it in a queue. Thread-safe;
+ * used once.
+ *
+ * <p>The rules are those of etcd's concurrency package, so that both can compete for one name.
+ */
+public final class QueueAcquisition {
+
+  /**
+   * A participant's place in the queue for a name.
+   *
+   * @param key the participant's own key
+   * @param createRevision the revision at which the key was created; decides the order in the
+   *     queue, and serves as a fencing token for what the owner does elsewhere
+   * @param leaseId the lease that keeps the place
+   * @param revision the revision for the header of the answer
+   */
+  public record Place(byte[] key, long createRevision, long leaseId, long revision) {
+
+    Place at(long newRevision) {
+      return new Place(key, createRevision, leaseId, newRevision);
+    }
+  }
+
+  /** Time to live of the lease that the server grants to a participant without one. */
+  private static final long OWN_LEASE_SECONDS = 60;
+
+  private static final long RENEWAL_NANOS = OWN_LEASE_SECONDS * 1_000_000_000L / 3;
+
+  private final ReplicaCalls steps;
+  private final byte[] prefix;
+
+  /** Guarded by this: the current wait; null if there is none. */
+  private KeyWatch waiting;
+
+  /** Guarded by this: null until the key exists. */
+  private Place place;
+
+  /** Guarded by this: whether this call created the key; false if it existed before. */
+  private boolean created;
+
+  /**
+   * Guarded by this: the lease that the server granted for this call; 0 if the client has its own.
+   */
+  private long ownLease;
+
+  /** Guarded by this: whether the participant has given up. */
+  private boolean left;
+
+  /** Used by one thread: when the server's lease was last renewed, if ever. */
+  private long renewedNanos;
+
+  private boolean everRenewed;
+
+  /**
+   * @param name the name of the lock or election
+   */
+  public QueueAcquisition(ReplicaCalls steps, ByteString name) {
+    this.steps = steps;
+    this.prefix = prefix(name);
+  }
+
+  /** The prefix of the keys of all participants. */
+  static byte[] prefix(ByteString name) {
+    return name.concat(ByteString.copyFromUtf8("/")).toByteArray();
+  }
+
+  /**
+   * Takes a place in the queue; returns the existing one if this lease has one already.
+   *
+   * @param leaseId the lease that keeps the place; 0 to grant a new one, which {@link #tick} renews
+   * @param value the value of the key; an existing key keeps its value
+   */
+  public CompletableFuture<Entered> enter(long leaseId, ByteString value) {
+    CompletableFuture<Long> lease =
+        leaseId != 0
+            ? CompletableFuture.completedFuture(leaseId)
+            : steps.grantLease(OWN_LEASE_SECONDS).thenApply(this::owns);
+    return lease.thenCompose(id -> enterWith(id, value));
+  }
+
+  private long owns(long leaseId) {
+    synchronized (this) {
+      if (!left) {
+        ownLease = leaseId;
+        return leaseId;
+      }
+    }
+    steps.revokeOwnLease(leaseId);
+    throw EtcdError.CANCELED.asException();
+  }
+
+  /**
+   * Renews the lease that the server granted for a waiting call; must always be called by the same
+   * thread.
+   */
+  public void tick(long nowNanos) {
+    long lease = ownLease();
+    if (lease != 0 && (!everRenewed || nowNanos - renewedNanos >= RENEWAL_NANOS)) {
+      everRenewed = true;
+      renewedNanos = nowNanos;
+      CompletableFuture<Void> unused = steps.renewLease(lease);
+    }
+  }
+
+  private synchronized long ownLease() {
+    return ownLease;
+  }
+
+  /**
+   * The result of entering the queue.
+   *
+   * @param presentValue the value of the participant's key
+   */
+  public record Entered(Place place, byte[] presentValue) {}
+
+  private CompletableFuture<Entered> enterWith(long leaseId, ByteString value) {
+    byte[] suffix = Long.toHexString(leaseId).getBytes(StandardCharsets.UTF_8);
+    ByteString key = ByteString.copyFrom(prefix).concat(ByteString.copyFrom(suffix));
+    RequestOp get =
+        RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
+    TxnRequest enter =
+        TxnRequest.newBuilder()
+            .addCompare(createdAt(key, 0))
+            .addSuccess(put(key, value, leaseId))
+            .addSuccess(get)
+            .addFailure(get)
+            .build();
+    return steps.txn(enter).thenApply(result -> entered(key, leaseId, result));
+  }
+
+  private Entered entered(ByteString key, long leaseId, OpResult.TxnResult result) {
+    OpResult.RangeResult own =
+        (OpResult.RangeResult) result.results().get(result.results().size() - 1);
+    KeyValue kv = own.kvs().get(0);
+    Place entered = new Place(key.toByteArray(), kv.createRevision(), leaseId, result.revision());
+    boolean alreadyLeft;
+    synchronized (this) {
+      place = entered;
+      created = result.succeeded();
+      alreadyLeft = left;
+    }
+    if (alreadyLeft) {
+      giveUp(entered, result.succeeded());
+      throw EtcdError.CANCELED.asException();
+    }
+    return new Entered(entered, kv.value());
+  }
+
+  /** Waits until all earlier participants are gone; returns the place unchanged. */
+  public CompletableFuture<Place> whenFirst(Place mine) {
+    Op.Range youngestBefore =
+        new Op.Range(
+            KeyRange.prefix(prefix),
+            1,
+            0,
+            SortOrder.DESCEND,
+            SortTarget.CREATE,
+            true,
+            false,
+            0,
+            0,
+            0,
+            mine.createRevision() - 1);
+    return steps
+        .read(youngestBefore)
+        .thenCompose(
+            before ->
+                before.kvs().isEmpty()
+                    ? CompletableFuture.completedFuture(mine)
+                    : whenGone(before).thenCompose(gone -> whenFirst(mine)));
+  }
+
+  private CompletableFuture<?> whenGone(OpResult.RangeResult before) {
+    KeyWatch watch = KeyWatch.deletion(steps, before.kvs().get(0).key(), before.revision() + 1);
+    synchronized (this) {
+      if (!left) {
+        waiting = watch;
+        return watch.first();
+      }
+    }
+    watch.close();
+    return watch.first();
+  }
+
+  /**
+   * Checks that the place still exists: its lease may have expired during the wait. A lease that
+   * the server granted is renewed for its full time, because the client has to keep it alive from
+   * now on.
+   *
+   * @param gone the error if it no longer exists
+   */
+  public CompletableFuture<Place> stillThere(Place mine, EtcdError gone) {
+    return hasWaited() && ownLease() != 0
+        ? steps.renewLease(ownLease()).thenCompose(done -> present(mine, gone))
+        : present(mine, gone);
+  }
+
+  private synchronized boolean hasWaited() {
+    return waiting != null;
+  }
+
+  private CompletableFuture<Place> present(Place mine, EtcdError gone) {
+    return steps
+        .read(Op.Range.of(KeyRange.single(mine.key()), 0))
+        .thenApply(
+            own -> {
+              if (own.kvs().isEmpty()) {
+                throw gone.asException();
+              }
+              return mine.at(own.revision());
+            });
+  }
+
+  /**
+   * Gives up: stops waiting and deletes the key, now or as soon as it exists. The client's token
+   * may have expired and its permissions may have been revoked, so the server deletes what it
+   * created for this call with its own permissions.
+   */
+  public void leave() {
+    KeyWatch watch;
+    Place given;
+    boolean mayDelete;
+    long lease;
+    synchronized (this) {
+      left = true;
+      watch = waiting;
+      given = place;
+      mayDelete = created;
+      lease = ownLease;
+    }
+    if (watch != null) {
+      watch.close();
+    }
+    if (lease != 0) {
+      steps.revokeOwnLease(lease);
+    } else if (given != null) {
+      giveUp(given, mayDelete);
+    }
+  }
+
+  /** Deletes the key; if it existed before the call, only with the client's permissions. */
+  private void giveUp(Place given, boolean createdHere) {
+    TxnRequest delete = resignation(ByteString.copyFrom(given.key()), given.createRevision());
+    if (createdHere) {
+      steps.cleanUp(delete);
+    } else {
+      CompletableFuture<OpResult.TxnResult> unused = steps.txn(delete);
+    }
+  }
+
+  /** A transaction that deletes a key if it is still the one created at that revision. */
+  public static TxnRequest resignation(ByteString key, long createRevision) {
+    return TxnRequest.newBuilder()
+        .addCompare(createdAt(key, createRevision))
+        .addSuccess(
+            RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
+        .build();
+  }
+
+  /**
+   * A transaction that changes the value of a key if it is still the one created at that revision.
+   *
+   * @param leaseId the key's lease from now on; 0 to keep its lease
+   */
+  public static TxnRequest proclamation(
+      ByteString key, long createRevision, ByteString value, long leaseId) {
+    return TxnRequest.newBuilder()
+        .addCompare(createdAt(key, createRevision))
+        .addSuccess(
+            leaseId == 0
+                ? RequestOp.newBuilder()
+                    .setRequestPut(
+                        PutRequest.newBuilder().setKey(key).setValue(value).setIgnoreLease(true))
+                    .build()
+                : put(key, value, leaseId))
+        .build();
+  }
+
+  /** The read that finds the owner of a name. */
+  static Op.Range owner(byte[] prefix) {
+    return new Op.Range(
+        KeyRange.prefix(prefix),
+        1,
+        0,
+        SortOrder.ASCEND,
+        SortTarget.CREATE,
+        false,
+        false,
+        0,
+        0,
+        0,
+        0);
+  }
+
+  private static Compare createdAt(ByteString key, long revision) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.CREATE)
+        .setResult(Compare.CompareResult.EQUAL)
+        .setCreateRevision(revision)
+        .build();
+  }
+
+  private static RequestOp put(ByteString key, ByteString value, long leaseId) {
+    return RequestOp.newBuilder()
+        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(leaseId))
+        .build();
+  }
+}

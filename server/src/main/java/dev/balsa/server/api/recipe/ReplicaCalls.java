@@ -1,0 +1,212 @@
+package dev.balsa.server.api.recipe;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.api.LeaseRevokeRequest;
+import dev.balsa.api.TxnRequest;
+import dev.balsa.mvcc.KeyRange;
+import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.OpResult;
+import dev.balsa.mvcc.View;
+import dev.balsa.server.member.AuthenticatedProposals;
+import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.ReadReply;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.TxnCost;
+import dev.balsa.server.state.auth.CallIdentity;
+import dev.balsa.server.state.auth.Caller;
+import dev.balsa.server.state.auth.Credentials;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Calls to a replica that return futures. A failed call completes with the exception of its {@link
+ * EtcdError}, or with the store's exception. Thread-safe.
+ */
+public final class ReplicaCalls {
+
+  /** In the API, a single zero byte as the range end means no upper bound. */
+  private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
+
+  /** Errors after which a command may have been lost with a leader, and may be repeated. */
+  private static final Set<EtcdError> LOST =
+      Set.of(
+          EtcdError.TIMEOUT,
+          EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL,
+          EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
+
+  /**
+   * The most attempts at a cleanup. Each lasts as long as a request may take, so together they
+   * outlast most elections.
+   */
+  private static final int MAX_CLEAN_UPS = 20;
+
+  private final Replica replica;
+  private final CallIdentity identity;
+  private final AuthenticatedProposals onBehalf;
+
+  /**
+   * @param credentials of the client: every call and every watch needs its permissions; a token may
+   *     expire between two calls
+   */
+  public ReplicaCalls(Replica replica, Credentials credentials) {
+    this.replica = replica;
+    this.identity = new CallIdentity(replica.authority(), credentials);
+    this.onBehalf = new AuthenticatedProposals(replica, identity);
+  }
+
+  /** Checks whether a range may be read now; returns the error, or null. */
+  StatusRuntimeException refusal(KeyRange range) {
+    ByteString key = ByteString.copyFrom(range.key());
+    ByteString end =
+        range.isSingle()
+            ? ByteString.EMPTY
+            : range.end().length == 0 ? OPEN_END : ByteString.copyFrom(range.end());
+    EtcdError refused = identity.check((now, caller) -> now.mayRead(caller, key, end));
+    return refused == null ? null : refused.asException();
+  }
+
+  Replica replica() {
+    return replica;
+  }
+
+  /** Proposes a transaction, with the same checks as for a client's own. */
+  public CompletableFuture<OpResult.TxnResult> txn(TxnRequest request) {
+    if (request.getCompareList().stream().anyMatch(compare -> compare.getKey().isEmpty())) {
+      return CompletableFuture.failedFuture(EtcdError.EMPTY_KEY.asException());
+    } else if (!hasRoom(TxnCost.puts(request))) {
+      return CompletableFuture.failedFuture(EtcdError.NO_SPACE.asException());
+    }
+    return propose(CommandKind.TXN, request.toByteArray())
+        .thenApply(outcome -> (OpResult.TxnResult) ((CommandOutcome.Executed) outcome).result());
+  }
+
+  private boolean hasRoom(long costBytes) {
+    return costBytes == 0 || replica.admits(costBytes);
+  }
+
+  /**
+   * Deletes one key.
+   *
+   * @param key not empty
+   */
+  public CompletableFuture<OpResult.DeleteResult> delete(ByteString key) {
+    if (key.isEmpty()) {
+      return CompletableFuture.failedFuture(EtcdError.EMPTY_KEY.asException());
+    }
+    byte[] body = DeleteRangeRequest.newBuilder().setKey(key).build().toByteArray();
+    return propose(CommandKind.DELETE_RANGE, body)
+        .thenApply(outcome -> (OpResult.DeleteResult) ((CommandOutcome.Executed) outcome).result());
+  }
+
+  /** Grants a lease with an id chosen by the server; returns the id. */
+  public CompletableFuture<Long> grantLease(long ttlSeconds) {
+    if (!hasRoom(TxnCost.LEASE_BYTES)) {
+      return CompletableFuture.failedFuture(EtcdError.NO_SPACE.asException());
+    }
+    long ttl = Math.max(ttlSeconds, replica.minLeaseTtlSeconds());
+    long id = Math.max(1, replica.nextRequestId() & Long.MAX_VALUE);
+    byte[] body = LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build().toByteArray();
+    return propose(CommandKind.LEASE_GRANT, body)
+        .thenApply(outcome -> ((CommandOutcome.LeaseGranted) outcome).id());
+  }
+
+  /** Proposes a transaction with the server's own permissions, whatever the client's are by now. */
+  void cleanUp(TxnRequest request) {
+    cleanUp(CommandKind.TXN, request.toByteArray(), MAX_CLEAN_UPS);
+  }
+
+  /** Revokes a lease granted by {@link #grantLease}, which deletes its keys. */
+  void revokeOwnLease(long id) {
+    byte[] body = LeaseRevokeRequest.newBuilder().setID(id).build().toByteArray();
+    cleanUp(CommandKind.LEASE_REVOKE, body, MAX_CLEAN_UPS);
+  }
+
+  /**
+   * Retries after a lost command, because nothing else would delete a key whose lease the client
+   * keeps alive.
+   */
+  private void cleanUp(CommandKind kind, byte[] body, int attempts) {
+    replica.propose(
+        kind,
+        body,
+        Caller.SERVER,
+        outcome -> {
+          boolean lost =
+              outcome instanceof CommandOutcome.Failed failed && LOST.contains(failed.error());
+          if (lost && attempts > 1) {
+            cleanUp(kind, body, attempts - 1);
+          }
+        });
+  }
+
+  /** Renews a lease for its full time; also completes if that fails or the lease is gone. */
+  CompletableFuture<Void> renewLease(long id) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    replica.keepAlive(
+        id,
+        new LeaseReply() {
+          @Override
+          public void lease(
+              long revision, long ttlSeconds, long grantedTtlSeconds, List<byte[]> keys) {
+            done.complete(null);
+          }
+
+          @Override
+          public void failed(EtcdError error) {
+            done.complete(null);
+          }
+        });
+    return done;
+  }
+
+  private CompletableFuture<CommandOutcome> propose(CommandKind kind, byte[] body) {
+    CompletableFuture<CommandOutcome> done = new CompletableFuture<>();
+    onBehalf.propose(
+        kind,
+        body,
+        outcome -> {
+          if (outcome instanceof CommandOutcome.Failed failed) {
+            done.completeExceptionally(failed.error().asException());
+          } else {
+            done.complete(outcome);
+          }
+        });
+    return done;
+  }
+
+  /** Executes a linearizable read, in the background. */
+  public CompletableFuture<OpResult.RangeResult> read(Op.Range range) {
+    CompletableFuture<OpResult.RangeResult> done = new CompletableFuture<>();
+    replica.linearize(
+        ReadReply.of(
+            view -> {
+              StatusRuntimeException refused = refusal(range.range());
+              if (refused != null) {
+                done.completeExceptionally(refused);
+              } else if (!replica.execute(() -> complete(done, view, range))) {
+                done.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
+              }
+            },
+            error -> done.completeExceptionally(error.asException())));
+    return done;
+  }
+
+  private static void complete(
+      CompletableFuture<OpResult.RangeResult> done, View view, Op.Range range) {
+    OpResult.RangeResult result;
+    try {
+      result = view.range(range);
+    } catch (RuntimeException e) {
+      done.completeExceptionally(e);
+      return;
+    }
+    done.complete(result);
+  }
+}

@@ -1,0 +1,300 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import dev.balsa.api.AuthEnableResponse;
+import dev.balsa.api.AuthGrpc;
+import dev.balsa.api.AuthRoleGetRequest;
+import dev.balsa.api.AuthRoleGetResponse;
+import dev.balsa.api.AuthRoleListRequest;
+import dev.balsa.api.AuthRoleListResponse;
+import dev.balsa.api.AuthStatusRequest;
+import dev.balsa.api.AuthStatusResponse;
+import dev.balsa.api.AuthUserAddRequest;
+import dev.balsa.api.AuthUserChangePasswordRequest;
+import dev.balsa.api.AuthUserGetRequest;
+import dev.balsa.api.AuthUserGetResponse;
+import dev.balsa.api.AuthUserListRequest;
+import dev.balsa.api.AuthUserListResponse;
+import dev.balsa.api.AuthenticateRequest;
+import dev.balsa.api.Permission;
+import dev.balsa.api.Role;
+import dev.balsa.api.User;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.CallAuthorizer;
+import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.ReadPath;
+import dev.balsa.server.api.calls.StatusMapper;
+import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.api.calls.WriteCall;
+import dev.balsa.server.api.wire.MethodCatalog;
+import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.Credentials;
+import dev.balsa.server.state.auth.Passwords;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * {@code etcdserverpb.Auth}. Changes go through the log, and a password leaves its request only as
+ * a hash. Queries are linearizable: they see the users and roles after every acknowledged change.
+ */
+final class AuthService {
+
+  private static final String ROOT = "root";
+  private static final Permission EVERYTHING =
+      Permission.newBuilder()
+          .setPermType(Permission.Type.READWRITE)
+          .setRangeEnd(ByteString.copyFrom(new byte[] {0}))
+          .build();
+  private static final Status PASSWORD_TOO_LONG =
+      Status.UNKNOWN.withDescription("bcrypt: password length exceeds 72 bytes");
+
+  private final ApiContext context;
+  private final ReadPath reads;
+  private final PasswordHashing work;
+
+  AuthService(ApiContext context) {
+    this.context = context;
+    this.reads = new ReadPath(context);
+    this.work = new PasswordHashing(context.replica());
+  }
+
+  ServerServiceDefinition bind(MethodBinder binder) {
+    MethodBinder.Service service =
+        binder
+            .service(AuthGrpc.SERVICE_NAME)
+            .unary("AuthStatus", this::status)
+            .unary("Authenticate", this::authenticate)
+            .unary("UserAdd", this::userAdd)
+            .unary("UserChangePassword", this::userChangePassword)
+            .unary("UserGet", this::userGet)
+            .unary("UserList", this::userList)
+            .unary("RoleGet", this::roleGet)
+            .unary("RoleList", this::roleList);
+    change(service, "AuthEnable", CommandKind.AUTH_ENABLE);
+    change(service, "AuthDisable", CommandKind.AUTH_DISABLE);
+    change(service, "UserDelete", CommandKind.AUTH_USER_DELETE);
+    change(service, "UserGrantRole", CommandKind.AUTH_USER_GRANT_ROLE);
+    change(service, "UserRevokeRole", CommandKind.AUTH_USER_REVOKE_ROLE);
+    bindRoles(service);
+    return service.build();
+  }
+
+  private void bindRoles(MethodBinder.Service service) {
+    change(service, "RoleAdd", CommandKind.AUTH_ROLE_ADD);
+    change(service, "RoleDelete", CommandKind.AUTH_ROLE_DELETE);
+    change(service, "RoleGrantPermission", CommandKind.AUTH_ROLE_GRANT_PERMISSION);
+    change(service, "RoleRevokePermission", CommandKind.AUTH_ROLE_REVOKE_PERMISSION);
+  }
+
+  /** Binds a change whose request goes into the log unchanged. */
+  private void change(MethodBinder.Service service, String method, CommandKind kind) {
+    String name = MethodDescriptor.generateFullMethodName(AuthGrpc.SERVICE_NAME, method);
+    var unused =
+        service.unary(
+            method,
+            (bytes, call) -> {
+              RequestChecks.verify(MethodCatalog.request(name).getParserForType(), bytes);
+              propose(kind, bytes, call);
+            });
+  }
+
+  /** Proposes a change; the response to every change is just a header. */
+  private void propose(CommandKind kind, byte[] body, UnaryCall call) {
+    WriteCall.propose(
+        context,
+        kind,
+        body,
+        call,
+        CallAuthorizer.ROOT,
+        outcome ->
+            WireMessage.of(
+                AuthEnableResponse.newBuilder().setHeader(context.headers().of(outcome)).build()));
+  }
+
+  private void userAdd(byte[] bytes, UnaryCall call) throws IOException {
+    AuthUserAddRequest request = AuthUserAddRequest.parseFrom(bytes);
+    if (request.getOptions().getNoPassword()) {
+      byte[] body = request.toBuilder().clearPassword().clearHashedPassword().build().toByteArray();
+      propose(CommandKind.AUTH_USER_ADD, body, call);
+      return;
+    }
+    hashed(
+        request.getPassword(),
+        call,
+        hash ->
+            propose(
+                CommandKind.AUTH_USER_ADD,
+                request.toBuilder()
+                    .setPassword(logged(request.getPassword()))
+                    .setHashedPassword(hash)
+                    .build()
+                    .toByteArray(),
+                call));
+  }
+
+  private void userChangePassword(byte[] bytes, UnaryCall call) throws IOException {
+    AuthUserChangePasswordRequest request = AuthUserChangePasswordRequest.parseFrom(bytes);
+    if (request.getPassword().isEmpty()) {
+      propose(CommandKind.AUTH_USER_CHANGE_PASSWORD, bytes, call);
+      return;
+    }
+    hashed(
+        request.getPassword(),
+        call,
+        hash ->
+            propose(
+                CommandKind.AUTH_USER_CHANGE_PASSWORD,
+                request.toBuilder()
+                    .setPassword(logged(request.getPassword()))
+                    .setHashedPassword(hash)
+                    .build()
+                    .toByteArray(),
+                call));
+  }
+
+  /**
+   * The password field of the log entry: see {@link
+   * dev.balsa.server.state.apply.ApplyRules#encode}.
+   */
+  private String logged(String password) {
+    return context.replica().isEtcdLog() ? password : "";
+  }
+
+  /**
+   * Hashes a password, for root only: other callers must not be able to load the server with
+   * hashing.
+   */
+  private void hashed(String password, UnaryCall call, Consumer<String> then) {
+    if (Passwords.isTooLong(password)) {
+      call.fail(PASSWORD_TOO_LONG);
+      return;
+    }
+    context
+        .authorizer()
+        .authorize(call, CallAuthorizer.ROOT, () -> hashForRoot(password, call, then));
+  }
+
+  private void hashForRoot(String password, UnaryCall call, Consumer<String> then) {
+    boolean taken =
+        work.submit(
+            () -> {
+              if (call.isEnded()) {
+                return;
+              }
+              try {
+                then.accept(context.replica().authority().hash(password));
+              } catch (RuntimeException e) {
+                call.fail(StatusMapper.of(e));
+              }
+            });
+    if (!taken) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+
+  private void authenticate(byte[] bytes, UnaryCall call) throws IOException {
+    AuthenticateRequest request = AuthenticateRequest.parseFrom(bytes);
+    LogInFlow flow = new LogInFlow(context, work, call, request.getName(), request.getPassword());
+    reads.view(false, flow::start, call::fail);
+  }
+
+  /** Every caller may ask whether authentication is enabled. */
+  private void status(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(AuthStatusRequest.parser(), bytes);
+    look(
+        call,
+        Credentials.NONE,
+        (now, caller) -> null,
+        now ->
+            AuthStatusResponse.newBuilder()
+                .setEnabled(now.isEnabled())
+                .setAuthRevision(now.revision())
+                .build());
+  }
+
+  private void userGet(byte[] bytes, UnaryCall call) throws IOException {
+    String name = AuthUserGetRequest.parseFrom(bytes).getName();
+    look(
+        call,
+        (now, caller) -> {
+          EtcdError refused = now.maySeeUser(caller, name);
+          return refused != null || now.user(name) != null ? refused : EtcdError.USER_NOT_FOUND;
+        },
+        now -> rolesOf(now.user(name)));
+  }
+
+  private static AuthUserGetResponse rolesOf(User user) {
+    return AuthUserGetResponse.newBuilder().addAllRoles(user.getRolesList()).build();
+  }
+
+  private void userList(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(AuthUserListRequest.parser(), bytes);
+    look(
+        call,
+        CallAuthorizer.ROOT,
+        now -> AuthUserListResponse.newBuilder().addAllUsers(now.userNames()).build());
+  }
+
+  private void roleGet(byte[] bytes, UnaryCall call) throws IOException {
+    String name = AuthRoleGetRequest.parseFrom(bytes).getRole();
+    look(
+        call,
+        (now, caller) -> {
+          EtcdError refused = now.maySeeRole(caller, name);
+          return refused != null || now.role(name) != null ? refused : EtcdError.ROLE_NOT_FOUND;
+        },
+        now -> permissionsOf(name, now.role(name)));
+  }
+
+  private static AuthRoleGetResponse permissionsOf(String name, Role role) {
+    AuthRoleGetResponse.Builder response = AuthRoleGetResponse.newBuilder();
+    return name.equals(ROOT)
+        ? response.addPerm(EVERYTHING).build()
+        : response.addAllPerm(role.getKeyPermissionList()).build();
+  }
+
+  private void roleList(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(AuthRoleListRequest.parser(), bytes);
+    look(
+        call,
+        CallAuthorizer.ROOT,
+        now -> AuthRoleListResponse.newBuilder().addAllRoles(now.roleNames()).build());
+  }
+
+  private void look(
+      UnaryCall call, Authority.AccessRule question, Function<AuthSnapshot, MessageLite> answer) {
+    look(call, call.credentials(), question, answer);
+  }
+
+  /** Answers from the users and roles after every acknowledged change. */
+  private void look(
+      UnaryCall call,
+      Credentials credentials,
+      Authority.AccessRule question,
+      Function<AuthSnapshot, MessageLite> answer) {
+    reads.view(
+        false,
+        view -> {
+          Authority authority = context.replica().authority();
+          AuthSnapshot now = authority.snapshot();
+          EtcdError refused = authority.check(credentials, now, question);
+          if (refused != null) {
+            call.fail(refused);
+          } else {
+            call.answer(
+                new WireMessage.Encoded(
+                    context.headers().at(view.revision()), answer.apply(now).toByteArray()));
+          }
+        },
+        call::fail);
+  }
+}

@@ -1,0 +1,255 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.api.CampaignRequest;
+import dev.balsa.api.CampaignResponse;
+import dev.balsa.api.ElectionGrpc;
+import dev.balsa.api.KeyValue;
+import dev.balsa.api.LeaderKey;
+import dev.balsa.api.LeaderRequest;
+import dev.balsa.api.LeaderResponse;
+import dev.balsa.api.ProclaimRequest;
+import dev.balsa.api.ProclaimResponse;
+import dev.balsa.api.ResignRequest;
+import dev.balsa.api.ResignResponse;
+import dev.balsa.mvcc.OpResult;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.StatusMapper;
+import dev.balsa.server.api.calls.StreamCall;
+import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.api.calls.WaitingCalls;
+import dev.balsa.server.api.recipe.LeaderWatch;
+import dev.balsa.server.api.recipe.QueueAcquisition;
+import dev.balsa.server.api.recipe.ReplicaCalls;
+import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.Credentials;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * {@code v3electionpb.Election}: the owner of the oldest key below a prefix is the leader, and the
+ * key's value is what the leader proclaims.
+ */
+record ElectionService(ApiContext context, WaitingCalls waiting) {
+
+  ServerServiceDefinition bind(MethodBinder binder) {
+    return binder
+        .service(ElectionGrpc.SERVICE_NAME)
+        .unary("Campaign", this::campaign)
+        .unary("Proclaim", this::proclaim)
+        .unary("Leader", this::leader)
+        .stream(MethodType.SERVER_STREAMING, "Observe", this::observe)
+        .unary("Resign", this::resign)
+        .build();
+  }
+
+  private ReplicaCalls steps(Credentials credentials) {
+    return new ReplicaCalls(context.replica(), credentials);
+  }
+
+  private void campaign(byte[] bytes, UnaryCall call) throws IOException {
+    CampaignRequest request = CampaignRequest.parseFrom(bytes);
+    ReplicaCalls steps = steps(call.credentials());
+    QueueAcquisition contest = new QueueAcquisition(steps, request.getName());
+    if (waiting.add(call, contest)) {
+      CompletableFuture<QueueAcquisition.Place> unused =
+          contest
+              .enter(request.getLease(), request.getValue())
+              .thenCompose(entered -> proclaimed(steps, entered, request.getValue()))
+              .thenCompose(contest::whenFirst)
+              .thenCompose(
+                  place ->
+                      contest
+                          .stillThere(place, EtcdError.LEASE_NOT_FOUND)
+                          .thenApply(present -> place))
+              .whenComplete((place, failure) -> elected(call, request, contest, place, failure));
+    }
+  }
+
+  /** Updates the value of a candidate that campaigned before with another one. */
+  private CompletableFuture<QueueAcquisition.Place> proclaimed(
+      ReplicaCalls steps, QueueAcquisition.Entered entered, ByteString value) {
+    QueueAcquisition.Place place = entered.place();
+    if (Arrays.equals(entered.presentValue(), value.toByteArray())) {
+      return CompletableFuture.completedFuture(place);
+    }
+    return steps
+        .txn(
+            QueueAcquisition.proclamation(
+                ByteString.copyFrom(place.key()), place.createRevision(), value, place.leaseId()))
+        .thenApply(
+            result -> {
+              requireLeader(result);
+              return place;
+            });
+  }
+
+  private void elected(
+      UnaryCall call,
+      CampaignRequest request,
+      QueueAcquisition contest,
+      QueueAcquisition.Place place,
+      Throwable failure) {
+    if (failure != null) {
+      if (waiting.done(call)) {
+        contest.leave();
+      }
+      call.fail(StatusMapper.ofStep(failure));
+    } else if (waiting.done(call)) {
+      LeaderKey leader =
+          LeaderKey.newBuilder()
+              .setName(request.getName())
+              .setKey(ByteString.copyFrom(place.key()))
+              .setRev(place.createRevision())
+              .setLease(place.leaseId())
+              .build();
+      call.answer(
+          CampaignResponse.newBuilder()
+              .setHeader(context.headers().message(place.revision()))
+              .setLeader(leader)
+              .build());
+    }
+  }
+
+  private void proclaim(byte[] bytes, UnaryCall call) throws IOException {
+    ProclaimRequest request = ProclaimRequest.parseFrom(bytes);
+    if (!call.isValid(request.hasLeader() ? null : EtcdError.MISSING_LEADER_KEY)) {
+      return;
+    }
+    LeaderKey leader = request.getLeader();
+    ReplicaCalls steps = steps(call.credentials());
+    answer(
+        call,
+        steps.txn(
+            QueueAcquisition.proclamation(
+                leader.getKey(), leader.getRev(), request.getValue(), leader.getLease())),
+        result -> {
+          requireLeader(result);
+          return WireMessage.of(
+              ProclaimResponse.newBuilder()
+                  .setHeader(context.headers().message(result.revision()))
+                  .build());
+        });
+  }
+
+  private static void requireLeader(OpResult.TxnResult result) {
+    if (!result.succeeded()) {
+      throw EtcdError.ELECTION_NOT_LEADER.asException();
+    }
+  }
+
+  private void leader(byte[] bytes, UnaryCall call) throws IOException {
+    LeaderRequest request = LeaderRequest.parseFrom(bytes);
+    answer(
+        call,
+        LeaderWatch.leaderOf(steps(call.credentials()), request.getName()),
+        found -> {
+          if (found.kvs().isEmpty()) {
+            throw EtcdError.ELECTION_NO_LEADER.asException();
+          }
+          return WireMessage.of(response(found.kvs().get(0), found.revision()));
+        });
+  }
+
+  private LeaderResponse response(dev.balsa.mvcc.KeyValue kv, long revision) {
+    try {
+      return LeaderResponse.newBuilder()
+          .setHeader(context.headers().message(revision))
+          .setKv(KeyValue.parseFrom(kv.wire()))
+          .build();
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a stored key-value is no message", e);
+    }
+  }
+
+  private void resign(byte[] bytes, UnaryCall call) throws IOException {
+    ResignRequest request = ResignRequest.parseFrom(bytes);
+    if (!call.isValid(request.hasLeader() ? null : EtcdError.MISSING_LEADER_KEY)) {
+      return;
+    }
+    LeaderKey leader = request.getLeader();
+    // Resigning without being the leader succeeds and changes nothing.
+    answer(
+        call,
+        steps(call.credentials())
+            .txn(QueueAcquisition.resignation(leader.getKey(), leader.getRev())),
+        result ->
+            WireMessage.of(
+                ResignResponse.newBuilder()
+                    .setHeader(context.headers().message(result.revision()))
+                    .build()));
+  }
+
+  private static <T> void answer(
+      UnaryCall call, CompletableFuture<T> step, Function<T, WireMessage> response) {
+    CompletableFuture<Void> unused =
+        step.thenApply(response)
+            .thenAccept(call::answer)
+            .exceptionally(
+                failure -> {
+                  call.fail(StatusMapper.ofStep(failure));
+                  return null;
+                });
+  }
+
+  private ServerCall.Listener<byte[]> observe(StreamCall call) {
+    call.sendHeaders();
+    call.request(1);
+    return new Observer(call);
+  }
+
+  /** A client that observes an election. */
+  private final class Observer extends ServerCall.Listener<byte[]> implements LeaderWatch.Listener {
+    private final StreamCall call;
+    private LeaderWatch watch;
+
+    Observer(StreamCall call) {
+      this.call = call;
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+      if (watch != null || !call.take(message)) {
+        return;
+      }
+      try {
+        ByteString name = LeaderRequest.parseFrom(message).getName();
+        watch = new LeaderWatch(steps(call.credentials()), name, call::isReady, this);
+        call.onEnd(watch::close);
+        watch.look();
+      } catch (InvalidProtocolBufferException e) {
+        call.end(StatusMapper.malformed(e));
+      }
+    }
+
+    @Override
+    public void leader(dev.balsa.mvcc.KeyValue kv, long revision) {
+      call.send(response(kv, revision));
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      call.end(StatusMapper.ofStep(cause));
+    }
+
+    @Override
+    public void onReady() {
+      if (watch != null) {
+        watch.drained();
+      }
+    }
+
+    @Override
+    public void onCancel() {
+      call.cancelled();
+    }
+  }
+}

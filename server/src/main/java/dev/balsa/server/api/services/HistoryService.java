@@ -1,0 +1,98 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.Int64Value;
+import com.google.protobuf.Timestamp;
+import dev.balsa.api.HistoryMethods;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.CallAuthorizer;
+import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.history.RevisionByTime;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+
+/** {@code balsa.History}: converts between revisions and times; see {@link HistoryMethods}. */
+final class HistoryService {
+
+  private final ApiContext context;
+  private final RevisionByTime moments;
+
+  HistoryService(ApiContext context) {
+    this.context = context;
+    this.moments = new RevisionByTime(context.replica().times());
+  }
+
+  ServerServiceDefinition bind(MethodBinder binder) {
+    return binder
+        .service(HistoryMethods.SERVICE_NAME)
+        .unary("RevisionAt", this::revisionAt)
+        .unary("TimeOf", this::timeOf)
+        .build();
+  }
+
+  private void revisionAt(byte[] bytes, UnaryCall call) throws IOException {
+    Timestamp asked = Timestamp.parseFrom(bytes);
+    whenKnown(
+        call,
+        () -> {
+          Instant moment = Instant.ofEpochSecond(asked.getSeconds(), asked.getNanos());
+          return WireMessage.of(
+              Int64Value.of(moments.revisionAt(moment, context.replica().view())));
+        });
+  }
+
+  private void timeOf(byte[] bytes, UnaryCall call) throws IOException {
+    long revision = Int64Value.parseFrom(bytes).getValue();
+    whenKnown(
+        call,
+        () ->
+            WireMessage.of(
+                context
+                    .replica()
+                    .times()
+                    .timeOf(revision)
+                    .map(time -> Timestamp.newBuilder().setSeconds(time.getEpochSecond()).build())
+                    .orElse(Timestamp.getDefaultInstance())));
+  }
+
+  /** Computes the response. */
+  private interface Question {
+    WireMessage answer();
+  }
+
+  /** Answers authenticated callers once this member has applied all acknowledged writes. */
+  private void whenKnown(UnaryCall call, Question question) {
+    context
+        .authorizer()
+        .authorize(
+            call,
+            CallAuthorizer.KNOWN,
+            () ->
+                context.authorizer().afterCatchUp(() -> inBackground(call, question), call::fail));
+  }
+
+  /**
+   * Answers in the background: if the clock has gone back, up to a hundred thousand marks are
+   * searched.
+   */
+  private void inBackground(UnaryCall call, Question question) {
+    if (!context.replica().execute(() -> answer(call, question))) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+
+  private static void answer(UnaryCall call, Question question) {
+    try {
+      call.answer(question.answer());
+    } catch (StatusRuntimeException refusal) {
+      call.fail(refusal.getStatus());
+    } catch (DateTimeException e) {
+      call.fail(io.grpc.Status.INVALID_ARGUMENT.withDescription("etcdserver: no such moment"));
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.api.LeaseGrpc;
+import dev.balsa.api.LeaseLeasesRequest;
+import dev.balsa.api.LeaseLeasesResponse;
+import dev.balsa.api.LeaseRevokeRequest;
+import dev.balsa.api.LeaseRevokeResponse;
+import dev.balsa.api.LeaseStatus;
+import dev.balsa.api.LeaseTimeToLiveRequest;
+import dev.balsa.api.LeaseTimeToLiveResponse;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.CallAuthorizer;
+import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.api.calls.WriteCall;
+import dev.balsa.server.api.wire.LeaseResponse;
+import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.member.LeaseListReply;
+import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.TxnCost;
+import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.RequiredPermissions;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerServiceDefinition;
+import java.io.IOException;
+import java.util.List;
+
+/** {@code etcdserverpb.Lease}. */
+final class LeaseService {
+
+  /** The longest time to live that can be granted. */
+  static final long MAX_TTL_SECONDS = 9_000_000_000L;
+
+  private final ApiContext context;
+
+  LeaseService(ApiContext context) {
+    this.context = context;
+  }
+
+  ServerServiceDefinition bind(MethodBinder binder) {
+    return binder
+        .service(LeaseGrpc.SERVICE_NAME)
+        .unary("LeaseGrant", this::grant)
+        .unary("LeaseRevoke", this::revoke)
+        .unary("LeaseTimeToLive", this::timeToLive)
+        .unary("LeaseLeases", this::leases)
+        .stream(MethodType.BIDI_STREAMING, "LeaseKeepAlive", new KeepAliveHandler(context))
+        .build();
+  }
+
+  private void grant(byte[] bytes, UnaryCall call) throws IOException {
+    LeaseGrantRequest request = LeaseGrantRequest.parseFrom(bytes);
+    if (!WriteCall.hasRoom(context, TxnCost.LEASE_BYTES, call)) {
+      return;
+    } else if (request.getTTL() > MAX_TTL_SECONDS) {
+      call.fail(EtcdError.LEASE_TTL_TOO_LARGE);
+      return;
+    }
+    LeaseGrantRequest complete =
+        request.toBuilder()
+            .setID(request.getID() == 0 ? newId() : request.getID())
+            .setTTL(Math.max(request.getTTL(), context.replica().minLeaseTtlSeconds()))
+            .build();
+    WriteCall.propose(
+        context,
+        CommandKind.LEASE_GRANT,
+        complete.toByteArray(),
+        call,
+        CallAuthorizer.KNOWN,
+        this::granted);
+  }
+
+  /** A positive id; 0 means "no lease" everywhere. */
+  private long newId() {
+    long id = 0;
+    while (id == 0) {
+      id = context.replica().nextRequestId() & Long.MAX_VALUE;
+    }
+    return id;
+  }
+
+  private WireMessage granted(CommandOutcome outcome) {
+    CommandOutcome.LeaseGranted lease = (CommandOutcome.LeaseGranted) outcome;
+    return new LeaseResponse(
+        context.headers().at(lease.revision()), lease.id(), lease.ttlSeconds());
+  }
+
+  private void revoke(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(LeaseRevokeRequest.parser(), bytes);
+    WriteCall.propose(
+        context,
+        CommandKind.LEASE_REVOKE,
+        bytes,
+        call,
+        CallAuthorizer.KNOWN,
+        outcome ->
+            WireMessage.of(
+                LeaseRevokeResponse.newBuilder().setHeader(context.headers().of(outcome)).build()));
+  }
+
+  private void timeToLive(byte[] bytes, UnaryCall call) throws IOException {
+    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.parseFrom(bytes);
+    if (!context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
+      return;
+    }
+    context
+        .replica()
+        .timeToLive(
+            request.getID(),
+            request.getKeys(),
+            new LeaseReply() {
+              @Override
+              public void lease(
+                  long revision, long ttlSeconds, long grantedTtlSeconds, List<byte[]> keys) {
+                if (!context.authorizer().isPermitted(call, readable(keys))) {
+                  return;
+                }
+                LeaseTimeToLiveResponse.Builder response =
+                    LeaseTimeToLiveResponse.newBuilder()
+                        .setHeader(context.headers().message(revision))
+                        .setID(request.getID())
+                        .setTTL(ttlSeconds)
+                        .setGrantedTTL(grantedTtlSeconds);
+                keys.forEach(key -> response.addKeys(ByteString.copyFrom(key)));
+                call.answer(response.build());
+              }
+
+              @Override
+              public void failed(EtcdError error) {
+                call.fail(error);
+              }
+            });
+  }
+
+  /** Listing the keys of a lease requires permission to read them. */
+  private static Authority.AccessRule readable(List<byte[]> keys) {
+    return (now, caller) ->
+        new RequiredPermissions(now, caller, lease -> List.of(), false).keysReadable(keys);
+  }
+
+  private void leases(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(LeaseLeasesRequest.parser(), bytes);
+    if (context.authorizer().isAuthDisabled()) {
+      tellLeases(call);
+    } else if (context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
+      context
+          .replica()
+          .keysOfLeases(
+              keys -> {
+                if (context.authorizer().isPermitted(call, readable(keys))) {
+                  tellLeases(call);
+                }
+              },
+              call::fail);
+    }
+  }
+
+  private void tellLeases(UnaryCall call) {
+    context
+        .replica()
+        .leases(
+            new LeaseListReply() {
+              @Override
+              public void leases(long revision, List<Long> ids) {
+                LeaseLeasesResponse.Builder response =
+                    LeaseLeasesResponse.newBuilder().setHeader(context.headers().message(revision));
+                ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+                call.answer(response.build());
+              }
+
+              @Override
+              public void failed(EtcdError error) {
+                call.fail(error);
+              }
+            });
+  }
+}

@@ -1,0 +1,86 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.LockGrpc;
+import dev.balsa.api.LockRequest;
+import dev.balsa.api.LockResponse;
+import dev.balsa.api.UnlockRequest;
+import dev.balsa.api.UnlockResponse;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.StatusMapper;
+import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.api.calls.WaitingCalls;
+import dev.balsa.server.api.recipe.QueueAcquisition;
+import dev.balsa.server.api.recipe.ReplicaCalls;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.Credentials;
+import io.grpc.ServerServiceDefinition;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * {@code v3lockpb.Lock}: the owner of the oldest key below a prefix holds the lock. A call waits
+ * until it has the lock; a client that disconnects before that loses its place in the queue.
+ */
+record LockService(ApiContext context, WaitingCalls waiting) {
+
+  ServerServiceDefinition bind(MethodBinder binder) {
+    return binder
+        .service(LockGrpc.SERVICE_NAME)
+        .unary("Lock", this::lock)
+        .unary("Unlock", this::unlock)
+        .build();
+  }
+
+  private ReplicaCalls steps(Credentials credentials) {
+    return new ReplicaCalls(context.replica(), credentials);
+  }
+
+  private void lock(byte[] bytes, UnaryCall call) throws IOException {
+    LockRequest request = LockRequest.parseFrom(bytes);
+    QueueAcquisition contest = new QueueAcquisition(steps(call.credentials()), request.getName());
+    if (waiting.add(call, contest)) {
+      CompletableFuture<QueueAcquisition.Place> unused =
+          contest
+              .enter(request.getLease(), ByteString.EMPTY)
+              .thenCompose(entered -> contest.whenFirst(entered.place()))
+              .thenCompose(place -> contest.stillThere(place, EtcdError.SESSION_EXPIRED))
+              .whenComplete((place, failure) -> locked(call, contest, place, failure));
+    }
+  }
+
+  private void locked(
+      UnaryCall call, QueueAcquisition contest, QueueAcquisition.Place place, Throwable failure) {
+    if (failure != null) {
+      if (waiting.done(call)) {
+        contest.leave();
+      }
+      call.fail(StatusMapper.ofStep(failure));
+    } else if (waiting.done(call)) {
+      call.answer(
+          LockResponse.newBuilder()
+              .setHeader(context.headers().message(place.revision()))
+              .setKey(ByteString.copyFrom(place.key()))
+              .build());
+    }
+  }
+
+  private void unlock(byte[] bytes, UnaryCall call) throws IOException {
+    ByteString key = UnlockRequest.parseFrom(bytes).getKey();
+    CompletableFuture<Void> unused =
+        steps(call.credentials())
+            .delete(key)
+            .thenAccept(
+                deleted ->
+                    call.answer(
+                        UnlockResponse.newBuilder()
+                            .setHeader(context.headers().message(deleted.revision()))
+                            .build()))
+            .exceptionally(
+                failure -> {
+                  call.fail(StatusMapper.ofStep(failure));
+                  return null;
+                });
+  }
+}

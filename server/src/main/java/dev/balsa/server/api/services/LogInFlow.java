@@ -1,0 +1,197 @@
+package dev.balsa.server.api.services;
+
+import dev.balsa.api.AuthenticateResponse;
+import dev.balsa.api.User;
+import dev.balsa.mvcc.View;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.StatusMapper;
+import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.Passwords;
+import dev.balsa.server.state.auth.TokenException;
+import dev.balsa.server.state.command.InternalAuthenticateRequest;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One {@code Authenticate} call: from a name and a password to a token.
+ *
+ * <pre>
+ *   catch up --> compare the password with its hash (background) --> a log entry with the name and
+ *                         ^                                          half a token, never the password
+ *                         |                                                |
+ *                         +-- users or roles changed meanwhile ------------+--> the token
+ * </pre>
+ *
+ * <p>The comparison is only valid if no user or role changed between it and the entry; otherwise
+ * the password may have changed or the user may be gone.
+ */
+final class LogInFlow {
+
+  /**
+   * Gives up after this many attempts, if users and roles change faster than passwords are
+   * compared.
+   */
+  private static final int MAX_ATTEMPTS = 10;
+
+  /** How often to propose a pair of entries until two have consecutive indexes. */
+  private static final int MAX_PAIRS = 5;
+
+  private static final Log LOG = Log.of(LogInFlow.class);
+
+  private final ApiContext context;
+  private final PasswordHashing work;
+  private final UnaryCall call;
+  private final String user;
+  private final String password;
+  private int attempts;
+
+  LogInFlow(
+      ApiContext context, PasswordHashing work, UnaryCall call, String user, String password) {
+    this.context = context;
+    this.work = work;
+    this.call = call;
+    this.user = user;
+    this.password = password;
+  }
+
+  /** Starts the log-in; the call is answered when it is over. */
+  void start(View caughtUp) {
+    AuthSnapshot now = context.replica().authority().snapshot();
+    User known = now.user(user);
+    if (!now.isEnabled()) {
+      call.fail(EtcdError.AUTH_NOT_ENABLED);
+    } else if (known == null) {
+      refuse(EtcdError.AUTH_FAILED);
+    } else if (known.getOptions().getNoPassword()) {
+      refuse(EtcdError.NO_PASSWORD_USER);
+    } else if (!work.submit(() -> compare(now, known))) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+
+  private void refuse(EtcdError error) {
+    LOG.warn("invalid authentication was requested", "user-name", user);
+    call.fail(error);
+  }
+
+  private void compare(AuthSnapshot now, User known) {
+    if (call.isEnded()) {
+      return;
+    }
+    try {
+      if (!Passwords.matches(password, known.getPassword())) {
+        refuse(EtcdError.AUTH_FAILED);
+        return;
+      }
+      String prefix = context.replica().authority().tokens().newPrefix();
+      if (prefix == null) {
+        call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+        return;
+      }
+      byte[] body =
+          InternalAuthenticateRequest.newBuilder()
+              .setName(user)
+              .setSimpleToken(prefix)
+              .build()
+              .toByteArray();
+      if (context.replica().isEtcdLog() && !prefix.isEmpty()) {
+        proposePair(now, body, MAX_PAIRS);
+      } else {
+        context.replica().propose(CommandKind.AUTHENTICATE, body, outcome -> applied(now, outcome));
+      }
+    } catch (RuntimeException e) {
+      call.fail(StatusMapper.of(e));
+    }
+  }
+
+  /**
+   * Creates a token that members of every release accept. When they apply an entry at index 42,
+   * etcd 3.4, etcd 3.5 and Balsa store {@code letters.42}, and etcd 3.6 and later store {@code
+   * letters.41}. Two consecutive entries with the same letters have one token in common:
+   *
+   * <pre>
+   *   entry              42            43
+   *   etcd 3.5, Balsa    letters.42    letters.43
+   *   etcd 3.6           letters.41    letters.42
+   * </pre>
+   */
+  private void proposePair(AuthSnapshot compared, byte[] body, int pairsLeft) {
+    CompletableFuture<CommandOutcome> one = new CompletableFuture<>();
+    CompletableFuture<CommandOutcome> other = new CompletableFuture<>();
+    context.replica().propose(CommandKind.AUTHENTICATE, body, one::complete);
+    context.replica().propose(CommandKind.AUTHENTICATE, body, other::complete);
+    CompletableFuture<Void> unused =
+        one.thenAcceptBoth(other, (a, b) -> pairApplied(compared, body, pairsLeft, a, b))
+            .exceptionally(
+                failure -> {
+                  call.fail(StatusMapper.of(failure));
+                  return null;
+                });
+  }
+
+  private void pairApplied(
+      AuthSnapshot compared, byte[] body, int pairsLeft, CommandOutcome one, CommandOutcome other) {
+    if (!(one instanceof CommandOutcome.LoggedIn a)
+        || !(other instanceof CommandOutcome.LoggedIn b)) {
+      applied(compared, one instanceof CommandOutcome.Failed ? one : other);
+      return;
+    }
+    long distance = indexOf(b.token()) - indexOf(a.token());
+    if (Math.abs(distance) == 1 || pairsLeft == 1) {
+      applied(compared, distance > 0 ? a : b);
+    } else {
+      proposePair(compared, body, pairsLeft - 1); // another entry came between them
+    }
+  }
+
+  private static long indexOf(String token) {
+    return Long.parseLong(token.substring(token.indexOf('.') + 1));
+  }
+
+  private void applied(AuthSnapshot compared, CommandOutcome outcome) {
+    if (outcome instanceof CommandOutcome.Failed failed) {
+      call.fail(failed.error());
+      return;
+    }
+    CommandOutcome.LoggedIn in = (CommandOutcome.LoggedIn) outcome;
+    if (in.authRevision() == compared.revision()) {
+      issue(in);
+    } else if (++attempts < MAX_ATTEMPTS) {
+      start(context.replica().view());
+    } else {
+      call.fail(EtcdError.AUTH_OLD_REVISION);
+    }
+  }
+
+  /**
+   * Issues the token in the background if it has to be signed: signing is slow, and this is the
+   * apply thread.
+   */
+  private void issue(CommandOutcome.LoggedIn in) {
+    if (!in.token().isEmpty()) {
+      answer(in);
+    } else if (!work.submit(() -> answer(in))) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+
+  private void answer(CommandOutcome.LoggedIn in) {
+    try {
+      String token =
+          context.replica().authority().tokens().issue(in.user(), in.authRevision(), in.token());
+      call.answer(
+          AuthenticateResponse.newBuilder()
+              .setHeader(context.headers().message(in.revision()))
+              .setToken(token)
+              .build());
+    } catch (TokenException e) {
+      call.fail(e.status());
+    } catch (RuntimeException e) {
+      call.fail(StatusMapper.of(e));
+    }
+  }
+}

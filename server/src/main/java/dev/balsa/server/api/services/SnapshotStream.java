@@ -1,0 +1,198 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.balsa.api.SnapshotResponse;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.StatusMapper;
+import dev.balsa.server.api.calls.StreamCall;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.backup.BackgroundThrottle;
+import dev.balsa.server.storage.backup.StateFile;
+import io.grpc.Status;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Streams one snapshot to a client, produced in the background at the pace of the client. Each step
+ * is bounded, so that other background tasks get their turn, and while there are other calls it
+ * pauses now and then to leave them the processor. The pinned state is released when the call ends,
+ * for whatever reason.
+ */
+final class SnapshotStream {
+
+  private static final Log LOG = Log.of(SnapshotStream.class);
+
+  /** The same as in etcd. */
+  private static final int BLOB_BYTES = 32 << 10;
+
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final int RECORDS_A_STEP = 2_000;
+  private static final int BLOBS_A_STEP = 16;
+
+  private final ApiContext context;
+  private final StreamCall call;
+  private final StateFile file;
+  private final MessageDigest sha256;
+  private final byte[] buffer = new byte[BLOB_BYTES];
+
+  /** Calls of {@link #proceed} not yet handled; the call that raises it from 0 starts the work. */
+  private final AtomicInteger wanted = new AtomicInteger();
+
+  private final long beganNanos;
+
+  /** Whether the connection's event loop is going to call {@link #rested}. */
+  private volatile boolean resting;
+
+  // Fields below: used by the background task only.
+  private final BackgroundThrottle pace = new BackgroundThrottle();
+
+  /**
+   * The bytes received from clients up to the last check; an increase means that there are other
+   * calls.
+   */
+  private double receivedBytes;
+
+  private boolean measured;
+  private boolean closed;
+  private long remainingBytes;
+
+  private SnapshotStream(ApiContext context, StreamCall call) {
+    this.context = context;
+    this.call = call;
+    this.beganNanos = context.clock().nanoTime();
+    this.file = new StateFile(context.replica().pin(), context.settings().serverVersion());
+    try {
+      this.sha256 = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+    }
+  }
+
+  static SnapshotStream start(ApiContext context, StreamCall call) {
+    SnapshotStream flow = new SnapshotStream(context, call);
+    call.onEnd(flow::proceed);
+    flow.proceed();
+    return flow;
+  }
+
+  /**
+   * Continues for as long as the transport accepts messages; cleans up after the end. Any thread.
+   */
+  void proceed() {
+    if (wanted.getAndIncrement() == 0) {
+      submit();
+    }
+  }
+
+  private void submit() {
+    if (!context.replica().execute(this::work)) {
+      // No background thread is free. The remaining work is short, so this thread does it.
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      work();
+    }
+  }
+
+  private void work() {
+    int seen;
+    do {
+      seen = wanted.get();
+      boolean more = step();
+      if (more && context.replica().execute(this::work)) {
+        return; // the submitted task continues, and is now the only one that may work
+      }
+      if (more) {
+        wanted.incrementAndGet(); // no background thread is free: continue on this one
+      }
+    } while (!wanted.compareAndSet(seen, 0));
+  }
+
+  /** Does a bounded part of the work; true if more can be done at once. */
+  private boolean step() {
+    if (closed || (resting && !call.isEnded())) {
+      return false;
+    }
+    long startNanos = context.clock().nanoTime();
+    boolean more = false;
+    try {
+      more = !call.isEnded() && (measured ? sendBlobs() : measure());
+    } catch (RuntimeException e) {
+      call.end(StatusMapper.of(e));
+    }
+    if (call.isEnded()) {
+      closed = true;
+      file.close();
+      return false;
+    }
+    return !rests(startNanos) && more;
+  }
+
+  /** Pauses to leave the processor to other calls, if there were any during the last step. */
+  private boolean rests(long startNanos) {
+    double received = context.metrics().network.clientReceivedBytes.get();
+    boolean alone = received == receivedBytes;
+    receivedBytes = received;
+    long restNanos = alone ? 0 : pace.worked(context.clock().nanoTime() - startNanos);
+    if (restNanos == 0) {
+      return false;
+    }
+    resting = true; // set before the event loop can call rested()
+    if (call.loop().runLater(this::rested, restNanos)) {
+      return true;
+    }
+    resting = false;
+    return false;
+  }
+
+  private void rested() {
+    resting = false;
+    proceed();
+  }
+
+  private boolean measure() {
+    measured = !file.measure(RECORDS_A_STEP);
+    if (measured) {
+      begin();
+    }
+    return true;
+  }
+
+  private boolean sendBlobs() {
+    for (int i = 0; i < BLOBS_A_STEP && call.isReady(); i++) {
+      sendBlob();
+    }
+    return call.isReady();
+  }
+
+  private void begin() {
+    remainingBytes = file.sizeBytes();
+    LOG.info("sending database snapshot to client", "total-bytes", remainingBytes);
+  }
+
+  private void sendBlob() {
+    int count = file.read(buffer);
+    if (count > 0) {
+      sha256.update(buffer, 0, count);
+      remainingBytes -= count;
+      send(
+          UnsafeByteOperations.unsafeWrap(buffer, 0, count)); // serialized before this call returns
+    } else {
+      send(ByteString.copyFrom(sha256.digest()));
+      LOG.info("sent database snapshot to client", "total-bytes", file.sizeBytes());
+      double nanos = context.clock().nanoTime() - beganNanos;
+      context.metrics().disk.backendSnapshotSeconds.observe(nanos / NANOS_PER_SECOND);
+      call.end(Status.OK);
+    }
+  }
+
+  private void send(ByteString blob) {
+    call.send(
+        SnapshotResponse.newBuilder()
+            .setRemainingBytes(remainingBytes)
+            .setBlob(blob)
+            .setVersion(context.settings().serverVersion())
+            .build());
+  }
+}

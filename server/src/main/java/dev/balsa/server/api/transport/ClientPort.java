@@ -1,0 +1,205 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.pages.HttpPages;
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.platform.env.SocketFiles;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** The open sockets for clients, which serve gRPC and HTTP. Thread-safe. */
+public final class ClientPort implements AutoCloseable {
+
+  /** Threads that serve all connections. */
+  private static final int MAX_THREADS = 8;
+
+  private static final long GRACE_MILLIS = 300;
+  private static final long FORCE_MILLIS = 300;
+
+  private final List<OpenListeners> listenings;
+  private final List<SocketAddress> addresses;
+  private final List<String> endpoints;
+  private final EventLoops loops;
+  private final ApiServices api;
+  private final Future<?> ticks;
+
+  private ClientPort(
+      ListenSettings settings, List<OpenListeners> listenings, EventLoops loops, ApiServices api) {
+    this.listenings = List.copyOf(listenings);
+    this.addresses = new ArrayList<>();
+    this.endpoints = new ArrayList<>();
+    findAddresses(settings.listeners());
+    this.loops = loops;
+    this.api = api;
+    long tickMillis = api.settings().electionTimeoutMillis();
+    this.ticks =
+        loops
+            .group()
+            .next()
+            .scheduleAtFixedRate(api::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Lists the addresses in the order of the settings, whichever gRPC server has them. */
+  private void findAddresses(List<Listener> asked) {
+    Map<Listener, Deque<SocketAddress>> found = new HashMap<>();
+    for (OpenListeners listening : listenings) {
+      List<SocketAddress> open = listening.addresses();
+      for (int i = 0; i < open.size(); i++) {
+        found
+            .computeIfAbsent(listening.listeners().get(i), same -> new ArrayDeque<>())
+            .add(open.get(i));
+      }
+    }
+    for (Listener listener : asked) {
+      SocketAddress open = found.get(listener).remove();
+      addresses.add(open);
+      endpoints.add(listener.endpoint(open));
+    }
+  }
+
+  /**
+   * Opens all sockets and starts serving.
+   *
+   * @param pages handles HTTP requests; null to serve only gRPC
+   * @throws IOException if one of the addresses cannot be listened on; none is open then
+   */
+  public static ClientPort open(ListenSettings settings, ApiServices api, HttpPages pages)
+      throws IOException {
+    return open(settings, api, pages, Optional.empty());
+  }
+
+  /**
+   * The same with another executor for calls.
+   *
+   * @param calls runs the handlers of gRPC calls; empty for the event loop
+   * @throws IOException if one of the addresses cannot be listened on; none is open then
+   */
+  public static ClientPort open(
+      ListenSettings settings, ApiServices api, HttpPages pages, Optional<Executor> calls)
+      throws IOException {
+    return open(settings, api, pages, calls, UnreadResponseLimit.Total.forThisJvm());
+  }
+
+  /**
+   * The same with another limit for unread responses.
+   *
+   * @throws IOException if one of the addresses cannot be listened on; none is open then
+   */
+  static ClientPort open(
+      ListenSettings settings,
+      ApiServices api,
+      HttpPages pages,
+      Optional<Executor> calls,
+      UnreadResponseLimit.Total unread)
+      throws IOException {
+    EventLoops loops =
+        new EventLoops(Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()));
+    List<OpenListeners> listenings = new ArrayList<>();
+    try {
+      SocketFiles.clear(Listener.addresses(settings.listeners()));
+      GrpcServerFactory maker = new GrpcServerFactory(settings, api, pages, loops, calls, unread);
+      for (List<Listener> group : groups(settings.listeners())) {
+        listenings.add(new OpenListeners(maker.make(group).start(), group));
+      }
+      api.serving(true);
+      return new ClientPort(settings, listenings, loops, api);
+    } catch (IOException | RuntimeException e) {
+      listenings.forEach(listening -> listening.server().shutdownNow());
+      loops.close();
+      throw e;
+    }
+  }
+
+  /** Groups the listeners that one gRPC server can serve. */
+  private static List<List<Listener>> groups(List<Listener> listeners) {
+    List<List<Listener>> groups = new ArrayList<>();
+    for (Listener listener : listeners) {
+      groups.stream()
+          .filter(group -> group.get(0).isLike(listener))
+          .findFirst()
+          .orElseGet(
+              () -> {
+                groups.add(new ArrayList<>());
+                return groups.get(groups.size() - 1);
+              })
+          .add(listener);
+    }
+    return groups;
+  }
+
+  /** The TCP addresses, in the order of the settings, with the actual ports. */
+  public List<InetSocketAddress> addresses() {
+    return addresses.stream()
+        .filter(InetSocketAddress.class::isInstance)
+        .map(InetSocketAddress.class::cast)
+        .toList();
+  }
+
+  /** The URLs for clients, in the order of the settings, such as {@code https://127.0.0.1:2379}. */
+  public List<String> endpoints() {
+    return List.copyOf(endpoints);
+  }
+
+  /**
+   * Starts to stop: no new connections, streams end with "server stopped", calls in progress get
+   * {@value #GRACE_MILLIS} ms. Idempotent.
+   *
+   * @return whether all calls have ended; otherwise the member must answer the remaining ones
+   *     before {@link #close}, which would cut them off without one of etcd's errors
+   */
+  public boolean drain() {
+    ticks.cancel(false);
+    listenings.forEach(listening -> listening.server().shutdown());
+    api.stop();
+    return awaitCalls(GRACE_MILLIS);
+  }
+
+  /** Closes all connections immediately, without answering calls. Idempotent. */
+  public void closeNow() {
+    ticks.cancel(false);
+    listenings.forEach(listening -> listening.server().shutdownNow());
+    api.stop();
+  }
+
+  private boolean awaitCalls(long millis) {
+    try {
+      boolean all = true;
+      for (OpenListeners listening : listenings) {
+        all &= listening.server().awaitTermination(millis, TimeUnit.MILLISECONDS);
+      }
+      return all;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /**
+   * Stops, and cuts off the calls that are still in progress. Returns when all threads have ended.
+   */
+  @Override
+  public void close() {
+    try {
+      if (!drain()) {
+        listenings.forEach(listening -> listening.server().shutdownNow());
+        awaitCalls(FORCE_MILLIS);
+      }
+      for (OpenListeners listening : listenings) {
+        SocketFiles.remove(Listener.addresses(listening.listeners()));
+      }
+    } finally {
+      loops.close();
+    }
+  }
+}

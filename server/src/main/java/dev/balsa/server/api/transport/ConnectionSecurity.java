@@ -1,0 +1,93 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.api.calls.ReplyLoop;
+import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.platform.tls.CertificateSubject;
+import dev.balsa.server.platform.tls.HandshakeHandler;
+import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.state.auth.PeerCertificate;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
+
+/**
+ * What the TLS handshake of a connection established.
+ *
+ * @param session null without TLS
+ * @param caller the common name of the client's certificate; null if the client sent none, or if
+ *     the server does not authenticate clients by certificate
+ */
+record ConnectionSecurity(SSLSession session, String caller) {
+
+  static final ConnectionSecurity NONE = new ConnectionSecurity(null, null);
+
+  static ConnectionSecurity of(TlsServer tls, SSLSession session) {
+    X509Certificate shown =
+        tls.plan().clientCertAuth() ? HandshakeHandler.certificateOf(session) : null;
+    return new ConnectionSecurity(
+        session, shown == null ? null : CertificateSubject.commonName(shown));
+  }
+
+  boolean isSecure() {
+    return session != null;
+  }
+
+  /** Whether the client's certificate has a name. */
+  boolean namesCaller() {
+    return caller != null && !caller.isEmpty();
+  }
+
+  /** The attributes of all calls of the connection. */
+  Attributes attributes(PortRules rules, EventExecutor loop) {
+    Attributes.Builder attributes =
+        Attributes.newBuilder()
+            .set(ReplyLoop.ATTRIBUTE, answerLoop(loop))
+            .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(rules.unread()));
+    if (session != null) {
+      attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
+    }
+    // An empty name means a client without permissions, not one without a certificate.
+    if (caller != null) {
+      attributes.set(PeerCertificate.COMMON_NAME, caller);
+    }
+    return attributes.build();
+  }
+
+  /** The attributes of requests that are not gRPC, which the certificate does not authenticate. */
+  Attributes httpAttributes(Channel channel) {
+    Attributes.Builder attributes = Attributes.newBuilder();
+    if (channel.remoteAddress() != null) {
+      attributes.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress());
+    }
+    if (caller != null) {
+      attributes.set(PeerCertificate.UNTRUSTED_NAME, caller);
+    }
+    return attributes.build();
+  }
+
+  /** Adds attributes to gRPC's negotiation event. */
+  static Object attach(Attributes known, Object event) {
+    if (!(event instanceof ProtocolNegotiationEvent negotiation)) {
+      return event;
+    }
+    Attributes all =
+        InternalProtocolNegotiationEvent.getAttributes(negotiation).toBuilder()
+            .setAll(known)
+            .build();
+    return InternalProtocolNegotiationEvent.withAttributes(negotiation, all);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // a step that fails ends its call
+  private static ReplyLoop answerLoop(EventExecutor loop) {
+    return new ReplyLoop(
+        loop,
+        loop::inEventLoop,
+        (step, afterNanos) -> loop.schedule(step, afterNanos, TimeUnit.NANOSECONDS));
+  }
+}

@@ -1,0 +1,205 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.api.calls.RefusalListener;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.InternalMetadata;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufInputStream;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import java.io.InputStream;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A call on the {@link GrpcFastPath}. Requests and the end of the stream arrive on the connection's
+ * event loop; responses may come from any thread, as in grpc-java.
+ *
+ * @param <Q> the type of the requests
+ * @param <A> the type of the responses
+ */
+abstract class FastCall<Q, A> extends ServerCall<Q, A> {
+
+  /** Shorter timeouts are measured from the start of the call, which costs a clock read. */
+  private static final long SHORT_TIME_NANOS = 1_000_000;
+
+  private static final Status LATE =
+      Status.DEADLINE_EXCEEDED.withDescription(
+          "context deadline exceeded"); // the same text as etcd
+
+  protected final FastResponseWriter answers;
+  protected final Http2Stream stream;
+  private final ServerMethodDefinition<Q, A> method;
+  private final FastRequestHead request;
+
+  /** Null until the handler is called. */
+  private Listener<Q> listener;
+
+  /** Null if the client sets no timeout, and until {@link #limitTime} has run. */
+  private Deadline deadline;
+
+  /** Whether the handler has closed the call, or the stream has ended. */
+  private final AtomicBoolean over = new AtomicBoolean();
+
+  FastCall(
+      FastResponseWriter answers,
+      Http2Stream stream,
+      ServerMethodDefinition<Q, A> method,
+      FastRequestHead request) {
+    this.answers = answers;
+    this.stream = stream;
+    this.method = method;
+    this.request = request;
+    if (request.timeoutNanos() < SHORT_TIME_NANOS) {
+      limitTime();
+    }
+  }
+
+  /**
+   * Refuses a call whose deadline passed before the handler was called; false if there is time
+   * left.
+   */
+  boolean isLate() {
+    boolean late = deadline != null && deadline.isExpired();
+    if (late) {
+      refuse(LATE);
+    }
+    return late;
+  }
+
+  FastRequestHead request() {
+    return request;
+  }
+
+  Http2Stream stream() {
+    return stream;
+  }
+
+  boolean isOver() {
+    return over.get();
+  }
+
+  /** The handler's listener; null until the handler was called. */
+  Listener<Q> listener() {
+    return listener;
+  }
+
+  /** Calls the handler. */
+  void start() {
+    listener = method.getServerCallHandler().startCall(this, request.metadata());
+  }
+
+  /** Passes a message to the handler. */
+  void deliver(ByteBuf message) {
+    listener.onMessage(getMethodDescriptor().parseRequest(new RequestBytes(message)));
+  }
+
+  /** Starts the client's timeout, if the call has not ended. */
+  void limitTime() {
+    if (deadline == null && !over.get() && request.timeoutNanos() >= 0) {
+      deadline = Deadline.after(request.timeoutNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** The client's deadline; null if there is none or the call has ended. */
+  Deadline deadline() {
+    return over.get() ? null : deadline;
+  }
+
+  /** Ends the call because the deadline has passed. */
+  void expire(EventExecutor loop) {
+    try (Context.CancellableContext late = Context.ROOT.withDeadline(deadline, loop)) {
+      late.run(listener::onCancel);
+      refuse(LATE);
+    }
+  }
+
+  /** Aborts a call that cannot continue. */
+  void abort(Status why) {
+    if (listener != null) {
+      listener.onCancel();
+    }
+    refuse(why);
+  }
+
+  /** Lets the handler log a call that is refused before the handler is called. */
+  void logRefusal(Status why) {
+    if (method.getServerCallHandler() instanceof RefusalListener handler) {
+      handler.refused(request.metadata(), getAttributes(), why);
+    }
+  }
+
+  /** Sends the reason to the client, unless the call has ended already. */
+  abstract void refuse(Status why);
+
+  /**
+   * Encodes a message as it is sent.
+   *
+   * @param prefixed whether to add gRPC's prefix
+   */
+  List<ByteBuf> pack(InputStream message, boolean prefixed) {
+    try {
+      return answers.pack(message, prefixed);
+    } catch (RuntimeException | Error e) { // for example if there is not enough memory for it
+      refuse(Status.INTERNAL.withDescription("the answer could not be written: " + e));
+      throw e;
+    }
+  }
+
+  /** The stream is closed: cancels the call unless its response was complete. */
+  void streamClosed() {
+    if (listener != null && end()) {
+      listener.onCancel();
+    }
+  }
+
+  /** The response was sent completely, or never will be. */
+  void sent() {
+    if (listener != null) {
+      listener.onComplete();
+    }
+  }
+
+  /** Ends the call; false if it had ended already. */
+  boolean end() {
+    return over.compareAndSet(false, true);
+  }
+
+  @Override
+  public void sendHeaders(Metadata headers) {
+    if (InternalMetadata.headerCount(headers) > 0) {
+      throw new IllegalArgumentException("all answers begin alike, not with " + headers);
+    }
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return over.get();
+  }
+
+  @Override
+  public Attributes getAttributes() {
+    return answers.attributes();
+  }
+
+  @Override
+  public MethodDescriptor<Q, A> getMethodDescriptor() {
+    return method.getMethodDescriptor();
+  }
+
+  /** A message with a known length, which its marshaller needs. */
+  private static final class RequestBytes extends ByteBufInputStream implements KnownLength {
+    RequestBytes(ByteBuf message) {
+      super(message);
+    }
+  }
+}

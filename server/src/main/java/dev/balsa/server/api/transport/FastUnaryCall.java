@@ -1,0 +1,71 @@
+package dev.balsa.server.api.transport;
+
+import io.grpc.Metadata;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import java.util.List;
+
+/**
+ * A unary call: one request, one response.
+ *
+ * @param <Q> the type of the request
+ * @param <A> the type of the response
+ */
+final class FastUnaryCall<Q, A> extends FastCall<Q, A> {
+
+  private List<ByteBuf> answer = List.of();
+
+  FastUnaryCall(
+      FastResponseWriter answers,
+      Http2Stream stream,
+      ServerMethodDefinition<Q, A> method,
+      FastRequestHead request) {
+    super(answers, stream, method, request);
+  }
+
+  /** Calls the handler with the complete request. */
+  void serve(ByteBuf message) {
+    if (isLate()) {
+      return;
+    }
+    try {
+      start();
+      deliver(message);
+      listener().onHalfClose();
+    } catch (RuntimeException e) {
+      abort(Status.fromThrowable(e)); // an unreadable request
+    }
+    limitTime();
+  }
+
+  @Override
+  public void request(int messages) {
+    // The only request is already here.
+  }
+
+  @Override
+  public void sendMessage(A message) {
+    answer = pack(getMethodDescriptor().streamResponse(message), true);
+  }
+
+  @Override
+  public void close(Status status, Metadata trailers) {
+    if (end()) {
+      answers.send(this, answer, status, trailers);
+    } else {
+      answer.forEach(ByteBuf::release); // the call ended while the response was made
+    }
+  }
+
+  @Override
+  void refuse(Status why) {
+    if (end()) {
+      if (listener() == null) {
+        logRefusal(why);
+      }
+      answers.send(this, List.of(), why, new Metadata());
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package dev.balsa.server.api.transport;
+
+import io.grpc.netty.shaded.io.netty.buffer.AbstractByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledHeapByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledUnsafeHeapByteBuf;
+import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+
+/**
+ * Allocates the small buffers of HTTP/2 on the heap and all others from the pool.
+ *
+ * <p>Each response needs half a dozen buffers of a few dozen bytes: the heads of its frames, its
+ * header blocks and often its message. {@link FrameGatherer} copies and releases them before the
+ * flush, and for such a short life the young generation is cheaper than a pool with its counters,
+ * queues and cold memory.
+ */
+final class FrameAllocator extends AbstractByteBufAllocator {
+
+  /** The size of Netty's buffer for a header block of unknown length. */
+  static final int MAX_HEAP_BYTES = 256;
+
+  /** False from Java 25 on, unless a JVM option enables it. */
+  private static final boolean UNSAFE = PlatformDependent.hasUnsafe();
+
+  private final ByteBufAllocator pool;
+
+  FrameAllocator(ByteBufAllocator pool) {
+    super(true);
+    this.pool = pool;
+  }
+
+  @Override
+  public ByteBuf buffer() {
+    return buffer(MAX_HEAP_BYTES);
+  }
+
+  @Override
+  public ByteBuf buffer(int initialBytes) {
+    return buffer(initialBytes, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public ByteBuf buffer(int initialBytes, int maxBytes) {
+    if (initialBytes > MAX_HEAP_BYTES) {
+      return pool.buffer(initialBytes, maxBytes);
+    }
+    return UNSAFE
+        ? new UnpooledUnsafeHeapByteBuf(this, initialBytes, maxBytes)
+        : new UnpooledHeapByteBuf(this, initialBytes, maxBytes);
+  }
+
+  @Override
+  protected ByteBuf newHeapBuffer(int initialBytes, int maxBytes) {
+    return pool.heapBuffer(initialBytes, maxBytes);
+  }
+
+  @Override
+  protected ByteBuf newDirectBuffer(int initialBytes, int maxBytes) {
+    return pool.directBuffer(initialBytes, maxBytes);
+  }
+
+  @Override
+  public boolean isDirectBufferPooled() {
+    return pool.isDirectBufferPooled();
+  }
+}

@@ -1,0 +1,143 @@
+package dev.balsa.server.api.transport;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Gathers the small buffers that HTTP/2 frames are written in into one buffer, so that the socket
+ * gets one buffer instead of dozens, each with an entry in the channel's queue and in the system
+ * call.
+ *
+ * <pre>
+ *   written       | headers | frame head | message | trailers | headers | frame head | ...  flush
+ *   leaves        |------------------------------ one buffer -----------------------------|
+ * </pre>
+ *
+ * <p>Large buffers are passed on without copying. The order is kept, and the promise of each small
+ * buffer completes when the gathered one was written. For one connection and its event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the writer holds the promise
+final class FrameGatherer extends ChannelOutboundHandlerAdapter {
+
+  /** Above this size, copying costs more than it saves. */
+  static final int MAX_PIECE_BYTES = 512;
+
+  /** Room for the responses of a few dozen small calls; see {@link #fitted} for slow clients. */
+  static final int ROOM_BYTES = 4 << 10;
+
+  /**
+   * How much may be queued for a client that does not read from its socket; beyond that the
+   * connection is closed. Messages stop far below, when the channel is no longer writable; what can
+   * grow further are the trailers of calls that a client keeps making without reading the results.
+   */
+  static final long MAX_UNREAD_BYTES = 16 << 20;
+
+  private ChannelHandlerContext context;
+
+  /** The gathered buffer; null if it is empty. */
+  private ByteBuf gathered;
+
+  /** The promises of the pieces in {@link #gathered}. */
+  private List<ChannelPromise> waiting = new ArrayList<>();
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    context = ctx;
+  }
+
+  @Override
+  public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+    if (!(message instanceof ByteBuf piece) || piece.readableBytes() > MAX_PIECE_BYTES) {
+      passOn(ctx);
+      ctx.write(message, promise);
+      return;
+    }
+    room(piece.readableBytes()).writeBytes(piece);
+    piece.release();
+    if (!promise.isVoid()) {
+      waiting.add(promise);
+    }
+  }
+
+  /** A buffer with room for this many bytes, {@value #ROOM_BYTES} at most, which are sent next. */
+  ByteBuf room(int bytes) {
+    if (gathered != null && gathered.writableBytes() < bytes) {
+      passOn(context);
+    }
+    if (gathered == null) {
+      gathered = context.alloc().ioBuffer(ROOM_BYTES, ROOM_BYTES);
+    }
+    return gathered;
+  }
+
+  @Override
+  public void flush(ChannelHandlerContext ctx) {
+    passOn(ctx);
+    ctx.flush();
+    if (ctx.channel().bytesBeforeWritable() > MAX_UNREAD_BYTES) {
+      ctx.close();
+    }
+  }
+
+  @Override
+  public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+    passOn(ctx);
+    ctx.close(promise);
+  }
+
+  private void passOn(ChannelHandlerContext ctx) {
+    if (gathered == null) {
+      return;
+    }
+    ByteBuf whole = fitted(ctx, gathered);
+    gathered = null;
+    if (waiting.isEmpty()) {
+      ctx.write(whole, ctx.voidPromise());
+      return;
+    }
+    List<ChannelPromise> told = waiting;
+    waiting = new ArrayList<>(told.size());
+    ctx.write(whole).addListener(written -> tell(told, written.cause()));
+  }
+
+  /**
+   * The buffer itself, or a copy without its free space if the client is slow to read: a client may
+   * leave many responses unread, and they should not take more memory than their size.
+   */
+  private static ByteBuf fitted(ChannelHandlerContext ctx, ByteBuf whole) {
+    int length = whole.readableBytes();
+    if (ctx.channel().isWritable() || length > ROOM_BYTES / 2) {
+      return whole;
+    }
+    ByteBuf copy = ctx.alloc().ioBuffer(length, length).writeBytes(whole);
+    whole.release();
+    return copy;
+  }
+
+  private static void tell(List<ChannelPromise> waiting, Throwable failure) {
+    for (int i = 0; i < waiting.size(); i++) {
+      if (failure == null) {
+        waiting.get(i).trySuccess();
+      } else {
+        waiting.get(i).tryFailure(failure);
+      }
+    }
+  }
+
+  /** The connection is closed: fails the promises of what was never flushed. */
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    if (gathered != null) {
+      gathered.release();
+      gathered = null;
+      List<ChannelPromise> told = waiting;
+      waiting = new ArrayList<>();
+      tell(told, new ClosedChannelException());
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.api.gateway.Gateway;
+import dev.balsa.server.api.pages.HttpAnswer;
+import dev.balsa.server.api.pages.HttpPages;
+import dev.balsa.server.api.pages.HttpRequestIn;
+import dev.balsa.server.api.services.ApiServices;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The handlers and limits for HTTP requests that are not gRPC.
+ *
+ * @param gateway null if it is disabled
+ * @param maxBodyBytes the largest body of a request
+ */
+record Http1Settings(HttpPages pages, Gateway gateway, HttpPolicy policy, int maxBodyBytes) {
+
+  /**
+   * Converts the size limit of a request to JSON: base64 adds a third, and a transaction of many
+   * small operations has more field names than values.
+   */
+  private static final int BODY_FACTOR = 4;
+
+  private static final int MISDIRECTED = 421;
+
+  /** What the decoder puts in the place of bytes that are not UTF-8. */
+  private static final char REPLACEMENT = '\ufffd';
+
+  /** The gateway calls the services itself, so a client certificate cannot identify the caller. */
+  private static final String NAME_IGNORED =
+      "CommonName of client sending a request against gateway will be ignored and not used as"
+          + " expected";
+
+  /** The pages, and the gateway if it is enabled. */
+  static Http1Settings of(HttpPolicy policy, ApiServices api, HttpPages pages) {
+    return new Http1Settings(
+        pages,
+        policy.gateway() ? new Gateway(api) : null,
+        policy,
+        bodyLimit(api.settings().maxReceiveBytes()));
+  }
+
+  private static int bodyLimit(int maxReceiveBytes) {
+    return (int) Math.min(Integer.MAX_VALUE, (long) BODY_FACTOR * maxReceiveBytes);
+  }
+
+  /** A body as text; null if it is not UTF-8. */
+  static String textOf(ByteBuf body) {
+    String text = body.toString(StandardCharsets.UTF_8);
+    boolean suspicious = text.indexOf(REPLACEMENT) >= 0;
+    return suspicious && !ByteBufUtil.isText(body, StandardCharsets.UTF_8) ? null : text;
+  }
+
+  boolean ownsPath(String path) {
+    return Gateway.owns(path);
+  }
+
+  /**
+   * The response to a request that needs no pages or services.
+   *
+   * @return null if the request needs them
+   */
+  HttpAnswer answerAtOnce(HttpRequestIn request, ConnectionSecurity security) {
+    String host = request.headers().get(HttpHeaderNames.HOST);
+    if (!security.isSecure() && !policy.allowsHost(host)) {
+      return HttpAnswer.error(MISDIRECTED, misdirected(host));
+    }
+    if (request.body() == null) {
+      return ownsPath(request.query().path())
+          ? new HttpAnswer(
+              400, HttpAnswer.JSON, Gateway.NOT_TEXT.getBytes(StandardCharsets.UTF_8), null)
+          : HttpAnswer.error(400, "the request's body is not UTF-8");
+    }
+    if (security.namesCaller()
+        && gateway != null
+        && ownsPath(request.query().path())
+        && pages.authEnabled()) {
+      return HttpAnswer.error(400, NAME_IGNORED);
+    }
+    if (ownsPath(request.query().path()) && pages.isForbiddenChange(request)) {
+      return HttpAnswer.error(403, "this server's console is read-only: --balsa-console");
+    }
+    if (request.query().method().equals("OPTIONS")) {
+      return HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, "");
+    }
+    if (!request.query().redirect().isEmpty()) {
+      return HttpAnswer.redirect(request.query().method(), request.query().redirect());
+    }
+    return null;
+  }
+
+  private static String misdirected(String host) {
+    return "the host "
+        + host
+        + " is not one that this server answers to: add it to --host-whitelist, or use TLS";
+  }
+}

@@ -1,0 +1,126 @@
+package dev.balsa.server.api.transport;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Closes an HTTP connection on which a request takes too long to arrive, or that is idle for too
+ * long. There is no timeout while a request is being served.
+ *
+ * <p>It also delays the closing of the connection until the response to the current request is
+ * sent: grpc-java's server closes all its connections when it starts to stop, and does not know
+ * about HTTP requests.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a channel that fails closes, and that is noticed
+final class HttpTimeouts extends ChannelDuplexHandler {
+
+  /** From the first byte of a request to the last one. */
+  static final long REQUEST_MILLIS = 30_000;
+
+  /** Between two requests. */
+  static final long IDLE_MILLIS = 120_000;
+
+  private Future<?> timer;
+  private boolean idle;
+
+  /** Whether a request has arrived whose response was not written yet. */
+  private boolean serving;
+
+  /** The promise of a delayed close; null if there is none. */
+  private ChannelPromise closing;
+
+  private ChannelHandlerContext own;
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    own = ctx;
+    // The first bytes of the first request have already arrived.
+    start(ctx, REQUEST_MILLIS);
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    stop();
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    stop();
+    if (closing != null) {
+      closing.trySuccess();
+    }
+    ctx.fireChannelInactive();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    if (idle) {
+      idle = false;
+      start(ctx, REQUEST_MILLIS);
+    }
+    ctx.fireChannelRead(message);
+  }
+
+  /**
+   * Passes bytes on. The only other messages at this end of the pipeline are the commands of
+   * grpc-java's server to close its connections, when it is forced to stop.
+   */
+  @Override
+  public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+    if (message instanceof ByteBuf) {
+      ctx.write(message, promise);
+    } else {
+      ctx.close(promise);
+    }
+  }
+
+  @Override
+  public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+    if (!serving) {
+      ctx.close(promise);
+    } else if (closing == null) {
+      closing = promise;
+    } else {
+      closing.addListener(closed -> promise.trySuccess());
+    }
+  }
+
+  /** From now on the connection may be closed at any time. */
+  void mayClose() {
+    serving = false;
+  }
+
+  /** A complete request has arrived. */
+  void requestArrived() {
+    idle = false;
+    serving = true;
+    stop();
+  }
+
+  /** All requests that arrived have been answered. */
+  void answered(ChannelHandlerContext ctx) {
+    idle = true;
+    serving = false;
+    start(ctx, IDLE_MILLIS);
+    if (closing != null) {
+      own.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> own.close());
+    }
+  }
+
+  private void start(ChannelHandlerContext ctx, long millis) {
+    stop();
+    timer = ctx.executor().schedule(() -> ctx.close(), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void stop() {
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Runs the handlers of in-process calls on a thread of the member.
+ *
+ * <p>They must not run on the caller's thread, because of deadlocks: a client may cancel a call
+ * while it holds a lock of its own. The server would then wait for the call's lock, while another
+ * thread that holds that lock delivers a response and waits for the client's lock. With a thread in
+ * between, no client enters the server while it holds a lock.
+ *
+ * <p>The same thread calls {@link ApiServices#tick} if no client port does.
+ */
+final class InProcessCalls implements Agent, Executor, AutoCloseable {
+
+  /** How many steps of calls may be queued; a call makes three or four. */
+  static final int MAX_WAITING = 1 << 18;
+
+  private static final Log LOG = Log.of(InProcessCalls.class);
+  private static final int MAX_STEPS_PER_TURN = 256;
+
+  private final ApiServices api;
+  private final long periodNanos;
+  private final ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger waitingCount = new AtomicInteger();
+  private final AgentHandle handle;
+
+  /** {@link Long#MAX_VALUE} if a client port calls {@link ApiServices#tick}. */
+  private long nextTickNanos;
+
+  private volatile boolean over;
+
+  /**
+   * @param ticks whether this thread has to call {@link ApiServices#tick}
+   */
+  InProcessCalls(ApiServices api, Environment environment, boolean ticks) {
+    this.api = api;
+    this.periodNanos = TimeUnit.MILLISECONDS.toNanos(api.settings().electionTimeoutMillis());
+    this.nextTickNanos = ticks ? environment.clock().nanoTime() + periodNanos : Long.MAX_VALUE;
+    this.handle = environment.start(this);
+  }
+
+  @Override
+  public void execute(Runnable step) {
+    if (over) {
+      step.run(); // no handler is called any more: the remaining steps end calls
+      return;
+    }
+    if (waitingCount.incrementAndGet() > MAX_WAITING) {
+      waitingCount.decrementAndGet();
+      throw new RejectedExecutionException("too many calls");
+    }
+    waiting.add(step);
+    if (over) {
+      drain(Integer.MAX_VALUE); // the last turn may have missed it
+    } else {
+      handle.wake();
+    }
+  }
+
+  private int drain(int most) {
+    int done = 0;
+    for (Runnable step = waiting.poll(); step != null; step = waiting.poll()) {
+      waitingCount.decrementAndGet();
+      step.run();
+      if (++done == most) {
+        break;
+      }
+    }
+    return done;
+  }
+
+  @Override
+  public String name() {
+    return "balsa-in-process";
+  }
+
+  @Override
+  public int doWork(long nowNanos) {
+    int work = drain(MAX_STEPS_PER_TURN);
+    if (nextTickNanos != Long.MAX_VALUE && nowNanos - nextTickNanos >= 0) {
+      nextTickNanos = nowNanos + periodNanos;
+      api.tick();
+      work++;
+    }
+    return work;
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return nextTickNanos;
+  }
+
+  @Override
+  public void onFailure(Throwable cause) {
+    LOG.error("clients of this JVM are not served any more", cause);
+  }
+
+  @Override
+  public void onClose() {
+    // close() runs the remaining steps
+  }
+
+  /** Ends the thread; later steps run on the caller's thread. */
+  @Override
+  public void close() {
+    handle.close();
+    over = true;
+    drain(Integer.MAX_VALUE);
+  }
+}

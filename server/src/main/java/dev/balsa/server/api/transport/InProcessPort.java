@@ -1,0 +1,109 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.api.calls.ReplyLoop;
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import io.grpc.Attributes;
+import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
+
+/** Serves clients of the same JVM without a port. Thread-safe. */
+public final class InProcessPort implements AutoCloseable {
+
+  private static final Log LOG = Log.of(InProcessPort.class);
+  private static final long GRACE_MILLIS = 300;
+
+  private final Server server;
+  private final ApiServices api;
+
+  private final InProcessCalls calls;
+
+  private InProcessPort(Server server, ApiServices api, InProcessCalls calls) {
+    this.server = server;
+    this.api = api;
+    this.calls = calls;
+  }
+
+  /**
+   * Serves at an address of gRPC's in-process transport.
+   *
+   * @param ticks whether this port has to call {@link ApiServices#tick}
+   * @throws IOException if the address is already in use
+   */
+  public static InProcessPort open(
+      SocketAddress address, ApiServices api, Environment environment, boolean ticks)
+      throws IOException {
+    InProcessCalls calls = new InProcessCalls(api, environment, ticks);
+    try {
+      Server server =
+          InProcessServerBuilder.forAddress(address)
+              .executor(calls)
+              .addServices(api.services())
+              .fallbackHandlerRegistry(api.unknownMethods())
+              .addTransportFilter(new Connections())
+              .build()
+              .start();
+      api.serving(true);
+      return new InProcessPort(server, api, calls);
+    } catch (IOException | RuntimeException e) {
+      calls.close();
+      throw e;
+    }
+  }
+
+  /** Lets the server tell its clients apart. */
+  private static final class Connections extends ServerTransportFilter {
+    @Override
+    public Attributes transportReady(Attributes connection) {
+      return connection.toBuilder().set(ReplyLoop.ATTRIBUTE, ReplyLoop.withoutThread()).build();
+    }
+  }
+
+  /** Starts to stop, as {@link ClientPort#drain} does. Idempotent. */
+  public boolean drain() {
+    server.shutdown();
+    api.stop();
+    return awaitCalls();
+  }
+
+  private boolean awaitCalls() {
+    try {
+      return server.awaitTermination(GRACE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Ends all calls immediately, without answering them. Idempotent. */
+  public void closeNow() {
+    cutOff();
+    api.stop();
+  }
+
+  /**
+   * Stops the server. Clients are notified on their own executors, which may refuse; the member
+   * stops nevertheless.
+   */
+  private void cutOff() {
+    try {
+      server.shutdownNow();
+    } catch (RuntimeException e) {
+      LOG.warn("a client of this JVM cannot be told that the server ends", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (!drain()) {
+      cutOff();
+      awaitCalls();
+    }
+    calls.close();
+  }
+}

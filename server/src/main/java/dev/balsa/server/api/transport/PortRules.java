@@ -1,0 +1,25 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.platform.tls.TlsServer;
+
+/**
+ * The settings shared by all connections of one port.
+ *
+ * @param grpc whether gRPC is served
+ * @param plain whether connections without TLS are served
+ * @param tls null if connections with TLS are not served
+ * @param http serves HTTP requests; null to refuse them
+ * @param connections counts the open connections, including those of other ports
+ * @param unread the unread gRPC responses of all clients, including those of other ports; null if
+ *     gRPC is not served
+ * @param fastMethods the methods that the {@link GrpcFastPath} serves; null for none
+ */
+record PortRules(
+    boolean grpc,
+    boolean plain,
+    TlsServer tls,
+    Http1Settings http,
+    Connections connections,
+    UnreadResponseLimit.Total unread,
+    FastMethodRegistry fastMethods) {}

@@ -1,0 +1,74 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.UnsafeSettings;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.net.URI;
+import java.util.List;
+
+/**
+ * Warns where the peer URLs in the flags differ from those in the member list. After the first
+ * start only the list counts, which surprises an operator whose machines have new addresses.
+ */
+public record AddressCheck(BalsaConfig config, Replica replica) {
+
+  private static final Log LOG = Log.of(AddressCheck.class);
+
+  /** Compares the URLs of all members, for a member that finds no leader. */
+  public void withoutLeader() {
+    for (MemberInfo member : replica.members()) {
+      List<String> flagged = flagged(member);
+      if (differ(flagged, member)) {
+        LOG.warn(
+            "the flags name other peer URLs than the stored member list, and only the list counts;"
+                + " if the addresses have changed, run member update, or without a majority see"
+                + " 'Change the addresses of all members' in operations.md",
+            "member",
+            member.name(),
+            "stored",
+            String.join(",", member.peerUrls()),
+            "flags",
+            String.join(",", flagged));
+      }
+    }
+  }
+
+  /** Compares this member's own URLs, once its member list is up to date. */
+  void whenReady() {
+    for (MemberInfo member : replica.members()) {
+      if (member.id() == replica.memberId() && differ(flagged(member), member)) {
+        LOG.warn(
+            (config.get(UnsafeSettings.FORCE_NEW_CLUSTER)
+                    ? "--force-new-cluster keeps the stored peer URLs"
+                    : "the member list keeps the stored peer URLs")
+                + ", which differ from --initial-advertise-peer-urls; other members dial the"
+                + " stored ones until you change them",
+            "stored",
+            String.join(",", member.peerUrls()),
+            "command",
+            "balsactl member update %x --peer-urls %s"
+                .formatted(member.id(), String.join(",", flagged(member))));
+      }
+    }
+  }
+
+  /** The URLs that the flags give a member; empty if they give none. */
+  private List<String> flagged(MemberInfo member) {
+    List<URI> urls = List.of();
+    if (member.id() == replica.memberId()) {
+      if (config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)) {
+        urls = config.initialAdvertisePeerUrls();
+      }
+    } else if (config.isGiven(ClusterSettings.INITIAL_CLUSTER)) {
+      urls = config.initialCluster().peerUrls().getOrDefault(member.name(), List.of());
+    }
+    return urls.stream().map(URI::toString).toList();
+  }
+
+  private static boolean differ(List<String> flagged, MemberInfo member) {
+    return !flagged.isEmpty() && !PeerUrls.same(flagged, member.peerUrls());
+  }
+}

@@ -1,0 +1,200 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.config.BackupSettings;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.EncryptionSettings;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.storage.archive.ArchiveAgent;
+import dev.balsa.server.storage.archive.ArchivePlan;
+import dev.balsa.server.storage.archive.ArchiveSource;
+import dev.balsa.server.storage.archive.BackupCommand;
+import dev.balsa.server.storage.archive.BackupCoordination;
+import dev.balsa.server.storage.archive.BackupMount;
+import dev.balsa.server.storage.archive.BackupUploader;
+import dev.balsa.server.storage.archive.Recipients;
+import dev.balsa.server.storage.backup.BackupAgent;
+import dev.balsa.server.storage.backup.BackupPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Starts scheduled backups and the log archive, which {@code --balsa-backup-dir} asks for. */
+public final class BackupSetup implements AutoCloseable {
+
+  private static final Log LOG = Log.of(BackupSetup.class);
+
+  /** In the order in which they are closed. */
+  private final List<AgentHandle> agents;
+
+  /** Null if no upload command is configured. */
+  private final BackupCommand command;
+
+  private BackupSetup(List<AgentHandle> agents, BackupCommand command) {
+    this.agents = agents;
+    this.command = command;
+  }
+
+  static BackupSetup start(
+      BalsaConfig config, Environment environment, Metrics metrics, Replica replica) {
+    Path target = Path.of(config.get(BackupSettings.DIRECTORY));
+    BackupMount mount = BackupMount.of(target, config.dataDir());
+    tellWhere(target, config);
+    warnIfUnencrypted(config);
+    Recipients recipients = recipients(config);
+    BackupPlan plan =
+        new BackupPlan(
+            target,
+            config.get(BackupSettings.INTERVAL).toNanos(),
+            config.get(BackupSettings.RETENTION),
+            config.apiVersion(),
+            recipients,
+            mount);
+    BackupCoordination line = new BackupCoordination();
+    ArchiveAgent archive =
+        new ArchiveAgent(
+            new ArchivePlan(
+                target,
+                config.walDir(),
+                config.get(BackupSettings.LAG).toNanos(),
+                recipients,
+                mount),
+            environment,
+            metrics.archive,
+            new Owner(replica),
+            line);
+    AgentHandle backups =
+        environment.start(
+            new BackupAgent(
+                plan,
+                environment,
+                metrics.backup,
+                replica.memberId(),
+                replica::pin,
+                () -> replica.view().revision(),
+                line));
+    line.onBackupWanted(backups::wake);
+    List<AgentHandle> agents = new ArrayList<>(List.of(backups, environment.start(archive)));
+    String text = config.get(BackupSettings.COMMAND);
+    if (text.isBlank()) {
+      return new BackupSetup(agents, null);
+    }
+    BackupCommand command =
+        new BackupCommand(
+            text, config.get(BackupSettings.COMMAND_TIMEOUT).toNanos(), environment.clock());
+    agents.add(
+        environment.start(
+            new BackupUploader(
+                environment,
+                metrics.archive,
+                replica.memberId(),
+                target,
+                config.memberDir().resolve("uploaded-backups"),
+                command,
+                line)));
+    return new BackupSetup(agents, command);
+  }
+
+  private static void warnIfUnencrypted(BalsaConfig config) {
+    boolean encrypts =
+        !config.get(EncryptionSettings.KEY_FILE).isBlank()
+            || !config.get(EncryptionSettings.COMMAND).isBlank();
+    if (encrypts && config.get(BackupSettings.RECIPIENT).isEmpty()) {
+      LOG.warn(
+          "the data directory is encrypted, but the backups are not; encrypt them with "
+              + BackupSettings.RECIPIENT);
+    }
+  }
+
+  private static void tellWhere(Path target, BalsaConfig config) {
+    Path place = real(target);
+    if (place.startsWith(real(config.dataDir())) || place.startsWith(real(config.walDir()))) {
+      LOG.warn(
+          "the backups lie in the data directory and would be lost with it; name a"
+              + " --balsa-backup-dir on another disk",
+          "directory",
+          target);
+    } else if (!Files.exists(target)) {
+      LOG.warn(
+          "the backup directory does not exist and is created; if a drive should be mounted there,"
+              + " mount it and restart this member",
+          "directory",
+          place);
+    }
+  }
+
+  /** Resolves symbolic links in the part of the path that exists. */
+  private static Path real(Path path) {
+    Path absolute = path.toAbsolutePath().normalize();
+    try {
+      return Files.exists(absolute) || absolute.getParent() == null
+          ? absolute.toRealPath()
+          : real(absolute.getParent()).resolve(absolute.getFileName());
+    } catch (IOException unreadable) {
+      return absolute; // using the path will fail with the reason
+    }
+  }
+
+  /**
+   * Returns the recipients for whom backups are encrypted.
+   *
+   * @throws ConfigException if the recipient is invalid: backups must not be written unencrypted by
+   *     mistake
+   */
+  static Recipients recipients(BalsaConfig config) {
+    try {
+      return Recipients.parse(config.get(BackupSettings.RECIPIENT));
+    } catch (IOException e) {
+      throw new ConfigException("--balsa-backup-recipient: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    if (command != null) {
+      command.close();
+    }
+    agents.forEach(AgentHandle::close);
+  }
+
+  /** The member whose log is archived. */
+  private record Owner(Replica replica) implements ArchiveSource {
+
+    @Override
+    public long memberId() {
+      return replica.memberId();
+    }
+
+    @Override
+    public long minLeaseSeconds() {
+      return replica.minLeaseTtlSeconds();
+    }
+
+    @Override
+    public long index() {
+      return replica.status().appliedIndex();
+    }
+
+    @Override
+    public boolean leadsOthers() {
+      return replica.status().leader() && replica.members().size() > 1;
+    }
+
+    @Override
+    public int place() {
+      long leader = replica.status().leaderId();
+      long self = replica.memberId();
+      return (int)
+          replica.members().stream()
+              .filter(other -> other.id() != self && other.id() != leader)
+              .filter(other -> self == leader || Long.compareUnsigned(other.id(), self) < 0)
+              .count();
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.ServerPlatform;
+import dev.balsa.server.api.pages.HttpPages;
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.transport.ClientPort;
+import dev.balsa.server.api.transport.HttpPort;
+import dev.balsa.server.api.transport.InProcessPort;
+import dev.balsa.server.api.transport.ListenSettings;
+import dev.balsa.server.api.transport.Listener;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** The endpoints for clients: ports, gRPC's in-process transport, or both. */
+public final class ClientEndpoints implements AutoCloseable {
+
+  /** Null if no port is open. */
+  private final ClientPort port;
+
+  /** Null if the in-process transport is not used. */
+  private final InProcessPort inProcess;
+
+  /** Null if HTTP has no port of its own. */
+  private final HttpPort http;
+
+  private final HttpPages pages;
+
+  private ClientEndpoints(
+      ClientPort port, InProcessPort inProcess, HttpPort http, HttpPages pages) {
+    this.port = port;
+    this.inProcess = inProcess;
+    this.http = http;
+    this.pages = pages;
+  }
+
+  /**
+   * Opens the endpoints for which the platform is configured.
+   *
+   * @param listen the client ports; null for none
+   * @param forHttp addresses for HTTP if it has ports of its own; empty to serve it on the client
+   *     ports
+   * @throws IOException if an endpoint cannot be opened; none is open then
+   */
+  static ClientEndpoints open(
+      ServerPlatform platform,
+      ListenSettings listen,
+      List<Listener> forHttp,
+      ApiServices api,
+      HttpPages pages)
+      throws IOException {
+    boolean apart = listen != null && !forHttp.isEmpty();
+    ClientPort port = listen == null ? null : openPort(platform, listen, api, apart ? null : pages);
+    HttpPort http = null;
+    try {
+      http = apart ? HttpPort.forClients(forHttp, listen, api, pages) : null;
+      if (platform.inProcessAddress().isEmpty()) {
+        return new ClientEndpoints(port, null, http, pages);
+      }
+      // The client port drives the services' timers; without one, the in-process port does.
+      return new ClientEndpoints(
+          port,
+          InProcessPort.open(
+              platform.inProcessAddress().get(), api, platform.environment(), port == null),
+          http,
+          pages);
+    } catch (IOException | RuntimeException e) {
+      new ClientEndpoints(port, null, http, pages).close();
+      throw e;
+    }
+  }
+
+  private static ClientPort openPort(
+      ServerPlatform platform, ListenSettings listen, ApiServices api, HttpPages pages)
+      throws IOException {
+    try {
+      return ClientPort.open(listen, api, pages, platform.calls());
+    } catch (IOException e) {
+      throw ListenAddresses.cannotListen(listen.listeners().get(0).address(), e);
+    }
+  }
+
+  /** Returns the client addresses, with the actual ports. */
+  public List<InetSocketAddress> addresses() {
+    return port == null ? List.of() : port.addresses();
+  }
+
+  /** Returns the addresses that serve only HTTP, with the actual ports. */
+  public List<InetSocketAddress> httpAddresses() {
+    return http == null ? List.of() : http.addresses();
+  }
+
+  /** Returns the URLs that clients can use. */
+  public List<String> endpoints() {
+    return port == null ? List.of() : port.endpoints();
+  }
+
+  /**
+   * Begins to stop; calls in progress get a short time to finish. Idempotent.
+   *
+   * @return whether all calls have ended
+   */
+  public boolean drain() {
+    pages.stop();
+    boolean portDrained = port == null || port.drain();
+    boolean inProcessDrained = inProcess == null || inProcess.drain();
+    return portDrained && inProcessDrained;
+  }
+
+  /** Closes all connections without sending a response. Idempotent. */
+  public void abort() {
+    pages.stop();
+    if (port != null) {
+      port.closeNow();
+    }
+    if (inProcess != null) {
+      inProcess.closeNow();
+    }
+  }
+
+  /** Stops, and cancels the calls that are still in progress. */
+  @Override
+  public void close() {
+    pages.stop();
+    if (http != null) {
+      http.close();
+    }
+    if (port != null) {
+      port.close();
+    }
+    if (inProcess != null) {
+      inProcess.close();
+    }
+  }
+}

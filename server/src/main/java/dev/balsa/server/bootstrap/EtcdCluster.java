@@ -1,0 +1,100 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.LimitSettings;
+import dev.balsa.server.config.MemberSettings;
+import dev.balsa.server.etcdcompat.peer.EtcdLink;
+import dev.balsa.server.etcdcompat.peer.EtcdLookup;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.EtcdRelease;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.net.URI;
+import java.util.List;
+
+/**
+ * Checks whether this member can join a cluster of etcd members, and logs what the operator should
+ * know.
+ */
+final class EtcdCluster {
+
+  private static final Log LOG = Log.of(EtcdCluster.class);
+  private static final int OLDEST_MINOR = 4;
+  private static final int NEWEST_MINOR = 7;
+
+  /** How long each member may take to report its release. */
+  private static final long PATIENCE_MILLIS = 10_000;
+
+  private EtcdCluster() {}
+
+  /**
+   * Returns the oldest release that the other members run. Its rules decide how log entries are
+   * applied.
+   *
+   * @param self id of the member that asks
+   * @return empty if none of them answers
+   */
+  static String oldestRelease(EtcdLink link, List<MemberInfo> others, long self) {
+    List<URI> urls =
+        others.stream().flatMap(member -> member.peerUrls().stream()).map(URI::create).toList();
+    EtcdLookup.Found found = EtcdLookup.ask(link, urls, PATIENCE_MILLIS, self);
+    return found == null ? "" : found.release();
+  }
+
+  /**
+   * Logs what was found and what the operator has to do.
+   *
+   * @throws StartException if this member would harm the cluster
+   */
+  static void check(EtcdLookup.Found found, BalsaConfig config) throws StartException {
+    LOG.info(
+        "found a cluster of etcd members",
+        "cluster-id",
+        Long.toHexString(found.clusterId()),
+        "members",
+        found.members().size(),
+        "cluster-version",
+        found.version(),
+        "releases",
+        String.join(",", found.releases()));
+    for (String release : found.releases()) {
+      String[] parts = release.split("\\.", -1);
+      int minor = parts.length > 1 && parts[1].matches("\\d{1,4}") ? Integer.parseInt(parts[1]) : 0;
+      if (!parts[0].equals("3") || minor < OLDEST_MINOR || minor > NEWEST_MINOR) {
+        throw new StartException(
+            "cannot join: a member runs etcd " + release + "; 3.4 to 3.7 are known");
+      }
+    }
+    EtcdRelease oldest = EtcdRelease.of(found.release());
+    if (found.releases().stream().anyMatch(release -> !EtcdRelease.of(release).equals(oldest))) {
+      LOG.warn(
+          "the members run releases that carry out some transactions of users differently: bring"
+              + " them to the same patch first",
+          "releases",
+          String.join(",", found.releases()));
+    }
+    if (found.quotaBytes() > config.quotaBytes()) {
+      LOG.warn(
+          "this member has a smaller quota than another one: when its store is full, the whole"
+              + " cluster refuses writes; raise --quota-backend-bytes",
+          "own",
+          config.quotaBytes(),
+          "largest",
+          found.quotaBytes());
+    }
+    LOG.info(
+        "these settings must be the same on all members; this one cannot check them",
+        "auth-token",
+        config.get(AuthSettings.AUTH_TOKEN).split(",", 2)[0],
+        "max-learners",
+        config.get(ClusterSettings.MAX_LEARNERS),
+        "heartbeat-interval",
+        config.get(MemberSettings.HEARTBEAT_INTERVAL).toMillis() + "ms",
+        "election-timeout",
+        config.get(MemberSettings.ELECTION_TIMEOUT).toMillis() + "ms",
+        "max-request-bytes",
+        config.get(LimitSettings.MAX_REQUEST_BYTES));
+  }
+}

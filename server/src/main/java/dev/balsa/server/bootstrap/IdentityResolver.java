@@ -1,0 +1,294 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.cluster.peer.ClusterLookup;
+import dev.balsa.server.cluster.peer.PeerTransport;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.InitialCluster;
+import dev.balsa.server.etcdcompat.peer.EtcdLink;
+import dev.balsa.server.etcdcompat.peer.EtcdLookup;
+import dev.balsa.server.member.JoinedCluster;
+import dev.balsa.server.member.MemberConfig;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.wal.WalConfig;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Determines a member's identity: from its log, or at the first start from {@code
+ * --initial-cluster} or discovery ({@link ClusterDiscovery}).
+ *
+ * <pre>
+ *   a log exists   the log decides; the --initial-... and --discovery-... settings are ignored, except
+ *                  by {@link RestoredDataCheck}
+ *   new            a founding member, with ids derived from addresses and token. If the others know it
+ *                  as a member that has run before, was removed or was added anew, the start fails
+ *   existing       the member that the others list under its addresses; they tell its id and the
+ *                  cluster's. Its log is empty, and it waits for the leader
+ * </pre>
+ */
+final class IdentityResolver {
+
+  private static final Log LOG = Log.of(IdentityResolver.class);
+
+  /**
+   * How long the others may take to say whether this member has run before. Longer than in etcd: a
+   * member that starts without the data it has lost could vote a second time, and a busy machine
+   * needs more than a second to answer.
+   */
+  private static final long BOOTSTRAP_MILLIS = 10_000;
+
+  /** How long the others may take to list the members; the same as in etcd. */
+  private static final long JOIN_MILLIS = 10_000;
+
+  private final BalsaConfig config;
+  private final PeerTransport transport;
+  private final EtcdLink etcd;
+
+  /**
+   * @param transport connects to Balsa members
+   * @param etcd connects to etcd members
+   */
+  IdentityResolver(BalsaConfig config, PeerTransport transport, EtcdLink etcd) {
+    this.etcd = etcd;
+    this.config = config;
+    this.transport = transport;
+  }
+
+  /**
+   * Returns the configuration with which the member starts.
+   *
+   * @param log parameters of its log
+   * @param hasLog whether it has started before
+   * @throws IOException in etcd's words, if the cluster does not expect this member, or no member
+   *     answers with the member list
+   */
+  MemberConfig plan(WalConfig log, boolean hasLog) throws IOException {
+    if (hasLog) {
+      if (ClusterDiscovery.registers(config)) {
+        LOG.warn(
+            "discovery token is ignored since cluster already initialized; valid logs are found",
+            "wal-dir",
+            config.walDir());
+      }
+      LOG.info(
+          "server has already been initialized",
+          "data-dir",
+          config.dataDir(),
+          "ignored",
+          "--initial-cluster, --initial-cluster-state, --initial-cluster-token,"
+              + " --initial-advertise-peer-urls");
+      return MemberConfigFactory.of(config, log)
+          .withOriginCheck(new RestoredDataCheck(config, this::askOthers));
+    }
+    return new IdentityResolver(ClusterDiscovery.begin(config), transport, etcd).found(log);
+  }
+
+  private MemberConfig found(WalConfig log) throws IOException {
+    MemberConfig plan = MemberConfigFactory.of(config, log);
+    if (joins(config)) {
+      config.initialCluster().verifyJoin(config.name());
+      if (ClusterDiscovery.registers(config)) {
+        throw new StartException(
+            "discovery URL should not be set when joining existing initial cluster");
+      }
+      return join(plan);
+    }
+    config
+        .initialCluster()
+        .verify(config.name(), config.initialAdvertisePeerUrls(), PeerUrls::same);
+    refuseIfFounded(plan);
+    return ClusterDiscovery.registers(config)
+        ? MemberConfigFactory.of(ClusterDiscovery.join(config, plan.memberId()), log)
+        : plan;
+  }
+
+  /** Whether the settings ask to join a running cluster. */
+  static boolean joins(BalsaConfig config) {
+    return config.get(ClusterSettings.INITIAL_CLUSTER_STATE).equals("existing");
+  }
+
+  private List<URI> others() {
+    return config.initialCluster().peerUrlsWithout(config.name());
+  }
+
+  private List<PeerSurvey.Answer> ask(long timeoutMillis) throws StartException {
+    return new PeerSurvey(transport, etcd).ask(others(), timeoutMillis);
+  }
+
+  private RestoredDataCheck.Cluster askOthers(long timeoutMillis) throws StartException {
+    return ask(timeoutMillis).stream()
+        .map(answer -> new RestoredDataCheck.Cluster(answer.clusterId(), answer.members()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Refuses, before a log is written, to found a cluster that is running already. */
+  private void refuseIfFounded(MemberConfig founder) throws StartException {
+    List<PeerSurvey.Answer> answers = ask(BOOTSTRAP_MILLIS);
+    long clusterId =
+        MemberIds.clusterId(founder.firstMembers().stream().map(MemberInfo::id).toList());
+    for (PeerSurvey.Answer answer : answers) {
+      // Founders have names from the beginning, but client URLs only once they have had a leader.
+      if (answer.members().stream().anyMatch(member -> !member.clientUrls().isEmpty())) {
+        refuseIfKnown(answer, founder.memberId(), clusterId);
+      }
+    }
+    if (answers.stream().anyMatch(PeerSurvey.Answer::etcdProtocol)) {
+      LOG.warn(
+          "--initial-cluster seems to name members of etcd that run: to join them, add this one"
+              + " there, and start it with --initial-cluster-state existing");
+    }
+  }
+
+  private void refuseIfKnown(PeerSurvey.Answer running, long memberId, long clusterId)
+      throws StartException {
+    List<String> own = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
+    MemberInfo self =
+        running.members().stream()
+            .filter(member -> member.id() == memberId)
+            .findFirst()
+            .or(
+                () ->
+                    running.members().stream()
+                        .filter(member -> PeerUrls.same(own, member.peerUrls()))
+                        .findFirst())
+            .orElse(null);
+    if (self == null) {
+      if (running.clusterId() == clusterId) {
+        throw new StartException(
+            "cluster %x is running, and member %x was removed from it: add it with member add, and start it with --initial-cluster-state existing"
+                .formatted(clusterId, memberId));
+      }
+    } else if (!self.clientUrls().isEmpty()) {
+      throw bootstrapped(running.members(), self);
+    } else if (self.id() != memberId) {
+      throw new StartException(
+          "cluster %x is running and expects this member under the ID %x, not %x: start it with --initial-cluster-state existing"
+              .formatted(running.clusterId(), self.id(), memberId));
+    }
+  }
+
+  /** It has lost its vote and the entries that it acknowledged; etcd may let it in again. */
+  private StartException bootstrapped(List<MemberInfo> members, MemberInfo self) {
+    LOG.error(
+        "this member has run before, and its data are gone: add it anew",
+        "command",
+        RestoredDataCheck.rebuild(members, self));
+    return new StartException(
+        "member " + Long.toHexString(self.id()) + " has already been bootstrapped");
+  }
+
+  private MemberConfig join(MemberConfig plan) throws StartException {
+    List<PeerSurvey.Answer> answers = ask(JOIN_MILLIS);
+    ClusterLookup.Found found =
+        answers.stream()
+            .filter(answer -> !answer.etcdProtocol())
+            .map(answer -> new ClusterLookup.Found(answer.clusterId(), answer.members()))
+            .findFirst()
+            .orElse(null);
+    String release = "";
+    if (found == null) {
+      // Without any answer all are asked once more, which logs the reason for each.
+      List<URI> urls =
+          answers.isEmpty() ? others() : answers.stream().map(PeerSurvey.Answer::url).toList();
+      EtcdLookup.Found theirs = EtcdLookup.ask(etcd, urls, JOIN_MILLIS);
+      if (theirs != null) {
+        EtcdCluster.check(theirs, config);
+        release = theirs.release();
+        found = new ClusterLookup.Found(theirs.clusterId(), theirs.members());
+      }
+    }
+    if (found == null) {
+      throw new StartException(
+          "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
+              + " the given URLs");
+    }
+    MemberInfo self = match(found);
+    if (self.isStarted()) {
+      throw bootstrapped(found.members(), self);
+    }
+    LOG.info(
+        "joining a cluster",
+        "member-id",
+        Long.toHexString(self.id()),
+        "cluster-id",
+        Long.toHexString(found.clusterId()),
+        "learner",
+        self.learner());
+    return plan.joining(self.id(), new JoinedCluster(found.clusterId(), release, found.members()));
+  }
+
+  /**
+   * Matches each member of the cluster with an entry of {@code --initial-cluster} by its addresses.
+   * An observer needs only its own entry, because other observers may join at the same time.
+   */
+  private MemberInfo match(ClusterLookup.Found found) throws StartException {
+    InitialCluster listed = config.initialCluster();
+    if (config.get(ClusterSettings.OBSERVER)) {
+      for (MemberInfo member : found.members()) {
+        if (config.name().equals(nameOf(listed, member))) {
+          return member;
+        }
+      }
+    }
+    if (listed.peerUrls().size() != found.members().size()) {
+      LOG.warn(
+          "--initial-cluster must name all members and this one, which has to be added there first:"
+              + " member add prints it",
+          "named",
+          listed.peerUrls().size(),
+          "members",
+          found.members().size());
+      throw invalid(found, "member count is unequal");
+    }
+    MemberInfo self = null;
+    for (MemberInfo member : found.members()) {
+      String name = nameOf(listed, member);
+      if (name == null) {
+        throw invalid(
+            found,
+            "PeerURLs: no match found for existing member ("
+                + Long.toHexString(member.id())
+                + ", "
+                + member.peerUrls()
+                + ")");
+      }
+      self = name.equals(config.name()) ? member : self;
+    }
+    if (self == null) {
+      throw invalid(found, "PeerURLs: no member has those of " + config.name());
+    }
+    return self;
+  }
+
+  private static String nameOf(InitialCluster listed, MemberInfo member) {
+    for (Map.Entry<String, List<URI>> each : listed.peerUrls().entrySet()) {
+      List<String> urls = each.getValue().stream().map(URI::toString).toList();
+      if (PeerUrls.same(urls, member.peerUrls())) {
+        return each.getKey();
+      }
+    }
+    return null;
+  }
+
+  private static StartException invalid(ClusterLookup.Found found, String why) {
+    List<String> members = new ArrayList<>();
+    for (MemberInfo member : found.members()) {
+      members.add(Long.toHexString(member.id()) + "=" + String.join("|", member.peerUrls()));
+    }
+    return new StartException(
+        "error validating peerURLs {ClusterID:"
+            + Long.toHexString(found.clusterId())
+            + " Members:"
+            + members
+            + "}: "
+            + why);
+  }
+}

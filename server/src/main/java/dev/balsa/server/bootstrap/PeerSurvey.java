@@ -1,0 +1,122 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.cluster.peer.ClusterLookup;
+import dev.balsa.server.cluster.peer.PeerTransport;
+import dev.balsa.server.etcdcompat.peer.EtcdLink;
+import dev.balsa.server.etcdcompat.peer.EtcdLookup;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.net.URI;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Asks other members for their member lists: all at once, and each in both peer protocols, because
+ * the way in which a request in the wrong protocol fails depends on TLS, proxies and releases.
+ *
+ * @param transport connects to Balsa members
+ * @param etcd connects to members that speak etcd's protocol
+ */
+record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
+
+  private static final Log LOG = Log.of(PeerSurvey.class);
+
+  /** After this time the wait is logged, and it ends if any member has answered. */
+  private static final long ROUND_MILLIS = 1_000;
+
+  /**
+   * Attempts in each protocol over TLS. With some kinds of keys, such as those of etcd's {@code
+   * --peer-auto-tls}, each side needs a failed handshake to choose its other TLS library.
+   */
+  private static final int TLS_ATTEMPTS = 3;
+
+  /** What the member at a URL knows of its cluster. */
+  record Answer(URI url, long clusterId, List<MemberInfo> members, boolean etcdProtocol) {
+    Answer {
+      members = List.copyOf(members);
+    }
+  }
+
+  /**
+   * Returns the answers, in the order of the URLs. Blocks.
+   *
+   * @param timeoutMillis how long to wait for URLs that stay silent while none has answered
+   * @throws StartException if the thread is interrupted
+   */
+  List<Answer> ask(List<URI> urls, long timeoutMillis) throws StartException {
+    Map<URI, CompletableFuture<Answer>> results = new LinkedHashMap<>();
+    for (URI url : urls) {
+      CompletableFuture<Answer> result = new CompletableFuture<>();
+      results.put(url, result);
+      attempt(url, 0, timeoutMillis, result);
+    }
+    try {
+      for (long waited = 0; waited < timeoutMillis; waited += ROUND_MILLIS) {
+        if (allEndInTime(results.values()) || !answers(results.values()).isEmpty()) {
+          break;
+        }
+        if (waited == 0) {
+          LOG.info(
+              "waiting for peers to say whether their cluster is running",
+              "urls",
+              urls.stream().filter(url -> !results.get(url).isDone()).toList(),
+              "timeout",
+              timeoutMillis + "ms");
+        }
+      }
+      return answers(results.values());
+    } finally {
+      results.values().forEach(result -> result.complete(null));
+    }
+  }
+
+  /** Tries the protocols in turn, until one answers or the result is no longer wanted. */
+  @SuppressWarnings("FutureReturnValueIgnored") // the outcome goes to the result
+  private void attempt(URI url, int number, long timeoutMillis, CompletableFuture<Answer> result) {
+    boolean etcdProtocol = number % 2 == 1;
+    int attempts = 2 * (url.getScheme().endsWith("s") ? TLS_ATTEMPTS : 1); // https and unixs
+    CompletableFuture<ClusterLookup.Found> reply =
+        etcdProtocol
+            ? EtcdLookup.members(etcd, url, timeoutMillis)
+            : ClusterLookup.ask(transport, url, timeoutMillis);
+    result.thenRun(() -> reply.cancel(false));
+    reply.thenAccept(
+        found -> {
+          if (found != null) {
+            result.complete(new Answer(url, found.clusterId(), found.members(), etcdProtocol));
+          } else if (number + 1 < attempts && !result.isDone()) {
+            attempt(url, number + 1, timeoutMillis, result);
+          } else {
+            result.complete(null);
+          }
+        });
+  }
+
+  private static boolean allEndInTime(Collection<CompletableFuture<Answer>> results)
+      throws StartException {
+    try {
+      CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+          .get(ROUND_MILLIS, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException waiting) {
+      return false;
+    } catch (ExecutionException e) {
+      throw new StartException("cannot ask the other members: " + e.getCause(), e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("interrupted while starting", e);
+    }
+  }
+
+  private static List<Answer> answers(Collection<CompletableFuture<Answer>> results) {
+    return results.stream().map(result -> result.getNow(null)).filter(Objects::nonNull).toList();
+  }
+}

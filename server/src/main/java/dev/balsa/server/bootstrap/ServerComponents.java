@@ -1,0 +1,439 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.mvcc.backend.Reencryption;
+import dev.balsa.mvcc.backend.Reencryption.Progress;
+import dev.balsa.server.ServerPlatform;
+import dev.balsa.server.api.audit.AuditLog;
+import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.calls.CallObservers;
+import dev.balsa.server.api.console.Console;
+import dev.balsa.server.api.console.ConsoleSettings;
+import dev.balsa.server.api.pages.HttpPages;
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.transport.HttpPort;
+import dev.balsa.server.api.transport.ListenSettings;
+import dev.balsa.server.api.transport.Listener;
+import dev.balsa.server.config.AuditSettings;
+import dev.balsa.server.config.BackupSettings;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.DiscoverySettings;
+import dev.balsa.server.config.HttpSettings;
+import dev.balsa.server.config.LimitSettings;
+import dev.balsa.server.config.LoggingSettings;
+import dev.balsa.server.config.MonitoringSettings;
+import dev.balsa.server.config.TracingSettings;
+import dev.balsa.server.etcdcompat.takeover.EtcdTakeover;
+import dev.balsa.server.member.JoinedCluster;
+import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberConfig;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.maintenance.Upkeep;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.env.NetworkLibraries;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.platform.tracing.Tracing;
+import dev.balsa.server.platform.tracing.TracingConfig;
+import dev.balsa.server.platform.tracing.TracingSdk;
+import dev.balsa.server.storage.store.DataDirectories;
+import dev.balsa.server.storage.store.DirectoryLock;
+import dev.balsa.server.storage.store.EtcdStub;
+import dev.balsa.server.storage.store.ReencryptionAgent;
+import dev.balsa.server.storage.store.StoreDirectory;
+import dev.balsa.wal.Wal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The components of a server. Whether the start succeeded or not, they are closed in the same way:
+ * each one, even if closing another one fails.
+ */
+public final class ServerComponents implements AutoCloseable {
+
+  private static final Log LOG = Log.of(ServerComponents.class);
+
+  private final ServerPlatform platform;
+  private final CompletableFuture<Void> givenUp;
+  private final Environment environment;
+
+  /** Whether the start is complete and the stop has not begun. */
+  private volatile boolean serving;
+
+  // Null if the start has not reached the component yet, or if it is not configured.
+
+  private DirectoryLock lock;
+  private Member member;
+  private Metrics metrics;
+
+  /** Null if the members do not communicate through a port. */
+  private PeerPortOpener peerPort;
+
+  private ClientEndpoints clientEndpoints;
+
+  /** Null if metrics and health checks have no port of their own. */
+  private HttpPort monitoring;
+
+  private HttpPages pages;
+
+  private BackupSetup backups;
+
+  /** Does nothing if the store is not being rewritten. */
+  private Runnable stopReencryption = () -> {};
+
+  /** Null if tracing is off. */
+  private Tracing tracing;
+
+  /** Null if auditing is off. */
+  private AuditLog audit;
+
+  public ServerComponents(ServerPlatform platform, CompletableFuture<Void> givenUp) {
+    this.platform = platform;
+    this.givenUp = givenUp;
+    this.environment = platform.environment();
+  }
+
+  /**
+   * Starts the components and returns when clients are served. If it throws, the caller closes what
+   * has been started.
+   *
+   * @param standalone whether the member has a process of its own, and so opens its peer port even
+   *     if it has no peers
+   */
+  public void start(BalsaConfig config, boolean standalone) throws IOException {
+    if (environment.disk().exists(config.memberDir())) {
+      lockDirectories(config);
+    }
+    // Invalid settings, unreadable files and ports in use are reported before anything is written.
+    if (!config.get(BackupSettings.RECIPIENT).isEmpty()) {
+      BackupSetup.recipients(config);
+    }
+    metrics = new Metrics(config.get(MonitoringSettings.METRICS).equals("extensive"));
+    if (platform.listens()) {
+      NetworkLibraries.load(config.dataDir());
+    }
+    TlsServer tls =
+        platform.listens() ? TlsConfigFactory.forClients(config, environment.clock()) : null;
+    ListenSettings listen =
+        platform.listens()
+            ? new ListenSettings(ListenAddresses.forClients(config), tls, config)
+            : null;
+    tracing = startTracing(config);
+    if (!config.get(AuditSettings.AUDIT_LOG).isEmpty()) {
+      audit = AuditLogFactory.open(config, environment);
+    }
+    requireFreePorts(config);
+
+    lockDirectories(config);
+    startMember(config, metrics);
+    Replica replica = member.replica();
+    GaugeBindings.connect(metrics, member, config);
+    BootstrapDefrag.run(config, replica);
+
+    // Health checks and metrics are served while the member waits for a majority.
+    ApiSettings settings = apiSettings(config);
+    pages = new HttpPages(replica, settings, metrics, platform.logLevel(), config.showsProfiles());
+    List<Listener> watched = ListenAddresses.forMonitoring(config);
+    if (platform.listens() && !watched.isEmpty()) {
+      monitoring = HttpPort.forMonitoring(watched, tls, pages.forMonitoring(() -> serving));
+    }
+    member.repairs().forEach(repair -> LOG.warn(repair));
+    if (standalone && peerPort != null) {
+      openOptionalPeerPort();
+    }
+    StartupMonitor wait = new StartupMonitor(member, new AddressCheck(config, replica), givenUp);
+    wait.untilReady();
+    if (config.initialCorruptCheck()) {
+      wait.untilCompared();
+    }
+
+    ApiServices api =
+        new ApiServices(
+            replica, settings, metrics, environment.clock(), new CallObservers(tracing, audit));
+    if (platform.listens() && hasConsole(config)) {
+      pages.show(
+          Console.open(
+              ConsoleSettings.of(config, Versions.balsa()),
+              replica,
+              metrics,
+              api.usage(),
+              audit,
+              environment));
+    }
+    clientEndpoints =
+        ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
+    startReencryption(metrics);
+    if (!config.get(BackupSettings.DIRECTORY).isEmpty()) {
+      backups = BackupSetup.start(config, environment, metrics, replica);
+    }
+    serving = true;
+    tellReady(replica);
+  }
+
+  /** Several single members on one machine often share the default address. */
+  private void openOptionalPeerPort() {
+    try {
+      peerPort.open();
+    } catch (IOException e) {
+      LOG.warn("no other member could join this one: " + e.getMessage());
+    }
+  }
+
+  /** Locks the member's directories, unless it has none or has locked them already. */
+  private void lockDirectories(BalsaConfig config) throws IOException {
+    if (lock == null && platform.store() instanceof StoreDirectory directory) {
+      DataDirectories.requireComplete(config.dataDir());
+      lock =
+          DirectoryLock.acquire(
+              directory.encryption().plainDisk(), config.memberDir(), config.walDir());
+    }
+  }
+
+  private void unlockDirectories() {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns null if tracing is off; then no class of OpenTelemetry is loaded. */
+  private Tracing startTracing(BalsaConfig config) throws IOException {
+    if (!config.get(TracingSettings.ENABLE_DISTRIBUTED_TRACING)) {
+      return null;
+    }
+    TracingConfig plan =
+        new TracingConfig(
+            config.get(TracingSettings.DISTRIBUTED_TRACING_ADDRESS),
+            config.get(TracingSettings.DISTRIBUTED_TRACING_SERVICE_NAME),
+            config.get(TracingSettings.DISTRIBUTED_TRACING_INSTANCE_ID),
+            config.get(TracingSettings.DISTRIBUTED_TRACING_SAMPLING_RATE));
+    return TracingSdk.start(plan, environment.clock()::wallMicros);
+  }
+
+  /** Whether the console is enabled, and the gateway that it needs. */
+  private static boolean hasConsole(BalsaConfig config) {
+    return !config.get(HttpSettings.CONSOLE).equals("off")
+        && config.get(HttpSettings.ENABLE_GRPC_GATEWAY);
+  }
+
+  /** Checks the ports before anything is written to disk. */
+  private void requireFreePorts(BalsaConfig config) throws IOException {
+    if (platform.listens()) {
+      ListenAddresses.requireFree(ListenAddresses.allExceptPeers(config));
+    }
+    if (platform.peers().isEmpty() && expectsPeers(config)) {
+      ListenAddresses.requireFree(ListenAddresses.forPeers(config));
+    }
+  }
+
+  /** Whether other members are expected; if not, the peer port opens when one joins. */
+  private static boolean expectsPeers(BalsaConfig config) {
+    return config.initialCluster().peerUrls().size() > 1
+        || DiscoverySettings.isAskedFor(config)
+        || IdentityResolver.joins(config);
+  }
+
+  private void startMember(BalsaConfig config, Metrics metrics) throws IOException {
+    MemberConfig plan = MemberConfigFactory.of(config, platform.log());
+    PeerLink.Network network;
+    if (platform.peers().isPresent()) {
+      ClusterDiscovery.refuse(config);
+      prepareFiles(config, (others, self) -> "");
+      network = platform.peers().get();
+    } else {
+      peerPort = new PeerPortOpener(config, plan.node(), environment, metrics);
+      prepareFiles(
+          config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
+      boolean hasLog = Wal.exists(environment.disk(), config.walDir());
+      if (!hasLog && expectsPeers(config) && !IdentityResolver.joins(config)) {
+        // Founders ask each other whether the cluster exists; behind a proxy, a closed port is
+        // silent.
+        peerPort.open();
+      }
+      plan =
+          new IdentityResolver(config, peerPort.transport(), peerPort.etcd())
+              .plan(platform.log(), hasLog);
+      network =
+          peerPort.network(
+              plan.membership().joined().map(JoinedCluster::members).orElse(List.of()));
+    }
+    member =
+        Member.start(
+            plan,
+            environment,
+            platform.store(),
+            metrics,
+            network,
+            Upkeep::tasks,
+            audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
+    if (peerPort != null && expectsPeers(config)) {
+      peerPort.open();
+    }
+  }
+
+  /**
+   * Prepares the files on disk: if the data directory belongs to a stopped etcd, this member takes
+   * its place; and files are encrypted or decrypted if the settings ask for that.
+   */
+  private void prepareFiles(BalsaConfig config, EtcdTakeover.Releases releases) throws IOException {
+    if (platform.store() instanceof StoreDirectory directory) {
+      directory.encryption().unlock(environment.secrets("encryption"));
+      if (EtcdStub.wasUsedByEtcd(environment.disk(), config.memberDir())) {
+        new EtcdTakeover(
+                environment.disk(),
+                environment.clock(),
+                config.dataDir(),
+                config.memberDir(),
+                config.walDir(),
+                Math.toIntExact(config.get(ClusterSettings.MAX_LEARNERS)),
+                releases)
+            .run(directory.encryption());
+      }
+      directory.encryption().begin();
+    }
+  }
+
+  private static ApiSettings apiSettings(BalsaConfig config) {
+    return new ApiSettings(
+        config.apiVersion(),
+        config.get(LimitSettings.MAX_REQUEST_BYTES),
+        Math.toIntExact(config.get(LimitSettings.MAX_TXN_OPS)),
+        config.quotaBytes(),
+        config.electionTimeout().toMillis(),
+        config.get(LoggingSettings.WARNING_UNARY_REQUEST_DURATION).toNanos());
+  }
+
+  /** Rewrites the store in the background if encryption was enabled, re-keyed or disabled. */
+  private void startReencryption(Metrics metrics) {
+    if (platform.store() instanceof StoreDirectory home
+        && home.reencryption().map(Reencryption::progress).orElse(Progress.DONE) != Progress.DONE) {
+      metrics.mvcc.revisionsToRewrite.set((double) home.revision());
+      AgentHandle agent =
+          environment.start(
+              new ReencryptionAgent(
+                  home,
+                  home::hasRoomToRewrite,
+                  metrics.mvcc.revisionsToRewrite::set,
+                  environment.clock()));
+      stopReencryption =
+          () -> {
+            home.stopReencryption();
+            agent.close();
+          };
+    }
+  }
+
+  private void tellReady(Replica replica) {
+    String memberId = Long.toHexString(replica.memberId());
+    String clusterId = Long.toHexString(replica.clusterId());
+    long revision = replica.view().revision();
+    for (String endpoint : clientEndpoints.endpoints()) {
+      LOG.info(
+          "ready to serve client requests",
+          "address",
+          endpoint.substring(endpoint.indexOf("://") + 3),
+          "member-id",
+          memberId,
+          "cluster-id",
+          clusterId,
+          "revision",
+          revision);
+    }
+    if (platform.inProcessAddress().isPresent()) {
+      LOG.info(
+          "ready to serve clients of this JVM",
+          "member-id",
+          memberId,
+          "cluster-id",
+          clusterId,
+          "revision",
+          revision);
+    }
+  }
+
+  public Member member() {
+    return member;
+  }
+
+  public Metrics metrics() {
+    return metrics;
+  }
+
+  public ClientEndpoints clientEndpoints() {
+    return clientEndpoints;
+  }
+
+  /** Returns the addresses that serve only metrics and health checks; empty if there are none. */
+  public List<InetSocketAddress> monitoringAddresses() {
+    return monitoring == null ? List.of() : monitoring.addresses();
+  }
+
+  /** Makes readiness checks fail, because the server begins to stop. */
+  public void stopping() {
+    serving = false;
+  }
+
+  @Override
+  public void close() {
+    List<Runnable> steps = new ArrayList<>();
+    if (peerPort != null) {
+      steps.add(peerPort::close);
+    }
+    steps.add(stopReencryption);
+    if (backups != null) {
+      steps.add(backups::close);
+    }
+    if (member != null) {
+      steps.add(member::close); // answers pending requests in etcd's words
+    } else if (peerPort != null) {
+      steps.add(peerPort::closeConnections);
+    }
+    if (clientEndpoints != null) {
+      steps.add(clientEndpoints::close);
+    } else if (pages != null) {
+      steps.add(pages::stop);
+    }
+    if (monitoring != null) {
+      steps.add(monitoring::close);
+    }
+    if (tracing != null) {
+      steps.add(tracing::close);
+    }
+    if (audit != null) {
+      steps.add(audit::close);
+    }
+    steps.add(environment::close);
+    steps.add(platform.store()::close);
+    if (lock != null) {
+      steps.add(this::unlockDirectories);
+    }
+    closeAll(steps);
+  }
+
+  /** Runs all steps, then throws the first exception. */
+  private static void closeAll(List<Runnable> steps) {
+    RuntimeException failure = null;
+    for (Runnable step : steps) {
+      try {
+        step.run();
+      } catch (RuntimeException e) {
+        if (failure == null) {
+          failure = e;
+        } else {
+          failure.addSuppressed(e);
+        }
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.BalsaServer;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.logging.ServerLogging;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Shuts the process down after SIGTERM or SIGINT: closes the server and flushes the log. A second
+ * signal ends the process at once, and so does a close that hangs.
+ */
+public final class Shutdown {
+
+  /** How long a server may take to close before the process ends without it. */
+  private static final long PATIENCE_MILLIS = 10_000;
+
+  private static final int EXIT_HUNG = 1;
+  private static final int EXIT_SECOND_SIGNAL = 130;
+
+  private static final Log LOG = Log.of(Shutdown.class);
+
+  private final BalsaServer server;
+  private final ServerLogging logging;
+  private final ServiceManager manager;
+  private final Thread hook = new Thread(this::run, "balsa-shutdown");
+  private volatile boolean requested;
+
+  private Shutdown(BalsaServer server, ServerLogging logging, ServiceManager manager) {
+    this.server = server;
+    this.logging = logging;
+    this.manager = manager;
+  }
+
+  /** Installs a shutdown hook that notifies the service manager and closes the server. */
+  public static Shutdown install(
+      BalsaServer server, ServerLogging logging, ServiceManager manager) {
+    Shutdown shutdown = new Shutdown(server, logging, manager);
+    try {
+      Runtime.getRuntime().addShutdownHook(shutdown.hook);
+    } catch (IllegalStateException ending) {
+      // A signal came before the hook was installed. Acknowledged writes are on disk.
+      LOG.info("the process was told to end while the server started", "reason", ending);
+    }
+    return shutdown;
+  }
+
+  /** Whether the process was asked to end. */
+  public boolean isRequested() {
+    return requested;
+  }
+
+  /**
+   * Blocks until the process ends, and never returns. The thread that started the shutdown also
+   * sets the exit code; a second {@code System.exit} would end the process with its own code once
+   * the hooks have run.
+   */
+  public void awaitEnd() {
+    new CompletableFuture<Void>().join();
+  }
+
+  private void run() {
+    requested = true;
+    killOnNextSignal();
+    LOG.info("closing the server");
+    manager.report(ServiceManager.STOPPING);
+    Thread closer = new Thread(server::close, "balsa-close");
+    closer.setDaemon(true);
+    closer.start();
+    try {
+      closer.join(PATIENCE_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (closer.isAlive()) {
+      logging.fatal("the server did not close in time", "milliseconds", PATIENCE_MILLIS);
+      Runtime.getRuntime().halt(EXIT_HUNG);
+    }
+    LOG.info("closed the server");
+    logging.close();
+  }
+
+  /**
+   * Ends the process at the next signal, which the JVM would ignore while its shutdown hooks run.
+   * The class that handles signals is in every JDK, but compilers give a warning that cannot be
+   * suppressed, hence the reflection.
+   */
+  private static void killOnNextSignal() {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      InvocationHandler halt =
+          (proxy, method, args) -> {
+            Runtime.getRuntime().halt(EXIT_SECOND_SIGNAL);
+            return null;
+          };
+      Object killer =
+          Proxy.newProxyInstance(handler.getClassLoader(), new Class<?>[] {handler}, halt);
+      for (String name : new String[] {"TERM", "INT"}) {
+        signal
+            .getMethod("handle", signal, handler)
+            .invoke(null, signal.getConstructor(String.class).newInstance(name), killer);
+      }
+    } catch (ReflectiveOperationException | IllegalArgumentException e) {
+      LOG.debug("a second signal will not be noticed", "error", e);
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.maintenance.StartupHashCheck;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Waits until a member has published its name and client URLs to the cluster, and logs every few
+ * seconds what it is waiting for: without this, a member that starts without a majority would be
+ * silent.
+ */
+final class StartupMonitor {
+
+  private static final Log LOG = Log.of(StartupMonitor.class);
+  private static final long SAY_EVERY_SECONDS = 5;
+
+  private final Member member;
+  private final AddressCheck addresses;
+  private final CompletableFuture<?> givenUp;
+
+  /**
+   * @param givenUp completes when the start is cancelled
+   */
+  StartupMonitor(Member member, AddressCheck addresses, CompletableFuture<?> givenUp) {
+    this.addresses = addresses;
+    this.member = member;
+    this.givenUp = givenUp;
+  }
+
+  /**
+   * Returns when the member may serve clients.
+   *
+   * @throws StartException if it never will
+   * @throws MemberRemovedException if the others report that this member was removed
+   */
+  void untilReady() throws IOException {
+    boolean addressesChecked = false;
+    try {
+      while (!isOver()) {
+        if (!addressesChecked && !member.replica().status().hasLeader()) {
+          addresses.withoutLeader();
+          addressesChecked = true;
+        }
+        LOG.warn(
+            reason(
+                member.replica().status(),
+                member.unreachable(),
+                member::refusalBy,
+                member.unableToConnect(),
+                advertised()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("interrupted while starting", e);
+    } catch (ExecutionException e) {
+      throw new StartException("cannot start: " + e.getCause().getMessage(), e.getCause());
+    }
+    if (member.failure().isDone()) {
+      Throwable cause = member.failure().join();
+      if (cause instanceof MemberRemovedException removed) {
+        throw removed;
+      }
+      throw new StartException("cannot start: " + cause.getMessage(), cause);
+    }
+    if (!member.ready().isDone()) {
+      throw new StartException("given up while starting");
+    }
+    addresses.whenReady();
+  }
+
+  /**
+   * Returns when this member's data match those of every member that can be reached.
+   *
+   * @throws StartException if another member's data differ, or this member's data cannot be read
+   */
+  void untilCompared() throws IOException {
+    LOG.info("starting initial corruption check");
+    String self = Long.toHexString(member.replica().memberId());
+    List<Long> different;
+    try {
+      CompletableFuture<List<Long>> compared =
+          StartupHashCheck.of(member.replica(), member.peers());
+      CompletableFuture.anyOf(compared, givenUp).get();
+      if (!compared.isDone()) {
+        throw new StartException("given up while starting");
+      }
+      different = compared.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("interrupted while starting", e);
+    } catch (ExecutionException e) {
+      throw new StartException(
+          self + " could not hash its data: " + e.getCause().getMessage(), e.getCause());
+    }
+    if (!different.isEmpty()) {
+      throw new StartException(
+          self
+              + " found data inconsistency with peers "
+              + different.stream().map(Long::toHexString).collect(Collectors.joining(", ")));
+    }
+    LOG.info("initial corruption checking passed; no corruption");
+  }
+
+  private boolean isOver() throws InterruptedException, ExecutionException {
+    try {
+      CompletableFuture.anyOf(member.ready(), member.failure(), givenUp)
+          .get(SAY_EVERY_SECONDS, TimeUnit.SECONDS);
+      return true;
+    } catch (TimeoutException waiting) {
+      return false;
+    }
+  }
+
+  /** Returns the peer URLs under which the others try to reach this member. */
+  private String advertised() {
+    return member.replica().members().stream()
+        .filter(each -> each.id() == member.replica().memberId())
+        .flatMap(each -> each.peerUrls().stream())
+        .collect(Collectors.joining(" "));
+  }
+
+  /**
+   * Returns the reason why a member is not ready, as far as it can tell.
+   *
+   * @param missing members that it cannot reach, or that reject it
+   * @param unheard members that it reaches but that cannot reach it
+   * @param advertised the URLs under which the others try to reach it
+   */
+  static String reason(
+      ReplicaStatus status,
+      List<MemberInfo> missing,
+      Function<MemberInfo, String> refusal,
+      List<MemberInfo> unheard,
+      String advertised) {
+    String unreachable =
+        missing.stream()
+            .filter(each -> refusal.apply(each).isEmpty())
+            .map(StartupMonitor::named)
+            .collect(Collectors.joining(", "));
+    String refusing =
+        missing.stream()
+            .filter(each -> !refusal.apply(each).isEmpty())
+            .map(each -> "refused by " + named(each) + ": " + refusal.apply(each))
+            .collect(Collectors.joining("; "));
+    String oneWay =
+        unheard.isEmpty()
+            ? ""
+            : unheard.stream().map(StartupMonitor::name).collect(Collectors.joining(", "))
+                + " cannot reach this member at its advertised peer URL "
+                + advertised;
+    String others =
+        missing.isEmpty() && unheard.isEmpty()
+            ? "all members can be reached"
+            : Stream.of(
+                    unreachable.isEmpty() ? "" : "cannot reach " + unreachable, refusing, oneWay)
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining("; "));
+    if (status.hasLeader()) {
+      return "clients are not served yet: catching up with the leader; " + others;
+    }
+    // The others may well have a leader that cannot reach this member.
+    return "clients are not served yet: this member has not heard from a leader; " + others;
+  }
+
+  private static String named(MemberInfo member) {
+    return name(member) + " at " + String.join(" ", member.peerUrls());
+  }
+
+  private static String name(MemberInfo member) {
+    return member.name().isEmpty() ? Long.toHexString(member.id()) : member.name();
+  }
+}

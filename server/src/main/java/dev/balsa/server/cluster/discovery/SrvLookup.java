@@ -1,0 +1,146 @@
+package dev.balsa.server.cluster.discovery;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Hashtable;
+import java.util.List;
+import javax.naming.Context;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingEnumeration;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.InitialDirContext;
+
+/** Queries DNS for SRV records. Blocks. */
+final class SrvLookup {
+
+  private static final String RECORD = "SRV";
+
+  /** Timeout of the first query; it doubles with each retry, to 15 seconds in total. */
+  private static final String PATIENCE_MILLIS = "1000";
+
+  private static final String RETRIES = "4";
+
+  private final String provider;
+
+  /**
+   * @param server host and port of the name server; empty for the machine's own configuration
+   */
+  SrvLookup(String server) {
+    this.provider = server.isEmpty() ? "dns:" : "dns://" + server;
+  }
+
+  /**
+   * Returns the records of a name, sorted; never empty.
+   *
+   * @throws DiscoveryException if there are none, or no name server answers
+   */
+  List<SrvRecord> find(String name) throws DiscoveryException {
+    for (String whole : SearchList.ofTheMachine().names(name)) {
+      List<SrvRecord> records = ask(whole);
+      if (!records.isEmpty()) {
+        return records;
+      }
+    }
+    throw new DiscoveryException("lookup " + name + ": no such host");
+  }
+
+  /** Returns the records of a fully qualified name; empty if there are none. */
+  @SuppressWarnings("BanJNDI") // the DNS provider only reads text records and creates no objects
+  private List<SrvRecord> ask(String name) throws DiscoveryException {
+    try {
+      DirContext dns = new InitialDirContext(environment());
+      try {
+        Attribute found = dns.getAttributes(name, new String[] {RECORD}).get(RECORD);
+        return found == null ? List.of() : read(found);
+      } finally {
+        dns.close();
+      }
+    } catch (NameNotFoundException e) {
+      return List.of();
+    } catch (NamingException | IllegalArgumentException e) {
+      throw new DiscoveryException("lookup " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static List<SrvRecord> read(Attribute found) throws NamingException {
+    List<SrvRecord> records = new ArrayList<>();
+    NamingEnumeration<?> all = found.getAll();
+    while (all.hasMore()) {
+      records.add(SrvRecord.parse(String.valueOf(all.next())));
+    }
+    records.sort(SrvRecord.ORDER);
+    return records;
+  }
+
+  @SuppressWarnings("JdkObsolete") // required by the JNDI interface
+  private Hashtable<String, String> environment() {
+    Hashtable<String, String> environment = new Hashtable<>();
+    environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
+    environment.put(Context.PROVIDER_URL, provider);
+    environment.put("com.sun.jndi.dns.timeout.initial", PATIENCE_MILLIS);
+    environment.put("com.sun.jndi.dns.timeout.retries", RETRIES);
+    return environment;
+  }
+
+  /**
+   * The search list and options in {@code /etc/resolv.conf}, which complete short names. Java's DNS
+   * provider does not support them.
+   *
+   * @param domains the domains to append to a name, in this order
+   * @param dots names with at least this many dots are first tried as they are, others last
+   */
+  record SearchList(List<String> domains, int dots) {
+
+    private static final String DOTS = "ndots:";
+    private static final int MAX_DOTS = 15;
+
+    /** Returns the search list of this machine; without such a file, names are used as they are. */
+    static SearchList ofTheMachine() {
+      try {
+        return parse(Files.readAllLines(Path.of("/etc/resolv.conf")));
+      } catch (IOException e) {
+        return new SearchList(List.of(), 1);
+      }
+    }
+
+    /** If a keyword occurs several times, the last line counts. */
+    static SearchList parse(List<String> lines) {
+      List<String> domains = List.of();
+      int dots = 1;
+      for (String line : lines) {
+        List<String> words = List.of(line.strip().split("\\s+", -1));
+        List<String> values = words.subList(1, words.size());
+        switch (words.get(0)) {
+          case "search", "domain" -> domains = List.copyOf(values);
+          case "options" -> {
+            for (String option : values) {
+              if (option.matches(DOTS + "\\d{1,4}")) {
+                dots = Math.min(MAX_DOTS, Integer.parseInt(option.substring(DOTS.length())));
+              }
+            }
+          }
+          default -> {} // name servers, comments
+        }
+      }
+      return new SearchList(domains, dots);
+    }
+
+    /** Returns the fully qualified names to try for a name, in order. */
+    List<String> names(String name) {
+      if (name.endsWith(".")) {
+        return List.of(name);
+      }
+      List<String> names = new ArrayList<>();
+      for (String domain : domains) {
+        names.add(domain.equals(".") ? name : name + "." + domain);
+      }
+      boolean first = name.chars().filter(c -> c == '.').count() >= dots;
+      names.add(first ? 0 : names.size(), name);
+      return names;
+    }
+  }
+}

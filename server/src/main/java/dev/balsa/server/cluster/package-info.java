@@ -1,0 +1,2 @@
+/** The other members: {@code discovery} finds them, and {@code peer} exchanges messages with them. */
+package dev.balsa.server.cluster;

@@ -1,0 +1,89 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.api.MemberListRequest;
+import dev.balsa.api.MemberListResponse;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.tls.HandshakeErrors;
+import dev.balsa.server.state.apply.MemberInfo;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Fetches the member list from a peer URL, for a member that does not know its cluster yet. */
+public final class ClusterLookup {
+
+  private static final Log LOG = Log.of(ClusterLookup.class);
+
+  /** A host that takes longer to accept a connection counts as unreachable. */
+  private static final int CONNECT_MILLIS_MAX = 1_000;
+
+  /**
+   * The answer of a member.
+   *
+   * @param members the member list as far as the answering member has applied the log
+   */
+  public record Found(long clusterId, List<MemberInfo> members) {
+    public Found {
+      members = List.copyOf(members);
+    }
+  }
+
+  private ClusterLookup() {}
+
+  /**
+   * Asks one URL in Balsa's protocol.
+   *
+   * @param transport provides the threads
+   * @return completes with null if there is no answer; cancelling it closes the connection
+   */
+  public static CompletableFuture<Found> ask(PeerTransport transport, URI url, long timeoutMillis) {
+    CompletableFuture<Found> found = new CompletableFuture<>();
+    ask(transport.loops(), url, timeoutMillis, true, found);
+    return found;
+  }
+
+  private static void ask(
+      PeerEventLoops loops,
+      URI url,
+      long timeoutMillis,
+      boolean mayRetry,
+      CompletableFuture<Found> found) {
+    int connectMillis = (int) Math.min(timeoutMillis, CONNECT_MILLIS_MAX);
+    ManagedChannel channel = loops.open(url, loops.messages(), connectMillis);
+    CompletableFuture<Found> unused = found.whenComplete((any, error) -> channel.shutdownNow());
+    ClientCalls.asyncUnaryCall(
+        channel.newCall(
+            PeerMethods.MEMBERS,
+            CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)),
+        MemberListRequest.getDefaultInstance(),
+        new StreamObserver<>() {
+          @Override
+          public void onNext(MemberListResponse answer) {
+            List<MemberInfo> members = MemberInfo.fromWire(answer.getMembersList());
+            found.complete(
+                members.isEmpty() ? null : new Found(answer.getHeader().getClusterId(), members));
+          }
+
+          @Override
+          public void onError(Throwable error) {
+            LOG.debug("no member list", "url", url, "status", Status.fromThrowable(error));
+            if (mayRetry && !found.isDone() && HandshakeErrors.isTlsFailure(error)) {
+              loops.messages().execute(() -> ask(loops, url, timeoutMillis, false, found));
+            } else {
+              found.complete(null);
+            }
+          }
+
+          @Override
+          public void onCompleted() {
+            found.complete(null);
+          }
+        });
+  }
+}

@@ -1,0 +1,243 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.raft.Message;
+import dev.balsa.server.cluster.peer.PeerMethods.Pong;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.NetworkMetrics;
+import dev.balsa.server.storage.store.StoreLocation;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.zip.CRC32C;
+
+/**
+ * Receives a snapshot of another member's store. The next part is requested only when the disk has
+ * taken an earlier one, so that at most {@link #MAX_PARTS} are in memory.
+ */
+final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPart> {
+
+  /** Parts that may be in memory at once. */
+  static final int MAX_PARTS = 4;
+
+  /** Interval of keep-alives to the sender while this side processes what it has received. */
+  private static final long SIGN_OF_LIFE_NANOS = 1_000_000_000L;
+
+  private static final Log LOG = Log.of(IncomingSnapshot.class);
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  private final ServerCall<PeerMethods.SnapshotPart, Pong> call;
+  private final PeerHost host;
+  private final NetworkMetrics metrics;
+  private final Environment environment;
+  private final SerialBackgroundWork background;
+  private final Runnable whenOver;
+  private final String from;
+  private final long startNanos;
+
+  /** At most {@link #MAX_PARTS}, because no more are requested. */
+  private final ConcurrentLinkedQueue<PeerMethods.SnapshotPart> parts =
+      new ConcurrentLinkedQueue<>();
+
+  // ---- Background thread only.
+
+  private final CRC32C whole = new CRC32C();
+  private StoreLocation.Incoming receiver;
+  private long index;
+  private long sizeBytes;
+  private long received;
+  private boolean over;
+
+  /** Why the transfer failed, for other threads; null while it is running. */
+  private volatile String broken;
+
+  private volatile long movedNanos;
+  private volatile boolean finishing;
+  private long lastSignNanos;
+
+  /** Guarded by the call: whether it is closed. */
+  private boolean callClosed;
+
+  IncomingSnapshot(
+      ServerCall<PeerMethods.SnapshotPart, Pong> call,
+      PeerHandshake caller,
+      PeerHost host,
+      NetworkMetrics metrics,
+      Environment environment,
+      Runnable whenOver) {
+    this.call = call;
+    this.from = Long.toHexString(caller.from());
+    this.host = host;
+    this.metrics = metrics;
+    this.environment = environment;
+    this.whenOver = whenOver;
+    this.background = new SerialBackgroundWork(environment, this::work, this::failed);
+    this.startNanos = environment.clock().nanoTime();
+    this.movedNanos = startNanos;
+    this.lastSignNanos = startNanos;
+  }
+
+  void start() {
+    metrics.snapshotReceiveInflights.labels(from).inc();
+    synchronized (call) {
+      call.sendHeaders(new Metadata());
+    }
+    call.request(MAX_PARTS);
+  }
+
+  /** Called by the node agent on each tick. */
+  void tick(long nowNanos) {
+    if (finishing) {
+      if (nowNanos - lastSignNanos > SIGN_OF_LIFE_NANOS) {
+        lastSignNanos = nowNanos;
+        signOfLife();
+      }
+    } else if (nowNanos - movedNanos > OutgoingSnapshot.PATIENCE_NANOS) {
+      abort("nothing came for " + OutgoingSnapshot.PATIENCE_NANOS / 1_000_000_000L + " s");
+    }
+    wake(); // in case the executor was full before
+  }
+
+  private void signOfLife() {
+    synchronized (call) {
+      if (!callClosed && call.isReady()) {
+        call.sendMessage(Pong.PONG);
+      }
+    }
+  }
+
+  /** Ends the transfer after an unexpected exception; the next one starts from the beginning. */
+  private void failed(RuntimeException cause) {
+    LOG.error("receiving a snapshot of the store failed", cause, "from", from);
+    if (broken == null) {
+      broken = "receiving failed: " + cause;
+      wake();
+    }
+  }
+
+  /** Aborts the transfer. */
+  void abort(String reason) {
+    if (broken == null) {
+      broken = reason;
+    }
+    wake();
+  }
+
+  private void wake() {
+    boolean unused = background.wake(); // the next tick tries again
+  }
+
+  @Override
+  public void onMessage(PeerMethods.SnapshotPart part) {
+    movedNanos = environment.clock().nanoTime();
+    parts.add(part);
+    wake();
+  }
+
+  @Override
+  public void onCancel() {
+    abort("the connection broke");
+  }
+
+  private void work() {
+    try {
+      for (PeerMethods.SnapshotPart part = parts.poll();
+          part != null && !over && broken == null;
+          part = parts.poll()) {
+        take(part);
+        call.request(1);
+      }
+      if (broken != null && !over) {
+        fail(broken);
+      }
+    } catch (IOException e) {
+      fail(e.getMessage());
+    } catch (RuntimeException | Error e) {
+      LOG.error("a snapshot of another member's store cannot be taken", e, "from", from);
+      fail(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void take(PeerMethods.SnapshotPart part) throws IOException {
+    if (part.message() != null) {
+      begin(part.message(), part.sizeBytes());
+    } else if (receiver == null) {
+      throw new IOException("a snapshot without a beginning");
+    } else if (part.last()) {
+      finish(part.checksum());
+    } else {
+      if (PeerMethods.SnapshotPart.checksumOf(part.data()) != part.checksum()) {
+        throw new IOException(
+            "a part of a snapshot was damaged on its way, behind byte " + received);
+      }
+      whole.update(part.data());
+      received += part.data().length;
+      receiver.write(part.data());
+    }
+  }
+
+  private void begin(Message message, long size) throws IOException {
+    // The message is always the leader's, but another member may send the snapshot for it.
+    if (receiver != null || message.snapshot() == null) {
+      throw new IOException("not the beginning of a snapshot: " + message);
+    }
+    receiver = host.receiveSnapshot(message, size);
+    index = message.snapshot().index();
+    sizeBytes = size;
+    LOG.info("receiving a snapshot of the store", "from", from, "index", index, "bytes", size);
+  }
+
+  private void finish(int checksum) throws IOException {
+    if (received != sizeBytes || (int) whole.getValue() != checksum) {
+      throw new IOException(
+          "a snapshot of " + sizeBytes + " bytes is not whole: " + received + " bytes came");
+    }
+    finishing = true;
+    receiver.finish();
+    over = true;
+    long nanos = environment.clock().nanoTime() - startNanos;
+    metrics.snapshotReceiveSuccess.labels(from).inc();
+    metrics.snapshotReceiveSeconds.labels(from).observe(nanos / 1e9);
+    LOG.info(
+        "received a snapshot of the store",
+        "from",
+        from,
+        "index",
+        index,
+        "bytes",
+        received,
+        "millis",
+        nanos / NANOS_PER_MILLI);
+    end(Status.OK);
+  }
+
+  private void fail(String reason) {
+    over = true;
+    if (receiver != null) {
+      receiver.abort(reason);
+    }
+    metrics.snapshotReceiveFailures.labels(from).inc();
+    LOG.warn(
+        "a snapshot of the store was not received: " + reason,
+        "from",
+        from,
+        "index",
+        index,
+        "bytes",
+        received);
+    end(Status.ABORTED.withDescription(reason));
+  }
+
+  private void end(Status status) {
+    parts.clear();
+    metrics.snapshotReceiveInflights.labels(from).dec();
+    synchronized (call) {
+      callClosed = true;
+      call.close(status, new Metadata());
+    }
+    whenOver.run();
+  }
+}

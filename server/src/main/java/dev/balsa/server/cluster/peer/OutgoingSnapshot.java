@@ -1,0 +1,215 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.raft.Message;
+import dev.balsa.server.cluster.peer.PeerMethods.Pong;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.NetworkMetrics;
+import dev.balsa.server.storage.store.StoreLocation;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/**
+ * Sends a snapshot of this member's store to another member over a dedicated connection. Parts are
+ * read and sent in the background, as fast as the receiver takes them.
+ */
+final class OutgoingSnapshot {
+
+  /** The transfer is aborted after this time without progress or a keep-alive from the receiver. */
+  static final long PATIENCE_NANOS = 30_000_000_000L;
+
+  private static final Log LOG = Log.of(OutgoingSnapshot.class);
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  private final Message message;
+  private final StoreLocation.Outgoing snapshot;
+  private final PeerHost host;
+  private final NetworkMetrics metrics;
+  private final Environment environment;
+  private final ManagedChannel channel;
+  private final ClientCall<PeerMethods.SnapshotPart, Pong> call;
+  private final SerialBackgroundWork background;
+  private final Consumer<OutgoingSnapshot> whenOver;
+  private final String to;
+  private final long startNanos;
+
+  // ---- Background thread only.
+
+  private final CRC32C whole = new CRC32C();
+  private boolean begun;
+  private boolean sent;
+  private boolean over;
+
+  /** Whether the call has started. Nothing may be sent before that, even if the work is woken. */
+  private volatile boolean started;
+
+  /** When the receiver last took data or sent a keep-alive. */
+  private volatile long movedNanos;
+
+  /** The final status of the call; null while it is running. */
+  private volatile Status end;
+
+  /**
+   * @param channel dedicated to this transfer; closed at the end
+   * @param whenOver run once, at the very end
+   */
+  OutgoingSnapshot(
+      Message message,
+      StoreLocation.Outgoing snapshot,
+      PeerHost host,
+      NetworkMetrics metrics,
+      Environment environment,
+      ManagedChannel channel,
+      Consumer<OutgoingSnapshot> whenOver) {
+    this.message = message;
+    this.snapshot = snapshot;
+    this.host = host;
+    this.metrics = metrics;
+    this.environment = environment;
+    this.channel = channel;
+    this.whenOver = whenOver;
+    this.to = Long.toHexString(message.to());
+    this.call = channel.newCall(PeerMethods.SNAPSHOT, CallOptions.DEFAULT);
+    this.background = new SerialBackgroundWork(environment, this::work, this::failed);
+    this.startNanos = environment.clock().nanoTime();
+    this.movedNanos = startNanos;
+  }
+
+  void start(PeerHandshake greeting) {
+    LOG.info(
+        "sending a snapshot of the store to a member that lags",
+        "to",
+        to,
+        "index",
+        snapshot.mark().index(),
+        "bytes",
+        snapshot.sizeBytes());
+    metrics.snapshotSendInflights.labels(to).inc();
+    call.start(new Events(), greeting.toMetadata());
+    call.request(Integer.MAX_VALUE);
+    started = true;
+    wake();
+  }
+
+  /** Called on each tick. */
+  void tick(long nowNanos) {
+    if (end == null && nowNanos - movedNanos > PATIENCE_NANOS) {
+      cancel("nothing moved for " + PATIENCE_NANOS / 1_000_000_000L + " s");
+    }
+    wake(); // in case the executor was full before
+  }
+
+  /** Ends the transfer after an unexpected exception; the next one starts from the beginning. */
+  private void failed(RuntimeException cause) {
+    LOG.error("sending a snapshot of the store failed", cause, "to", to);
+    cancel("sending failed: " + cause);
+  }
+
+  void cancel(String reason) {
+    call.cancel(reason, null);
+  }
+
+  private void wake() {
+    if (!background.wake() && end != null) {
+      host.snapshotEnded(message.to(), false); // shutting down; files are deleted later
+    }
+  }
+
+  private void work() {
+    if (over) {
+      return;
+    }
+    if (started && end == null && !sent) {
+      try {
+        sendParts();
+      } catch (IOException | RuntimeException | Error e) {
+        LOG.warn("cannot read the snapshot of the store that is being sent", e, "to", to);
+        cancel("the snapshot cannot be read");
+      }
+    }
+    if (end != null) {
+      over = true;
+      finish(end);
+    }
+  }
+
+  private void sendParts() throws IOException {
+    if (!begun) {
+      begun = true;
+      call.sendMessage(PeerMethods.SnapshotPart.first(message, snapshot.sizeBytes()));
+    }
+    while (end == null && !sent && call.isReady()) {
+      byte[] data = snapshot.next(PeerMethods.SnapshotPart.MAX_DATA_BYTES);
+      if (data == null) {
+        sent = true;
+        call.sendMessage(PeerMethods.SnapshotPart.last(whole));
+        call.halfClose();
+      } else {
+        whole.update(data);
+        call.sendMessage(PeerMethods.SnapshotPart.of(data));
+      }
+      movedNanos = environment.clock().nanoTime();
+    }
+  }
+
+  private void finish(Status status) {
+    long nanos = environment.clock().nanoTime() - startNanos;
+    snapshot.close();
+    channel.shutdownNow();
+    metrics.snapshotSendInflights.labels(to).dec();
+    if (status.isOk()) {
+      metrics.snapshotSendSuccess.labels(to).inc();
+      metrics.snapshotSendSeconds.labels(to).observe(nanos / (double) TimeUnit.SECONDS.toNanos(1));
+      LOG.info(
+          "sent a snapshot of the store",
+          "to",
+          to,
+          "index",
+          snapshot.mark().index(),
+          "bytes",
+          snapshot.sizeBytes(),
+          "millis",
+          nanos / NANOS_PER_MILLI);
+    } else {
+      metrics.snapshotSendFailures.labels(to).inc();
+      LOG.warn(
+          "a snapshot of the store did not get there: " + status.getDescription(),
+          "to",
+          to,
+          "index",
+          snapshot.mark().index(),
+          "millis",
+          nanos / NANOS_PER_MILLI);
+    }
+    host.snapshotEnded(message.to(), status.isOk());
+    whenOver.accept(this);
+  }
+
+  private final class Events extends ClientCall.Listener<Pong> {
+
+    @Override
+    public void onReady() {
+      movedNanos = environment.clock().nanoTime();
+      wake();
+    }
+
+    @Override
+    public void onMessage(Pong atWork) {
+      movedNanos = environment.clock().nanoTime();
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      end = status;
+      wake();
+    }
+  }
+}

@@ -1,0 +1,302 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.client.dns.FreshDns;
+import dev.balsa.client.dns.HostPort;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.platform.env.ChannelTypes;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.NettyEventLoops;
+import dev.balsa.server.platform.env.SocketFiles;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.local.LocalChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The event loops that serve the connections between members, in both directions.
+ *
+ * <p>One thread serves all message streams and also runs consensus (see {@link LoopAgent}), so that
+ * no other thread has to be woken between an incoming message and its answer. Code on this thread
+ * must not block. Outgoing store snapshots, whose parts are large, have a thread of their own.
+ */
+public final class PeerEventLoops implements AutoCloseable {
+
+  /**
+   * Interval of HTTP/2 keep-alive pings, for connections that the pings on the streams do not
+   * cover.
+   */
+  private static final long KEEP_ALIVE_SECONDS = 10;
+
+  private static final long KEEP_ALIVE_PATIENCE_SECONDS = 5;
+
+  /** Stands for any TCP address, as opposed to a Unix domain socket. */
+  private static final SocketAddress INTERNET = new InetSocketAddress(0);
+
+  /** The host name for a Unix domain socket whose URL names none. */
+  private static final String HERE = "localhost";
+
+  private final EventLoopGroup messages = group("balsa-peer");
+  private final EventLoopGroup copies = group("balsa-peer-copies");
+  private final EventLoopGroup inside = NettyEventLoops.inside("balsa-peer-reverse");
+
+  private final PeerTls tls;
+
+  /** Created for the first call to an https address. */
+  private SslContext outgoing;
+
+  /** Starts no thread yet. */
+  public PeerEventLoops(PeerTls tls) {
+    this.tls = tls;
+  }
+
+  /** The TLS context for calls to https addresses. */
+  synchronized SslContext outgoing() {
+    if (outgoing == null) {
+      try {
+        outgoing = tls.clientOrPlain().context();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return outgoing;
+  }
+
+  /** The TLS context for calls that use HTTP/1.1 only. */
+  public SslContext outgoingHttp1() {
+    try {
+      return tls.clientOrPlain().http1();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** An event loop group with one thread, which starts with its first task. */
+  private EventLoopGroup group(String name) {
+    return NettyEventLoops.group(1, name);
+  }
+
+  /** The thread for all message streams and all incoming calls. */
+  public EventLoopGroup messages() {
+    return messages;
+  }
+
+  /** The thread for large outgoing transfers that are not urgent. */
+  EventLoopGroup copies() {
+    return copies;
+  }
+
+  /** The thread for connections inside this JVM, which {@link ReverseConnections} need. */
+  EventLoopGroup inside() {
+    return inside;
+  }
+
+  /** Creates a channel to another member's peer URL; it connects on first use. */
+  ManagedChannel open(URI url, EventLoopGroup threads, int connectMillis) {
+    boolean file = SocketFiles.isSocketUrl(url);
+    SocketAddress place = file ? SocketFiles.of(url) : INTERNET;
+    NettyChannelBuilder builder = file ? toFile(url, place) : toHost(url);
+    builder
+        .eventLoopGroup(threads)
+        .channelType(ChannelTypes.calling(place))
+        .directExecutor()
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
+        .proxyDetector(address -> null)
+        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEP_ALIVE_PATIENCE_SECONDS, TimeUnit.SECONDS);
+    if (url.getScheme().equals("http") || url.getScheme().equals("unix")) {
+      return builder.usePlaintext().build();
+    }
+    if (!tls.serverName().isEmpty()) {
+      builder.overrideAuthority(tls.serverName());
+    }
+    return builder.sslContext(outgoing()).build();
+  }
+
+  /** Creates a channel to an address inside this JVM; it connects on first use. */
+  ManagedChannel openInside(SocketAddress place, int connectMillis) {
+    return NettyChannelBuilder.forAddress(place)
+        .overrideAuthority(HERE)
+        .withOption(ChannelOption.SO_KEEPALIVE, null)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
+        .eventLoopGroup(inside)
+        .channelType(LocalChannel.class)
+        .directExecutor()
+        .proxyDetector(address -> null)
+        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEP_ALIVE_PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .usePlaintext()
+        .build();
+  }
+
+  private static NettyChannelBuilder toHost(URI url) {
+    return FreshDns.in(NettyChannelBuilder.forTarget(HostPort.of(url).target()));
+  }
+
+  /** As in etcd, the server's certificate must match the host in the URL, if there is one. */
+  private static NettyChannelBuilder toFile(URI url, SocketAddress place) {
+    String host = HostPort.of(url).host();
+    return NettyChannelBuilder.forAddress(ChannelTypes.forChannel(place))
+        .overrideAuthority(host == null ? HERE : host)
+        .withOption(ChannelOption.SO_KEEPALIVE, null); // gRPC's default, which only TCP supports
+  }
+
+  /** Runs an agent on the message thread. */
+  public AgentHandle start(Agent agent, Clock clock) {
+    LoopAgent handle = new LoopAgent(agent, clock, messages.next());
+    handle.wake();
+    return handle;
+  }
+
+  @Override
+  public void close() {
+    Future<?> first = copies.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
+    Future<?> second = messages.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
+    Future<?> third = inside.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
+    first.awaitUninterruptibly(800);
+    second.awaitUninterruptibly(800);
+    third.awaitUninterruptibly(800);
+  }
+
+  /**
+   * Runs an agent on a transport's event loop, so that no thread switch is needed between receiving
+   * a message, handling it and sending the answer.
+   *
+   * <p>No matter how often the agent is woken while sockets are read, it runs once afterwards, for
+   * everything that was read; what it sends is flushed together after that.
+   */
+  static final class LoopAgent implements AgentHandle {
+
+    private final Agent agent;
+    private final Clock clock;
+    private final EventLoop loop;
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    /** Whether a run is already scheduled. */
+    private final AtomicBoolean due = new AtomicBoolean();
+
+    // The fields below are used on the event loop only.
+
+    private ScheduledFuture<?> alarm;
+    private long alarmNanos;
+    private boolean over;
+
+    LoopAgent(Agent agent, Clock clock, EventLoop loop) {
+      this.agent = agent;
+      this.clock = clock;
+      this.loop = loop;
+    }
+
+    @Override
+    public void wake() {
+      if (!due.get() && due.compareAndSet(false, true)) {
+        try {
+          loop.execute(this::turn);
+        } catch (RejectedExecutionException e) {
+          // The event loop has shut down, so there is nothing left to do; close() follows.
+          due.set(false);
+        }
+      }
+    }
+
+    private void turn() {
+      due.set(false);
+      if (over) {
+        return;
+      }
+      try {
+        if (agent.doWork(clock.nanoTime()) > 0) {
+          wake(); // runs after the transport has handled what this run sent
+        } else {
+          setAlarm();
+        }
+      } catch (Throwable e) { // an Error must stop the member as surely as an exception
+        agent.onFailure(e);
+        end();
+      }
+    }
+
+    /** Schedules a run at the agent's deadline. */
+    private void setAlarm() {
+      long deadline = agent.deadlineNanos();
+      if (alarm != null && !alarm.isDone() && alarmNanos == deadline) {
+        return;
+      }
+      if (alarm != null) {
+        alarm.cancel(false);
+        alarm = null;
+      }
+      if (deadline != Long.MAX_VALUE) {
+        alarmNanos = deadline;
+        long left = Math.max(0, deadline - clock.nanoTime());
+        alarm = loop.schedule(this::wake, left, TimeUnit.NANOSECONDS);
+      }
+    }
+
+    private void end() {
+      over = true;
+      if (alarm != null) {
+        alarm.cancel(false);
+      }
+      try {
+        agent.onClose();
+      } finally {
+        ended.countDown();
+      }
+    }
+
+    private void lastTurn() {
+      if (over) {
+        return;
+      }
+      try {
+        agent.doWork(clock.nanoTime());
+      } catch (Throwable e) {
+        agent.onFailure(e);
+      } finally {
+        end();
+      }
+    }
+
+    @Override
+    public void close() {
+      if (loop.inEventLoop()) {
+        lastTurn();
+        return;
+      }
+      try {
+        loop.execute(this::lastTurn);
+      } catch (RejectedExecutionException e) {
+        // The event loop has shut down, so no other thread calls the agent any more.
+        Future<?> unused = loop.terminationFuture().awaitUninterruptibly();
+        lastTurn();
+        return;
+      }
+      boolean interrupted = false;
+      while (ended.getCount() > 0) {
+        try {
+          ended.await();
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

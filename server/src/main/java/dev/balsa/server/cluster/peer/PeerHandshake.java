@@ -1,0 +1,240 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.server.member.HistoryId;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The headers with which a member identifies itself in every call to another member.
+ *
+ * @param protocol the version of the peer protocol
+ * @param clusterId the caller's cluster
+ * @param from the caller's member id
+ * @param to the id of the member that the call is meant for
+ * @param urls the caller's peer URLs, for members whose log does not contain it yet; empty if
+ *     unknown
+ * @param process distinguishes processes that run with copies of the same data; empty in older
+ *     releases
+ * @param history the value of the caller's {@link HistoryId}
+ */
+record PeerHandshake(
+    String protocol,
+    long clusterId,
+    long from,
+    long to,
+    List<String> urls,
+    String process,
+    long history) {
+
+  /** The protocol version of this release. */
+  static final String PROTOCOL = "1";
+
+  private static final Metadata.Key<String> PROTOCOL_KEY = key("balsa-protocol");
+  private static final Metadata.Key<String> CLUSTER_KEY = key("balsa-cluster");
+  private static final Metadata.Key<String> FROM_KEY = key("balsa-from");
+  private static final Metadata.Key<String> TO_KEY = key("balsa-to");
+  private static final Metadata.Key<String> URLS_KEY = key("balsa-urls");
+
+  /** Trailer of a rejection: the caller was removed from the cluster. */
+  static final Metadata.Key<String> REMOVED_KEY = key("balsa-removed");
+
+  private static final Metadata.Key<String> PROCESS_KEY = key("balsa-process");
+  private static final Metadata.Key<String> HISTORY_KEY = key("balsa-history");
+
+  PeerHandshake(String protocol, long clusterId, long from, long to, List<String> urls) {
+    this(protocol, clusterId, from, to, urls, "", HistoryId.UNKNOWN);
+  }
+
+  /** Returns a copy with the id of the calling process. */
+  PeerHandshake by(String sender) {
+    return new PeerHandshake(protocol, clusterId, from, to, urls, sender, history);
+  }
+
+  /** The headers for calls to the given member. */
+  static PeerHandshake from(PeerHost host, long to) {
+    List<String> urls = List.of();
+    for (MemberInfo member : host.cluster().members()) {
+      urls = member.id() == host.memberId() ? member.peerUrls() : urls;
+    }
+    return new PeerHandshake(
+        PROTOCOL, host.clusterId(), host.memberId(), to, urls, "", host.historyId());
+  }
+
+  private static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  Metadata toMetadata() {
+    Metadata metadata = new Metadata();
+    metadata.put(PROTOCOL_KEY, protocol);
+    metadata.put(CLUSTER_KEY, Long.toHexString(clusterId));
+    metadata.put(FROM_KEY, Long.toHexString(from));
+    metadata.put(TO_KEY, Long.toHexString(to));
+    metadata.put(HISTORY_KEY, Long.toHexString(history));
+    if (!urls.isEmpty()) {
+      metadata.put(URLS_KEY, String.join(",", urls));
+    }
+    if (!process.isEmpty()) {
+      metadata.put(PROCESS_KEY, process);
+    }
+    return metadata;
+  }
+
+  /** Parses the headers of a call; null if they are missing or malformed. */
+  static PeerHandshake of(Metadata metadata) {
+    String protocol = metadata.get(PROTOCOL_KEY);
+    String cluster = metadata.get(CLUSTER_KEY);
+    String from = metadata.get(FROM_KEY);
+    String to = metadata.get(TO_KEY);
+    if (protocol == null || cluster == null || from == null || to == null) {
+      return null;
+    }
+    String urls = metadata.get(URLS_KEY);
+    String process = metadata.get(PROCESS_KEY);
+    String history = metadata.get(HISTORY_KEY);
+    try {
+      return new PeerHandshake(
+          protocol,
+          id(cluster),
+          id(from),
+          id(to),
+          urls == null ? List.of() : List.of(urls.split(",")),
+          process == null ? "" : process,
+          history == null ? HistoryId.UNKNOWN : id(history));
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
+  private static long id(String hex) {
+    return Long.parseUnsignedLong(hex, 16);
+  }
+
+  /** Why the host must reject this caller; null if it must not. */
+  String rejectionReason(PeerHost host) {
+    if (!protocol.equals(PROTOCOL)) {
+      return "it speaks version " + protocol + " of the peer protocol, not " + PROTOCOL;
+    }
+    if (clusterId != host.clusterId()) {
+      return "it belongs to cluster " + Long.toHexString(clusterId);
+    }
+    if (to != host.memberId()) {
+      return "it expected member " + Long.toHexString(to) + " at this address";
+    }
+    return isRemoved(host) ? "it was removed from the cluster" : null;
+  }
+
+  /** Whether the caller's data come from another founding of the host's cluster. */
+  boolean hasOtherHistory(PeerHost host) {
+    return HistoryId.differ(history, host.historyId());
+  }
+
+  /**
+   * Whether the caller was removed from the host's cluster. A removal in another history does not
+   * count: the caller would advise its operator to delete what may be the last copy of the data.
+   */
+  boolean isRemoved(PeerHost host) {
+    return clusterId == host.clusterId()
+        && !hasOtherHistory(host)
+        && host.cluster().removed().contains(from);
+  }
+
+  /** The trailers that tell a caller that it was removed. */
+  static Metadata removedTrailers() {
+    Metadata metadata = new Metadata();
+    metadata.put(REMOVED_KEY, "true");
+    return metadata;
+  }
+
+  /** Whether the trailers of a rejection say that the caller was removed. */
+  static boolean saysRemoved(Metadata trailers) {
+    return trailers != null && "true".equals(trailers.get(REMOVED_KEY));
+  }
+
+  /** Accepts calls from members of the cluster only, and logs each rejected caller once. */
+  static final class PeerAuthInterceptor implements ServerInterceptor {
+
+    /** The caller's handshake, for the call handlers. */
+    static final Context.Key<PeerHandshake> CALLER = Context.key("balsa-caller");
+
+    /** Maximum number of rejected callers to remember; further ones are not logged. */
+    private static final int MAX_REMEMBERED = 256;
+
+    private static final Log LOG = Log.of(PeerAuthInterceptor.class);
+
+    private final PeerTransport transport;
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
+
+    PeerAuthInterceptor(PeerTransport transport) {
+      this.transport = transport;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+      PeerHost host = transport.host();
+      if (host == null) {
+        return refuse(call, Status.UNAVAILABLE.withDescription("this member is starting"));
+      }
+      if (isOpenToAll(call)) {
+        return next.startCall(call, headers);
+      }
+      PeerHandshake greeting = PeerHandshake.of(headers);
+      String stranger =
+          greeting == null ? "it did not introduce itself" : greeting.rejectionReason(host);
+      if (stranger == null && greeting.hasOtherHistory(host) && isQuery(call)) {
+        // Messages pass: they are checked one by one, and the caller learns of the mismatch.
+        stranger = "it has another history, " + HistoryId.format(greeting.history());
+      }
+      if (stranger != null) {
+        String from = greeting == null ? "unknown" : Long.toHexString(greeting.from());
+        if (refused.size() < MAX_REMEMBERED && refused.add(from + stranger)) {
+          LOG.warn("refused a stranger at the peer port: " + stranger, "from", from);
+        }
+        String told =
+            stranger
+                + "; here is member "
+                + Long.toHexString(host.memberId())
+                + " of cluster "
+                + Long.toHexString(host.clusterId());
+        boolean removed = greeting != null && greeting.isRemoved(host);
+        call.close(
+            Status.FAILED_PRECONDITION.withDescription(told),
+            removed ? PeerHandshake.removedTrailers() : new Metadata());
+        return new ServerCall.Listener<>() {};
+      }
+      return Contexts.interceptCall(
+          Context.current().withValue(CALLER, greeting), call, headers, next);
+    }
+
+    /**
+     * Whether the method is open to a joining member, which knows neither the cluster id nor its
+     * own id yet.
+     */
+    private static boolean isOpenToAll(ServerCall<?, ?> call) {
+      String method = call.getMethodDescriptor().getFullMethodName();
+      return method.equals(PeerMethods.MEMBERS.getFullMethodName());
+    }
+
+    private static boolean isQuery(ServerCall<?, ?> call) {
+      return call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status status) {
+      call.close(status, new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+  }
+}

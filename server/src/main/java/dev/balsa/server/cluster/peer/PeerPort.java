@@ -1,0 +1,178 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.server.platform.env.ChannelTypes;
+import dev.balsa.server.platform.env.GrpcPorts;
+import dev.balsa.server.platform.env.SocketFiles;
+import dev.balsa.server.platform.tls.HandshakeHandler;
+import dev.balsa.server.platform.tls.TlsServer;
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.local.LocalAddress;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** The server for other members, with its listening sockets. Thread-safe. */
+public final class PeerPort implements AutoCloseable {
+
+  /** Far above the largest message, which has at most 1 MiB of entries, or one larger entry. */
+  private static final int MAX_MESSAGE_BYTES = 512 << 20;
+
+  private static final long FORCE_MILLIS = 300;
+
+  /** Interval of keep-alive pings, which detect connections that the other side has abandoned. */
+  private static final long KEEP_ALIVE_SECONDS = 10;
+
+  private static final long KEEP_ALIVE_PATIENCE_SECONDS = 5;
+
+  /** Complete before the port is published to other threads. */
+  private final List<Server> servers;
+
+  private final List<SocketAddress> asked;
+
+  private PeerPort(List<Server> servers, List<SocketAddress> asked) {
+    this.servers = servers;
+    this.asked = asked;
+  }
+
+  /**
+   * Listens on all addresses.
+   *
+   * @param secure addresses that use TLS, with the certificates given to {@link PeerTransport}
+   * @throws IOException if one of the addresses cannot be listened on; none is open then
+   */
+  public static PeerPort open(
+      List<? extends SocketAddress> plain,
+      List<? extends SocketAddress> secure,
+      PeerTransport transport)
+      throws IOException {
+    List<SocketAddress> asked = new ArrayList<>(plain);
+    asked.addAll(secure);
+    SocketFiles.clear(asked);
+    PeerPort port = new PeerPort(new ArrayList<>(), asked);
+    try {
+      port.serve(plain, transport, null);
+      port.serve(secure, transport, transport.tls().server());
+      port.serve(List.of(transport.insideAddress()), transport, null);
+    } catch (IOException e) {
+      port.close();
+      throw e;
+    }
+    return port;
+  }
+
+  /** Starts one server, which has either TCP or Unix domain sockets. */
+  private void serve(
+      List<? extends SocketAddress> addresses, PeerTransport transport, TlsServer tls)
+      throws IOException {
+    for (List<? extends SocketAddress> alike :
+        addresses.stream().collect(Collectors.partitioningBy(ChannelTypes::isFile)).values()) {
+      if (!alike.isEmpty()) {
+        servers.add(builder(alike, transport, tls).build().start());
+      }
+    }
+  }
+
+  private static NettyServerBuilder builder(
+      List<? extends SocketAddress> addresses, PeerTransport transport, TlsServer tls) {
+    PeerEventLoops loops = transport.loops();
+    boolean inside = addresses.get(0) instanceof LocalAddress;
+    return GrpcPorts.listen(addresses, inside ? loops.inside() : loops.messages())
+        .protocolNegotiator(new Negotiator(transport, tls))
+        .directExecutor()
+        .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEP_ALIVE_PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .permitKeepAliveTime(1, TimeUnit.SECONDS)
+        .permitKeepAliveWithoutCalls(true)
+        .addService(
+            ServerInterceptors.intercept(
+                new PeerService(transport).definition(),
+                new PeerHandshake.PeerAuthInterceptor(transport)));
+  }
+
+  /** The bound TCP addresses, with the ports that the system chose; without Unix domain sockets. */
+  public List<InetSocketAddress> addresses() {
+    return servers.stream()
+        .flatMap(server -> server.getListenSockets().stream())
+        .filter(InetSocketAddress.class::isInstance)
+        .map(InetSocketAddress.class::cast)
+        .toList();
+  }
+
+  /** Ends all streams of other members at once; they keep trying to reconnect. */
+  @Override
+  public void close() {
+    servers.forEach(Server::shutdownNow);
+    try {
+      for (Server server : servers) {
+        server.awaitTermination(FORCE_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    SocketFiles.remove(asked);
+  }
+
+  /**
+   * Authenticates connections to the peer port: with TLS, only those with a valid certificate are
+   * accepted. The check runs in the background, because the thread of the connections also runs
+   * consensus.
+   */
+  static final class Negotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+
+    private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
+        InternalProtocolNegotiators.serverPlaintext();
+
+    private final PeerTransport transport;
+
+    private final PeerSniffer.Connections connections = new PeerSniffer.Connections();
+
+    /** Null without TLS. */
+    private final TlsServer tls;
+
+    Negotiator(PeerTransport transport, TlsServer tls) {
+      this.transport = transport;
+      this.tls = tls;
+    }
+
+    @Override
+    public AsciiString scheme() {
+      return tls == null ? grpc.scheme() : AsciiString.of("https");
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
+      if (tls == null) {
+        return sniffer(grpcHandler);
+      }
+      return new HandshakeHandler(
+          tls, this::inBackground, (ctx, session, event) -> sniffer(grpcHandler), null, true);
+    }
+
+    private PeerSniffer sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
+      return new PeerSniffer(transport, connections, () -> grpc.newHandler(grpcHandler));
+    }
+
+    private void inBackground(Runnable task) {
+      if (!transport.environment().execute(task)) {
+        task.run(); // the executor is full, so the check runs here
+      }
+    }
+
+    @Override
+    public void close() {
+      grpc.close();
+    }
+  }
+}

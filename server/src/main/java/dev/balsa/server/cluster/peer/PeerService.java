@@ -1,0 +1,392 @@
+package dev.balsa.server.cluster.peer;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.HashKVRequest;
+import dev.balsa.api.HashKVResponse;
+import dev.balsa.api.LeaseKeepAliveRequest;
+import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.api.LeaseTimeToLiveRequest;
+import dev.balsa.api.LeaseTimeToLiveResponse;
+import dev.balsa.api.MemberListRequest;
+import dev.balsa.api.MemberListResponse;
+import dev.balsa.api.MemberPromoteRequest;
+import dev.balsa.api.MemberPromoteResponse;
+import dev.balsa.api.ResponseHeader;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.api.StatusResponse;
+import dev.balsa.raft.Message;
+import dev.balsa.server.cluster.peer.PeerMethods.Pong;
+import dev.balsa.server.member.HashReply;
+import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberInfo;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.local.LocalAddress;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.prometheus.client.Counter;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Implements the gRPC service that other members call. */
+record PeerService(PeerTransport transport) {
+
+  private static final Log LOG = Log.of(PeerService.class);
+
+  ServerServiceDefinition definition() {
+    // The newest stream of each kind from each member.
+    ConcurrentHashMap<Long, Receiver> messages = new ConcurrentHashMap<>();
+    ConcurrentHashMap<Long, Receiver> entries = new ConcurrentHashMap<>();
+    List<ConcurrentHashMap<Long, Receiver>> kinds = List.of(messages, entries);
+    return ServerServiceDefinition.builder(PeerMethods.SERVICE)
+        .addMethod(PeerMethods.MESSAGES, receiver(messages, kinds))
+        .addMethod(PeerMethods.ENTRIES, receiver(entries, kinds))
+        .addMethod(PeerMethods.SNAPSHOT, snapshotReceiver())
+        .addMethod(PeerMethods.REVERSE, ServerCalls.asyncBidiStreamingCall(this::reverse))
+        .addMethod(PeerMethods.KEEP_ALIVE, ServerCalls.asyncUnaryCall(this::keepAlive))
+        .addMethod(PeerMethods.TIME_TO_LIVE, ServerCalls.asyncUnaryCall(this::timeToLive))
+        .addMethod(PeerMethods.MEMBERS, ServerCalls.asyncUnaryCall(this::members))
+        .addMethod(PeerMethods.PROMOTE, ServerCalls.asyncUnaryCall(this::promote))
+        .addMethod(PeerMethods.HASH_KV, ServerCalls.asyncUnaryCall(this::hashKv))
+        .addMethod(PeerMethods.VERSION, ServerCalls.asyncUnaryCall(this::version))
+        .addMethod(PeerMethods.SEND_SNAPSHOT, ServerCalls.asyncUnaryCall(this::sendSnapshot))
+        .build();
+  }
+
+  /** Accepts a connection that the caller keeps ready so that this member can call it. */
+  private StreamObserver<byte[]> reverse(StreamObserver<byte[]> answers) {
+    ServerCallStreamObserver<byte[]> stream = (ServerCallStreamObserver<byte[]>) answers;
+    stream.disableAutoRequest();
+    ByteRelay relay = new ByteRelay(stream);
+    stream.setOnCancelHandler(relay::end);
+    stream.setOnReadyHandler(relay::ready);
+    stream.request(1);
+    transport.offered(PeerHandshake.PeerAuthInterceptor.CALLER.get().from(), relay);
+    return relay;
+  }
+
+  private void version(StatusRequest request, StreamObserver<StatusResponse> observer) {
+    observer.onNext(transport.host().status());
+    observer.onCompleted();
+  }
+
+  private void hashKv(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
+    transport
+        .host()
+        .hashKv(
+            request.getRevision(),
+            HashReply.of(
+                hash -> {
+                  observer.onNext(
+                      HashKVResponse.newBuilder()
+                          .setHeader(
+                              ResponseHeader.newBuilder().setRevision(hash.currentRevision()))
+                          .setHash(hash.hash())
+                          .setCompactRevision(hash.compactRevision())
+                          .setHashRevision(hash.hashRevision())
+                          .build());
+                  observer.onCompleted();
+                },
+                error -> observer.onError(error.asException())));
+  }
+
+  private void sendSnapshot(Message request, StreamObserver<Message> observer) {
+    if (request.snapshot() == null) {
+      observer.onError(Status.INVALID_ARGUMENT.asException());
+      return;
+    }
+    transport
+        .host()
+        .sendSnapshot(
+            request,
+            sent -> {
+              if (sent == null) {
+                observer.onError(
+                    Status.ABORTED.withDescription("the snapshot did not arrive").asException());
+              } else {
+                observer.onNext(sent);
+                observer.onCompleted();
+              }
+            });
+  }
+
+  /**
+   * Accepts the streams of one kind.
+   *
+   * @param newest the newest of them from each member
+   * @param kinds the newest of each kind, always in the same order, so that all streams of a second
+   *     process are refused with the same text, which both sides log once
+   */
+  private ServerCallHandler<Message, Pong> receiver(
+      ConcurrentHashMap<Long, Receiver> newest, List<ConcurrentHashMap<Long, Receiver>> kinds) {
+    return (call, headers) -> {
+      PeerHandshake caller = PeerHandshake.PeerAuthInterceptor.CALLER.get();
+      for (ConcurrentHashMap<Long, Receiver> kind : kinds) {
+        Receiver other = kind.get(caller.from());
+        if (other != null && other.isDuplicate(caller)) {
+          return other.refuseDuplicate(call, caller);
+        }
+      }
+      Receiver receiver = new Receiver(call, caller, transport);
+      Receiver older = newest.put(caller.from(), receiver);
+      if (older != null) {
+        older.supersede();
+      }
+      transport.learn(caller);
+      call.sendHeaders(new Metadata()); // tells the caller that the stream is accepted
+      call.request(1);
+      return receiver;
+    };
+  }
+
+  private ServerCallHandler<PeerMethods.SnapshotPart, Pong> snapshotReceiver() {
+    return (call, headers) ->
+        transport.receive(call, PeerHandshake.PeerAuthInterceptor.CALLER.get());
+  }
+
+  /**
+   * Receives one message stream of another member. A newer stream of the same kind ends it, so that
+   * delayed messages of an old connection cannot arrive after newer ones.
+   */
+  private static final class Receiver extends ServerCall.Listener<Message> {
+    private final ServerCall<Message, Pong> call;
+    private final PeerHandshake caller;
+    private final PeerHost host;
+    private final Counter.Child receivedBytes;
+    private final Counter.Child failures;
+    private boolean ended;
+    private ClusterSnapshot lastCluster;
+    private boolean removed;
+    private final InboundStreams streams;
+    private final Clock clock;
+    private final long patienceNanos;
+    private long heardNanos;
+
+    /** The process that was last logged as a duplicate of the caller. */
+    private String toldDuplicate = "";
+
+    /** Whether the caller opened the connection itself. */
+    private final boolean dialled;
+
+    private Receiver(
+        ServerCall<Message, Pong> call, PeerHandshake caller, PeerTransport transport) {
+      this.streams = transport.inboundStreams();
+      this.clock = transport.environment().clock();
+      this.patienceNanos = transport.patienceNanos();
+      this.heardNanos = clock.nanoTime();
+      this.dialled =
+          !(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof LocalAddress);
+      streams.began(caller.from(), dialled);
+      this.call = call;
+      this.caller = caller;
+      this.host = transport.host();
+      String from = Long.toHexString(caller.from());
+      this.receivedBytes = transport.metrics().peerReceivedBytes.labels(from);
+      this.failures = transport.metrics().peerReceivedFailures.labels(from);
+    }
+
+    /**
+     * Whether the other call comes from a second process with the same identity while this stream
+     * is alive.
+     */
+    private synchronized boolean isDuplicate(PeerHandshake other) {
+      return !ended
+          && !other.process().isEmpty()
+          && !caller.process().isEmpty()
+          && !other.process().equals(caller.process())
+          && clock.nanoTime() - heardNanos < patienceNanos;
+    }
+
+    private synchronized ServerCall.Listener<Message> refuseDuplicate(
+        ServerCall<Message, Pong> second, PeerHandshake other) {
+      String here = addressOf(call);
+      if (!other.process().equals(toldDuplicate)) {
+        toldDuplicate = other.process();
+        LOG.warn(
+            "two processes run as the same member: the second is refused. One data directory must"
+                + " be a copy of the other",
+            "peer-id",
+            Long.toHexString(caller.from()),
+            "first",
+            here,
+            "second",
+            addressOf(second));
+      }
+      String why = "another process runs as the same member, and is connected from " + here;
+      second.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+
+    private static String addressOf(ServerCall<?, ?> from) {
+      return String.valueOf(from.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    }
+
+    private synchronized void supersede() {
+      if (!ended) {
+        ended = true;
+        call.close(Status.ABORTED.withDescription("a newer stream is open"), new Metadata());
+      }
+    }
+
+    @Override
+    public synchronized void onMessage(Message message) {
+      if (ended) {
+        return;
+      }
+      heardNanos = clock.nanoTime();
+      if (isRemoved()) {
+        ended = true;
+        Status told = Status.FAILED_PRECONDITION.withDescription("it was removed from the cluster");
+        call.close(told, PeerHandshake.removedTrailers());
+        return;
+      }
+      if (PeerMethods.isPing(message)) {
+        if (call.isReady()) {
+          call.sendMessage(Pong.PONG);
+        }
+        call.request(1);
+        return;
+      }
+      receivedBytes.inc(MessageCodec.size(message));
+      if (message.from() != caller.from() || !host.receive(message)) {
+        failures.inc();
+      }
+      call.request(1);
+    }
+
+    /**
+     * Whether the caller was removed while its stream was open. Looked up again only when the
+     * membership has changed.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isRemoved() {
+      ClusterSnapshot now = host.cluster();
+      if (now != lastCluster) {
+        lastCluster = now;
+        removed = caller.isRemoved(host);
+      }
+      return removed;
+    }
+
+    @Override
+    public synchronized void onHalfClose() {
+      if (!ended) {
+        ended = true;
+        call.close(Status.OK, new Metadata());
+      }
+    }
+
+    @Override
+    public synchronized void onCancel() {
+      ended = true;
+      streams.ended(caller.from(), dialled);
+    }
+
+    @Override
+    public void onComplete() {
+      streams.ended(caller.from(), dialled);
+    }
+  }
+
+  private void keepAlive(
+      LeaseKeepAliveRequest request, StreamObserver<LeaseKeepAliveResponse> observer) {
+    transport
+        .host()
+        .keepAlive(
+            request.getID(),
+            new Answer<>(observer) {
+              @Override
+              public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
+                answer(
+                    LeaseKeepAliveResponse.newBuilder()
+                        .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                        .setID(request.getID())
+                        .setTTL(ttl)
+                        .build());
+              }
+            });
+  }
+
+  private void timeToLive(
+      LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
+    transport
+        .host()
+        .timeToLive(
+            request.getID(),
+            request.getKeys(),
+            new Answer<>(observer) {
+              @Override
+              public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
+                answer(
+                    LeaseTimeToLiveResponse.newBuilder()
+                        .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                        .setID(request.getID())
+                        .setTTL(ttl)
+                        .setGrantedTTL(granted)
+                        .addAllKeys(keys.stream().map(ByteString::copyFrom).toList())
+                        .build());
+              }
+            });
+  }
+
+  private void members(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
+    PeerHost host = transport.host();
+    observer.onNext(
+        MemberListResponse.newBuilder()
+            .setHeader(
+                ResponseHeader.newBuilder()
+                    .setClusterId(host.clusterId())
+                    .setMemberId(host.memberId()))
+            .addAllMembers(MemberInfo.toWire(host.cluster().members()))
+            .build());
+    observer.onCompleted();
+  }
+
+  private void promote(
+      MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> observer) {
+    transport
+        .host()
+        .promote(
+            request.getID(),
+            outcome -> {
+              if (outcome instanceof CommandOutcome.MembersChanged changed) {
+                observer.onNext(
+                    MemberPromoteResponse.newBuilder()
+                        .addAllMembers(MemberInfo.toWire(changed.members()))
+                        .build());
+                observer.onCompleted();
+              } else {
+                observer.onError(((CommandOutcome.Failed) outcome).error().asException());
+              }
+            });
+  }
+
+  private abstract static class Answer<A> implements LeaseReply {
+    private final StreamObserver<A> observer;
+
+    private Answer(StreamObserver<A> observer) {
+      this.observer = observer;
+    }
+
+    final void answer(A value) {
+      observer.onNext(value);
+      observer.onCompleted();
+    }
+
+    @Override
+    public final void failed(EtcdError error) {
+      observer.onError(error.asException());
+    }
+  }
+}

@@ -1,0 +1,384 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.raft.Members;
+import dev.balsa.raft.Message;
+import dev.balsa.server.cluster.peer.PeerMethods.Pong;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.PeerQueryService;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.metrics.NetworkMetrics;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.store.StoreLocation;
+import io.grpc.ServerCall;
+import io.grpc.netty.shaded.io.netty.channel.local.LocalAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Sends messages to the other members over gRPC. Connections open automatically as members are
+ * added, and reconnect with a backoff counted in ticks.
+ */
+public final class PeerTransport implements PeerLink.Network, PeerLink {
+
+  /** Maximum number of callers to remember that are not in the log yet. */
+  private static final int MAX_LEARNED = 64;
+
+  private final NetworkMetrics metrics;
+  private final Environment environment;
+  private final PeerTiming timing;
+  private final PeerTls tls;
+  private final String release;
+
+  private final Consumer<Consumer<Boolean>> portOpener;
+
+  /** Null until the member first sends or listens. */
+  private PeerEventLoops loops;
+
+  private boolean closed;
+
+  /** Copy-on-write; written by the node agent only. */
+  private volatile Map<Long, RemoteMember> remotes = Map.of();
+
+  /**
+   * Callers that this member's log does not contain yet, or only with other addresses. Without them
+   * a lagging member could not even answer. At most {@link #MAX_LEARNED}.
+   */
+  private final ConcurrentSkipListMap<Long, RemoteMember> learned = new ConcurrentSkipListMap<>();
+
+  private volatile PeerHost host;
+
+  /** Distinguishes this process from another one with a copy of its data. */
+  private final String process;
+
+  private final InboundStreams inboundStreams = new InboundStreams();
+
+  /** Where this member's peer port also listens, for connections from inside this JVM. */
+  private final LocalAddress insideAddress;
+
+  /** Store snapshots in transfer, in both directions. */
+  private final Set<OutgoingSnapshot> sendings = ConcurrentHashMap.newKeySet();
+
+  private final Set<IncomingSnapshot> receivings = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param timing timeouts between members
+   * @param portOpener opens the peer port unless it is open, and reports whether that succeeded;
+   *     called when other members have to reach this one; must not block
+   */
+  public PeerTransport(
+      NetworkMetrics metrics,
+      Environment environment,
+      PeerTiming timing,
+      Consumer<Consumer<Boolean>> portOpener) {
+    this(metrics, environment, timing, portOpener, PeerTls.NONE, "");
+  }
+
+  /**
+   * Creates a transport with TLS.
+   *
+   * @param tls the TLS configuration
+   * @param release the release that this member reports, such as {@code 3.7.0}
+   */
+  public PeerTransport(
+      NetworkMetrics metrics,
+      Environment environment,
+      PeerTiming timing,
+      Consumer<Consumer<Boolean>> portOpener,
+      PeerTls tls,
+      String release) {
+    this.metrics = metrics;
+    this.environment = environment;
+    this.timing = timing;
+    this.portOpener = portOpener;
+    this.tls = tls;
+    this.release = release;
+    this.process = Long.toHexString(environment.secrets("peer-process").nextLong());
+    this.insideAddress = new LocalAddress("peers-" + process);
+  }
+
+  @Override
+  public PeerLink join(PeerHost self) {
+    host = self;
+    return this;
+  }
+
+  /** This member's node; null before it has started. */
+  PeerHost host() {
+    return host;
+  }
+
+  /** The release that this member reports. */
+  String release() {
+    return release;
+  }
+
+  /** The event loops, created on first use; a member without peers never needs them. */
+  public synchronized PeerEventLoops loops() {
+    if (closed) {
+      throw new IllegalStateException("this member's connections are closed");
+    }
+    if (loops == null) {
+      loops = new PeerEventLoops(tls);
+    }
+    return loops;
+  }
+
+  PeerTls tls() {
+    return tls;
+  }
+
+  /** The handshake with which this member opens a stream. */
+  PeerHandshake greeting(long to) {
+    return PeerHandshake.from(host, to).by(process);
+  }
+
+  /** Silence after which another member may be dead: about an election timeout. */
+  long patienceNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(2L * timing.connectMillis());
+  }
+
+  InboundStreams inboundStreams() {
+    return inboundStreams;
+  }
+
+  LocalAddress insideAddress() {
+    return insideAddress;
+  }
+
+  /** Accepts a connection that the given member has opened so that this one can call it. */
+  void offered(long memberId, ByteRelay connection) {
+    RemoteMember remote = remote(memberId);
+    if (remote == null) {
+      connection.end();
+    } else {
+      remote.offered(connection);
+    }
+  }
+
+  Environment environment() {
+    return environment;
+  }
+
+  NetworkMetrics metrics() {
+    return metrics;
+  }
+
+  @Override
+  public void makeReachable(Consumer<Boolean> whenDone) {
+    portOpener.accept(whenDone);
+  }
+
+  @Override
+  public AgentHandle start(Agent consensus) {
+    return loops().start(consensus, environment.clock());
+  }
+
+  @Override
+  public void send(List<Message> messages) {
+    for (Message message : messages) {
+      RemoteMember remote = remote(message.to());
+      if (remote != null) { // else removed or not known yet; Raft tolerates the loss
+        remote.send(message);
+      }
+    }
+  }
+
+  /** The remote member with that id; null if it is unknown. */
+  private RemoteMember remote(long memberId) {
+    RemoteMember known = remotes.get(memberId);
+    if (known != null && known.isConnected()) {
+      return known;
+    }
+    RemoteMember caller = learned.get(memberId);
+    return caller != null && (known == null || caller.isConnected()) ? caller : known;
+  }
+
+  /** Remembers the addresses of a calling member. Called on any thread. */
+  void learn(PeerHandshake caller) {
+    RemoteMember known = remotes.get(caller.from());
+    RemoteMember before = learned.get(caller.from());
+    boolean news =
+        !caller.urls().isEmpty()
+            && (known == null || !known.urls().equals(caller.urls()))
+            && (before == null || !before.urls().equals(caller.urls()));
+    if (!news || learned.size() >= MAX_LEARNED) {
+      return;
+    }
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      RemoteMember old = learned.put(caller.from(), remote(caller.from(), caller.urls()));
+      if (old != null) {
+        old.close();
+      }
+    }
+  }
+
+  /** Forgets callers that the log now contains or that are no longer members. */
+  private void forgetLearned(Map<Long, RemoteMember> known) {
+    for (RemoteMember caller : learned.values()) {
+      RemoteMember now = known.get(caller.id());
+      boolean same = now != null && now.urls().equals(caller.urls());
+      if ((same || host.cluster().removed().contains(caller.id()))
+          && learned.remove(caller.id(), caller)) {
+        caller.close();
+      }
+    }
+  }
+
+  @Override
+  public void sendSnapshot(Message message, StoreLocation.Outgoing snapshot) {
+    RemoteMember remote = remotes.get(message.to());
+    OutgoingSnapshot sending = null;
+    synchronized (this) {
+      if (remote != null && !closed) {
+        sending = remote.prepare(message, snapshot, environment, sendings::remove);
+        sendings.add(sending);
+      }
+    }
+    if (sending == null) { // the receiver was removed, or this member is stopping
+      snapshot.close();
+      host.snapshotEnded(message.to(), false);
+    } else {
+      remote.start(sending);
+    }
+  }
+
+  /** Starts to receive a store snapshot from another member. */
+  IncomingSnapshot receive(ServerCall<PeerMethods.SnapshotPart, Pong> call, PeerHandshake caller) {
+    IncomingSnapshot[] self = new IncomingSnapshot[1];
+    IncomingSnapshot receiving =
+        new IncomingSnapshot(
+            call, caller, host, metrics, environment, () -> receivings.remove(self[0]));
+    self[0] = receiving;
+    receivings.add(receiving);
+    receiving.start();
+    return receiving;
+  }
+
+  @Override
+  public void setMembers(Members members) {
+    TreeMap<Long, RemoteMember> next = new TreeMap<>();
+    Map<Long, RemoteMember> before = remotes;
+    for (MemberInfo member : host.cluster().members()) {
+      if (member.id() == host.memberId() || member.peerUrls().isEmpty()) {
+        continue;
+      }
+      RemoteMember known = before.get(member.id());
+      next.put(
+          member.id(),
+          known != null && known.urls().equals(member.peerUrls()) ? known : adopt(member));
+    }
+    remotes = next;
+    before.keySet().forEach(id -> countKnown(id, next.containsKey(id)));
+    next.keySet().forEach(id -> countKnown(id, true));
+    if (before.isEmpty() && !next.isEmpty()) {
+      portOpener.accept(reachable -> {});
+    }
+    for (RemoteMember old : before.values()) {
+      if (!next.containsValue(old)) {
+        old.close();
+      }
+    }
+    forgetLearned(next);
+  }
+
+  private void countKnown(long memberId, boolean known) {
+    metrics
+        .knownPeers
+        .labels(Long.toHexString(host.memberId()), Long.toHexString(memberId))
+        .set(known ? 1 : 0);
+  }
+
+  private RemoteMember remote(long id, List<String> urls) {
+    return new RemoteMember(id, urls, host, this, timing);
+  }
+
+  /** The member as a caller that is connected already, or a new connection. */
+  private RemoteMember adopt(MemberInfo member) {
+    RemoteMember caller = learned.get(member.id());
+    if (caller != null
+        && caller.urls().equals(member.peerUrls())
+        && learned.remove(caller.id(), caller)) {
+      return caller;
+    }
+    RemoteMember remote = remote(member.id(), member.peerUrls());
+    remote.tick();
+    return remote;
+  }
+
+  @Override
+  public void tick() {
+    remotes.values().forEach(RemoteMember::tick);
+    if (!learned.isEmpty()) {
+      learned.values().forEach(RemoteMember::tick);
+    }
+    long nowNanos = environment.clock().nanoTime();
+    sendings.forEach(each -> each.tick(nowNanos));
+    receivings.forEach(each -> each.tick(nowNanos));
+  }
+
+  @Override
+  public boolean isSettled() {
+    for (RemoteMember remote : remotes.values()) {
+      if (!remote.isConnected()) {
+        return false;
+      }
+    }
+    return learned.isEmpty();
+  }
+
+  @Override
+  public boolean isConnected(long memberId) {
+    RemoteMember remote = remote(memberId);
+    return remote != null && remote.isConnected();
+  }
+
+  @Override
+  public boolean canReceiveFrom(long memberId) {
+    return inboundStreams.isHeard(memberId);
+  }
+
+  @Override
+  public String refusal(long memberId) {
+    RemoteMember remote = remote(memberId);
+    return remote == null ? "" : remote.refusal();
+  }
+
+  @Override
+  public long connectedTicks(long memberId) {
+    RemoteMember remote = remote(memberId);
+    return remote == null ? 0 : remote.connectedTicks();
+  }
+
+  @Override
+  public PeerQueryService queriesTo(long memberId) {
+    RemoteMember remote = remote(memberId);
+    return remote == null ? PeerQueryService.UNREACHABLE : remote.questions();
+  }
+
+  @Override
+  public void close() {
+    remotes.values().forEach(RemoteMember::close);
+    remotes.keySet().forEach(id -> countKnown(id, false));
+    synchronized (this) {
+      closed = true;
+      learned.values().forEach(RemoteMember::close);
+      sendings.forEach(each -> each.cancel("this member stops"));
+      receivings.forEach(each -> each.abort("this member stops"));
+      if (loops != null) {
+        loops.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package dev.balsa.server.etcdcompat.peer;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.Message;
+import dev.balsa.raft.MessageType;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Frames of the stream for entries, which etcd calls {@code msgappv2}. Reader and writer remember
+ * the term and index at which the last message ended, so that they need not be repeated.
+ *
+ * <pre>
+ *   00                                                       keep-alive
+ *   01 | count | count times: length | entry | commit        continues the last message
+ *   02 | length | message                                    a complete message
+ * </pre>
+ *
+ * <p>All numbers have eight bytes, big endian. Each stream and direction needs its own object.
+ */
+final class AppendFrames implements StreamFrames {
+
+  private static final int ALIVE = 0;
+  private static final int ENTRIES = 1;
+  private static final int WHOLE = 2;
+
+  private final long self;
+  private final long other;
+  private long term;
+  private long index;
+
+  /**
+   * @param self the member at this end
+   * @param other the member at the other end
+   */
+  AppendFrames(long self, long other) {
+    this.self = self;
+    this.other = other;
+  }
+
+  @Override
+  public void writeAlive(ByteBuf out) {
+    out.writeByte(ALIVE);
+  }
+
+  @Override
+  public void write(Message message, ByteBuf out) {
+    boolean goesOn =
+        message.index() == index && message.logTerm() == term && message.term() == term;
+    if (goesOn && message.type() != MessageType.SNAPSHOT) {
+      out.writeByte(ENTRIES);
+      out.writeLong(message.entries().size());
+      for (Entry entry : message.entries()) {
+        out.writeLong(RaftMessageCodec.sizeOf(entry));
+        write(entry, out);
+      }
+      out.writeLong(message.commit());
+      index += message.entries().size();
+    } else {
+      byte[] bytes = RaftMessageCodec.write(message);
+      out.writeByte(WHOLE).writeLong(bytes.length).writeBytes(bytes);
+      remember(message);
+    }
+  }
+
+  private static void write(Entry entry, ByteBuf out) {
+    CodedOutputStream into = CodedOutputStream.newInstance(new ByteBufOutputStream(out));
+    try {
+      RaftMessageCodec.write(entry, into);
+      into.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing to memory failed", e);
+    }
+  }
+
+  private void remember(Message message) {
+    term = message.term();
+    index = message.index() + message.entries().size();
+  }
+
+  @Override
+  public boolean read(ByteBuf in, List<Object> messages) throws IOException {
+    if (!in.isReadable()) {
+      return false;
+    }
+    int kind = in.readByte();
+    return switch (kind) {
+      case ALIVE -> true;
+      case ENTRIES -> readEntries(in, messages);
+      case WHOLE -> readWhole(in, messages);
+      default -> throw new IOException("a frame of the unknown kind " + kind);
+    };
+  }
+
+  private boolean readWhole(ByteBuf in, List<Object> messages) throws IOException {
+    byte[] bytes = StreamFrames.readSized(in);
+    if (bytes == null) {
+      return false;
+    }
+    Message message = RaftMessageCodec.read(bytes);
+    if (message == null || message.type() != MessageType.APPEND) {
+      throw new IOException("a message without entries among those with them");
+    }
+    remember(message);
+    messages.add(message);
+    return true;
+  }
+
+  private boolean readEntries(ByteBuf in, List<Object> messages) throws IOException {
+    if (in.readableBytes() < Long.BYTES) {
+      return false;
+    }
+    long count = in.readLong();
+    if (count < 0 || count > StreamFrames.MAX_BYTES / Long.BYTES) {
+      throw new IOException("a message of " + count + " entries");
+    }
+    List<Entry> entries = new ArrayList<>();
+    for (long i = 0; i < count; i++) {
+      byte[] bytes = StreamFrames.readSized(in);
+      if (bytes == null) {
+        return false;
+      }
+      entries.add(RaftMessageCodec.readEntry(bytes));
+    }
+    if (in.readableBytes() < Long.BYTES) {
+      return false;
+    }
+    long commit = in.readLong();
+    messages.add(
+        new Message(
+            MessageType.APPEND,
+            other,
+            self,
+            term,
+            term,
+            index,
+            List.copyOf(entries),
+            commit,
+            false,
+            0,
+            0,
+            null));
+    index += count;
+    return true;
+  }
+}

@@ -1,0 +1,80 @@
+package dev.balsa.server.etcdcompat.peer;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import dev.balsa.server.member.MoveReadiness;
+
+/**
+ * The content of the page {@code /version}.
+ *
+ * @param server the release that the member runs, such as {@code 3.4.23}
+ * @param cluster the cluster version, which all members support, such as {@code 3.4.0}, or {@code
+ *     not_decided}
+ * @param rules the release whose rules the member uses to apply the log. For an etcd member it is
+ *     its own release; a Balsa member names it explicitly, because the server version that it
+ *     reports is the first release of that minor version
+ */
+record EtcdVersions(String server, String cluster, String rules) {
+
+  private static final String SERVER = "etcdserver";
+  private static final String CLUSTER = "etcdcluster";
+  private static final String RULES = "rulesof";
+
+  /** The id of the answering member, if its release can finish the move from etcd. */
+  private static final String CAN_FINISH = "canfinishmove";
+
+  /** Parses the page; null if it is malformed. */
+  static EtcdVersions read(String page) {
+    try {
+      JsonObject json = JsonParser.parseString(page).getAsJsonObject();
+      String server = json.get(SERVER).getAsString();
+      String rules = json.has(RULES) ? json.get(RULES).getAsString() : server;
+      return new EtcdVersions(server, json.get(CLUSTER).getAsString(), rules);
+    } catch (JsonParseException | IllegalStateException | NullPointerException e) {
+      return null;
+    }
+  }
+
+  /** Whether this is the page of a Balsa member. */
+  static boolean isOfBalsa(String page) {
+    return read(page) != null && JsonParser.parseString(page).getAsJsonObject().has(RULES);
+  }
+
+  /** What an answer, or the lack of one, says about the member that was asked. */
+  static MoveReadiness readiness(PeerHttpClient.Answer answer, long memberId) {
+    if (answer == null || !answer.isOk() || read(answer.text()) == null) {
+      return MoveReadiness.NO_ANSWER;
+    }
+    JsonObject json = JsonParser.parseString(answer.text()).getAsJsonObject();
+    if (!json.has(CAN_FINISH)) {
+      return json.has(RULES) ? MoveReadiness.RUNS_OLDER_BALSA : MoveReadiness.RUNS_ETCD;
+    }
+    return json.get(CAN_FINISH).equals(new JsonPrimitive(Long.toHexString(memberId)))
+        ? MoveReadiness.READY
+        : MoveReadiness.NO_ANSWER; // another member has its address
+  }
+
+  /** The server's version in an answer, without the patch version; null if there is none. */
+  static String server(PeerHttpClient.Answer answer) {
+    EtcdVersions versions = answer != null && answer.isOk() ? read(answer.text()) : null;
+    return versions == null ? null : minor(versions.server());
+  }
+
+  /** The first release of the same minor version: 3.4.0 for 3.4.23. */
+  static String minor(String version) {
+    String[] parts = version.split("\\.", -1);
+    return parts.length < 2 ? version : parts[0] + "." + parts[1] + ".0";
+  }
+
+  /** Writes the page of a member as JSON. */
+  String write(long memberId) {
+    JsonObject json = new JsonObject();
+    json.addProperty(SERVER, server);
+    json.addProperty(CLUSTER, cluster);
+    json.addProperty(RULES, rules);
+    json.addProperty(CAN_FINISH, Long.toHexString(memberId));
+    return json.toString();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.balsa.server.etcdcompat.peer;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.api.LeaseKeepAliveRequest;
+import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.api.LeaseTimeToLiveRequest;
+import dev.balsa.api.LeaseTimeToLiveResponse;
+import dev.balsa.mvcc.HashKv;
+import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.HashReply;
+import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.MoveReadiness;
+import dev.balsa.server.member.PeerQueryService;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberJson;
+import dev.balsa.server.state.command.LeaseInternalRequest;
+import dev.balsa.server.state.command.LeaseInternalResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Sends requests to another member that are not part of consensus, in etcd's protocol. Any thread.
+ */
+record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implements PeerQueryService {
+
+  private static final String PROTOBUF = "application/protobuf";
+  private static final int NOT_FOUND = 404;
+  private static final int PRECONDITION_FAILED = 412;
+
+  /** Less than the default timeout of commands, so that the operator learns who is silent. */
+  private static final long READINESS_MILLIS = 3_000;
+
+  private static final Log LOG = Log.of(PeerRequests.class);
+
+  private void ask(
+      HttpMethod method,
+      String path,
+      String type,
+      byte[] content,
+      Consumer<PeerHttpClient.Answer> whenDone) {
+    ask(
+        new PeerHttpClient.OutboundRequest(
+            method, path, link.self(), 0, type, content, patienceMillis, ""),
+        whenDone);
+  }
+
+  private void ask(
+      PeerHttpClient.OutboundRequest question, Consumer<PeerHttpClient.Answer> whenDone) {
+    link.loop().execute(() -> link.calls().ask(peer.url(), question, whenDone));
+  }
+
+  @Override
+  public void version(Consumer<String> whenKnown) {
+    ask(
+        HttpMethod.GET,
+        "/version",
+        "",
+        new byte[0],
+        answer -> whenKnown.accept(EtcdVersions.server(answer)));
+  }
+
+  @Override
+  public void moveReadiness(Consumer<MoveReadiness> whenKnown) {
+    ask(
+        PeerHttpClient.OutboundRequest.get("/version", link.self(), READINESS_MILLIS),
+        answer -> whenKnown.accept(EtcdVersions.readiness(answer, peer.id())));
+  }
+
+  @Override
+  public void hashKv(long revision, HashReply reply) {
+    byte[] content = ("{\"revision\":" + revision + "}").getBytes(StandardCharsets.UTF_8);
+    ask(
+        HttpMethod.GET,
+        "/members/hashkv",
+        "application/json",
+        content,
+        answer -> tellHash(answer, revision, reply));
+  }
+
+  private static void tellHash(PeerHttpClient.Answer answer, long revision, HashReply reply) {
+    if (answer == null) {
+      reply.failed(EtcdError.TIMEOUT);
+    } else if (answer.status() == PRECONDITION_FAILED) {
+      reply.failed(EtcdError.CLUSTER_ID_MISMATCH);
+    } else if (!answer.isOk()) {
+      reply.failed(
+          answer.text().contains("compacted") ? EtcdError.COMPACTED : EtcdError.FUTURE_REV);
+    } else {
+      HashKv hash;
+      try {
+        JsonObject json = JsonParser.parseString(answer.text()).getAsJsonObject();
+        long current = json.getAsJsonObject("header").get("revision").getAsLong();
+        hash =
+            new HashKv(
+                (int) json.get("hash").getAsLong(),
+                json.get("compact_revision").getAsLong(),
+                revision == 0 ? current : revision,
+                current);
+      } catch (JsonParseException | IllegalStateException | NullPointerException e) {
+        reply.failed(EtcdError.CORRUPT);
+        return;
+      }
+      reply.hash(hash);
+    }
+  }
+
+  @Override
+  public void keepAlive(long leaseId, LeaseReply reply) {
+    byte[] content = LeaseKeepAliveRequest.newBuilder().setID(leaseId).build().toByteArray();
+    ask(HttpMethod.POST, "/leases", PROTOBUF, content, answer -> tellRenewed(answer, reply));
+  }
+
+  private static void tellRenewed(PeerHttpClient.Answer answer, LeaseReply reply) {
+    if (answer != null && answer.status() == NOT_FOUND) {
+      reply.lease(0, 0, 0, List.of());
+    } else if (answer == null || !answer.isOk()) {
+      reply.failed(EtcdError.NO_LEADER);
+    } else {
+      try {
+        LeaseKeepAliveResponse renewed = LeaseKeepAliveResponse.parseFrom(answer.content());
+        long revision = renewed.getHeader().getRevision();
+        reply.lease(revision, renewed.getTTL(), renewed.getTTL(), List.of());
+      } catch (InvalidProtocolBufferException e) {
+        reply.failed(EtcdError.NO_LEADER);
+      }
+    }
+  }
+
+  @Override
+  public void timeToLive(long leaseId, boolean withKeys, LeaseReply reply) {
+    byte[] content =
+        LeaseInternalRequest.newBuilder()
+            .setLeaseTimeToLiveRequest(
+                LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(withKeys))
+            .build()
+            .toByteArray();
+    ask(HttpMethod.POST, "/leases/internal", PROTOBUF, content, answer -> tellLeft(answer, reply));
+  }
+
+  private static void tellLeft(PeerHttpClient.Answer answer, LeaseReply reply) {
+    if (answer != null && answer.status() == NOT_FOUND) {
+      reply.lease(0, -1, 0, List.of());
+    } else if (answer == null || !answer.isOk()) {
+      reply.failed(EtcdError.NO_LEADER);
+    } else {
+      try {
+        LeaseTimeToLiveResponse lease =
+            LeaseInternalResponse.parseFrom(answer.content()).getLeaseTimeToLiveResponse();
+        reply.lease(
+            lease.getHeader().getRevision(),
+            lease.getTTL(),
+            lease.getGrantedTTL(),
+            lease.getKeysList().stream().map(ByteString::toByteArray).toList());
+      } catch (InvalidProtocolBufferException e) {
+        reply.failed(EtcdError.NO_LEADER);
+      }
+    }
+  }
+
+  @Override
+  public void promote(long learnerId, CommandReply reply) {
+    promote(learnerId, "", reply);
+  }
+
+  /**
+   * @param token required by etcd since 3.5 if authentication is enabled. Older releases do not
+   *     support it here, and reject requests that are not sent to the leader
+   */
+  @Override
+  public void promote(long learnerId, String token, CommandReply reply) {
+    String path = "/members/promote/" + Long.toUnsignedString(learnerId);
+    ask(
+        new PeerHttpClient.OutboundRequest(
+            HttpMethod.POST, path, link.self(), 0, "", new byte[0], patienceMillis, token),
+        answer -> reply.done(promoted(learnerId, answer)));
+  }
+
+  private CommandOutcome promoted(long learnerId, PeerHttpClient.Answer answer) {
+    if (answer == null) {
+      return new CommandOutcome.Failed(EtcdError.TIMEOUT);
+    } else if (answer.isOk()) {
+      return new CommandOutcome.MembersChanged(learnerId, MemberJson.parsePage(answer.text()));
+    } else if (answer.status() == NOT_FOUND) {
+      return new CommandOutcome.Failed(EtcdError.MEMBER_NOT_FOUND);
+    } else if (answer.status() == PRECONDITION_FAILED) {
+      return new CommandOutcome.Failed(
+          answer.text().contains("in sync")
+              ? EtcdError.LEARNER_NOT_READY
+              : EtcdError.MEMBER_NOT_LEARNER);
+    }
+    for (EtcdError error : EtcdError.values()) {
+      if (answer.text().strip().equals(error.text())) {
+        return new CommandOutcome.Failed(error);
+      }
+    }
+    LOG.warn(
+        "the leader does not promote a member", "status", answer.status(), "says", answer.text());
+    return new CommandOutcome.Failed(EtcdError.NO_LEADER);
+  }
+}

@@ -1,0 +1,241 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.Store;
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
+import dev.balsa.raft.HardState;
+import dev.balsa.raft.Members;
+import dev.balsa.raft.RestoredState;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.server.state.apply.FirstEntries;
+import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.MemberRegistry;
+import dev.balsa.server.storage.store.StoreLocation;
+import dev.balsa.wal.Recovered;
+import dev.balsa.wal.Wal;
+import dev.balsa.wal.WalConfig;
+import dev.balsa.wal.WalMetadata;
+import dev.balsa.wal.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Opens a member's log and store, or creates the log.
+ *
+ * <p>A new log starts as etcd's does: one configuration entry of term 1 for each member of the
+ * first configuration, all committed. A member that joins a running cluster has an empty log, and
+ * gets everything from the leader.
+ *
+ * <p>So every start works the same way, and Raft starts from the store's applied index:
+ *
+ * <pre>
+ *   log      | mark |  entries ...                                |
+ *   store           |  applied -----------&gt;|
+ *   Raft               in memory only      |  handed out to be applied, once committed
+ *                      for slow followers  |
+ * </pre>
+ *
+ * <p>Entries that the store has applied are never handed out again. The members at that index come
+ * from the store's member list, not from earlier entries, because a refused membership change looks
+ * like an accepted one in the log.
+ */
+record Bootstrap(
+    Disk disk, Path walDirectory, WalConfig walConfig, MemberConfig.Membership membership) {
+
+  /**
+   * The state a member starts from.
+   *
+   * @param store the store that has reached the log's mark
+   * @param facts the cluster's state in that store
+   * @param etcdRelease release of the etcd that created the log; empty if Balsa did
+   * @param repairs what recovery cut off the log's end, one line each, for the operator
+   */
+  record Start(
+      Wal wal,
+      Store store,
+      ClusterSnapshot facts,
+      long memberId,
+      long clusterId,
+      String etcdRelease,
+      RestoredState restored,
+      HistoryId history,
+      List<String> repairs) {}
+
+  /**
+   * Opens the log and the store; creates the log if there is none.
+   *
+   * @param firstMembers the first configuration, with {@code memberId} in it; ignored when a log
+   *     exists, and when the member joins a running cluster
+   */
+  Start open(StoreLocation home, long memberId, List<MemberInfo> firstMembers) throws IOException {
+    Store store = null;
+    Recovered recovered;
+    if (!Wal.exists(disk, walDirectory)) {
+      store = home.open(0);
+      if (store.appliedIndex() > 0) {
+        throw new StartException(
+            "the log in "
+                + walDirectory
+                + " is missing, but the store has applied it up to index "
+                + store.appliedIndex()
+                + ": say with --wal-dir where the log is; if it is lost, rebuild this member"
+                + " (balsactl member rebuild), or restore a backup");
+      }
+      long clusterId =
+          membership.joined().map(JoinedCluster::id).orElseGet(() -> clusterIdOf(firstMembers));
+      byte[] metadata =
+          new WalMetadata(
+                  memberId,
+                  clusterId,
+                  membership.joined().map(JoinedCluster::etcdRelease).orElse(""))
+              .encode();
+      recovered = Wal.begin(disk, walDirectory, walConfig, metadata);
+    } else {
+      recovered = Wal.open(disk, walDirectory, walConfig);
+    }
+    try {
+      if (store == null) {
+        store = home.open(recovered.snapshot().index());
+      }
+      return start(store, recovered, firstMembers);
+    } catch (IOException | RuntimeException e) {
+      recovered.wal().close();
+      throw e;
+    }
+  }
+
+  private static long clusterIdOf(List<MemberInfo> firstMembers) {
+    return MemberIds.clusterId(firstMembers.stream().map(MemberInfo::id).toList());
+  }
+
+  private Start start(Store store, Recovered recovered, List<MemberInfo> firstMembers)
+      throws IOException {
+    HardState state = recovered.hardState();
+    List<Entry> entries = recovered.entries();
+    WalMetadata metadata = WalMetadata.decode(recovered.metadata());
+    ClusterSnapshot facts = ClusterState.load(store).snapshot();
+    List<String> repairs = new ArrayList<>(recovered.repairs());
+    boolean fresh = state.isEmpty() && recovered.snapshot().isEmpty();
+    if (fresh && isFounder(metadata, firstMembers)) {
+      // A new log, or one whose first batch was cut short by a crash: nothing was acknowledged
+      // yet, so the batch is simply written again.
+      entries = FirstEntries.of(firstMembers);
+      state = new HardState(FirstEntries.TERM, 0, entries.size());
+      recovered.wal().append(state, entries, true);
+    } else if (fresh) {
+      entries = List.of(); // the leader sends all entries, again if necessary
+    } else if (!membership.forceNewCluster()) {
+      membership
+          .originCheck()
+          .check(
+              new OriginCheck.Origin(
+                  metadata.clusterId(), facts.members(), isJustRestored(recovered, facts)));
+    }
+    if (membership.forceNewCluster() && !fresh) {
+      NewCluster alone =
+          NewCluster.of(
+              metadata.nodeId(),
+              membership.peerUrls(),
+              store.appliedIndex(),
+              MemberRegistry.of(facts),
+              recovered);
+      if (!alone.isNothing()) {
+        recovered.wal().append(alone.hardState(), alone.appended(), true);
+      }
+      state = alone.hardState();
+      entries = alone.entries();
+      repairs.add(alone.toString());
+    }
+    long firstIndex = recovered.snapshot().index();
+    long lastIndex = firstIndex + entries.size();
+    long applied = store.appliedIndex();
+    checkThatLogReaches(applied, firstIndex, lastIndex);
+    // The commit index in the log is a hint and may be old; entries that the store has applied
+    // were committed.
+    HardState raised = new HardState(state.term(), state.vote(), Math.max(state.commit(), applied));
+    Members members = MemberRegistry.of(facts).configuration();
+    noteOtherMembersOfMark(recovered.snapshot(), members, applied, entries, repairs);
+    RestoredState restored =
+        new RestoredState(raised, recovered.snapshot(), members, entries, applied);
+    return new Start(
+        recovered.wal(),
+        store,
+        facts,
+        metadata.nodeId(),
+        metadata.clusterId(),
+        metadata.etcdRelease(),
+        restored,
+        HistoryId.open(disk, walDirectory, restored),
+        repairs);
+  }
+
+  /**
+   * Whether the data was restored from a backup: the restore tool leaves the first configuration in
+   * the log, followed by the store's mark.
+   */
+  private static boolean isJustRestored(Recovered recovered, ClusterSnapshot facts) {
+    return recovered.entries().isEmpty()
+        && recovered.snapshot().term() == FirstEntries.TERM
+        && recovered.snapshot().index() == facts.members().size();
+  }
+
+  /**
+   * Tells the operator if the members in the log's mark differ from the member list. The mark's
+   * members have no effect, see {@link ClusterState}; earlier versions could count a member as a
+   * voter that the list had refused.
+   */
+  private static void noteOtherMembersOfMark(
+      SnapshotMetadata mark,
+      Members members,
+      long applied,
+      List<Entry> entries,
+      List<String> repairs) {
+    boolean changedSince =
+        entries.stream()
+            .anyMatch(entry -> entry.index() <= applied && entry.type() != EntryType.NORMAL);
+    if (!mark.isEmpty() && !changedSince && !mark.members().equals(members)) {
+      repairs.add(
+          "the log's mark at index %d names the members %s; the member list counts, and says %s"
+              .formatted(mark.index(), text(mark.members()), text(members)));
+    }
+  }
+
+  private static String text(Members members) {
+    return Stream.concat(members.voters().stream(), members.learners().stream())
+        .map(Long::toHexString)
+        .toList()
+        .toString();
+  }
+
+  /**
+   * Refuses a log that ends before the store's applied index: it has lost entries that this member
+   * had acknowledged.
+   */
+  private void checkThatLogReaches(long applied, long firstIndex, long lastIndex)
+      throws StartException {
+    if (applied >= firstIndex && applied <= lastIndex) {
+      return;
+    }
+    throw new StartException(
+        ("the store has applied the log up to index %d, but the log in %s reaches from %d to %d: a"
+                + " part of it is lost, or log and store do not belong together; remove this member"
+                + " and add it again with an empty directory, or restore a backup")
+            .formatted(applied, walDirectory, firstIndex, lastIndex));
+  }
+
+  /**
+   * Whether the log belongs to one of the first members: the cluster's id is derived from their
+   * ids. The id of a member that joined later also depends on the time.
+   */
+  private static boolean isFounder(WalMetadata metadata, List<MemberInfo> firstMembers) {
+    return clusterIdOf(firstMembers) == metadata.clusterId()
+        && firstMembers.stream().anyMatch(member -> member.id() == metadata.nodeId());
+  }
+}

@@ -1,0 +1,199 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.Store;
+import dev.balsa.server.platform.env.BackgroundTask;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.AppliedEntry;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.storage.store.StoreLocation;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/**
+ * Removes what a compaction made unreachable, in small steps between batches, and holds back the
+ * answers that wait for the end of the removal.
+ *
+ * <p>Apply thread only. A step is taken when there is nothing else to do, and under load at
+ * intervals ({@link CompactionPace}), so that neither writers nor the removal starve.
+ */
+final class CompactionFlow {
+
+  private static final Log LOG = Log.of(CompactionFlow.class);
+
+  /**
+   * The least time between two saves before a removal. Without a save the next start only takes
+   * longer.
+   */
+  private static final long SAVING_NANOS = 60_000_000_000L;
+
+  private static final long SPACE_NANOS = 5_000_000_000L;
+
+  private record Held(long requestId, CommandOutcome.Compacted outcome) {}
+
+  private final Store store;
+  private final StoreLocation home;
+  private final PendingRequests pending;
+  private final ArrayDeque<Held> held = new ArrayDeque<>();
+  private final CompactionPace pace;
+  private final CompactionMeter meter;
+  private final Environment environment;
+
+  /** Saves data that speeds up the next start, before the removal deletes what it is made from. */
+  private final StoreMaintenanceTask saving;
+
+  /**
+   * The newest compact revision for which the store location was asked whether it wants to save
+   * first.
+   */
+  private long askedMark;
+
+  /** Returns the space of removed versions to the file system soon after a removal. */
+  private final StoreMaintenanceTask space;
+
+  /** The number of removed versions when space was last returned. */
+  private long versionsBefore;
+
+  /**
+   * Whether a hash is being computed over the state before the removal; its space cannot be
+   * returned until then.
+   */
+  private volatile boolean hashing;
+
+  CompactionFlow(
+      Store store,
+      StoreLocation home,
+      PendingRequests pending,
+      CompactionPace pace,
+      CompactionMeter meter,
+      Environment environment,
+      Consumer<Throwable> onFailure) {
+    this.store = store;
+    this.home = home;
+    this.pending = pending;
+    this.pace = pace;
+    this.meter = meter;
+    this.environment = environment;
+    this.saving =
+        new StoreMaintenanceTask(environment, BackgroundTask.SAVING, SAVING_NANOS, onFailure);
+    this.space =
+        new StoreMaintenanceTask(environment, BackgroundTask.MERGING, SPACE_NANOS, onFailure);
+  }
+
+  /** Whether an answer has to wait until the removal is finished; if so, it is kept here. */
+  boolean holdsBack(AppliedEntry applied) {
+    if (applied.outcome() instanceof CommandOutcome.Compacted compacted && compacted.physical()) {
+      pending.markSettled(applied.requestId());
+      held.add(new Held(applied.requestId(), compacted));
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * Takes a step if there is something to remove and a step is due. Returns how much was removed.
+   *
+   * @param idle whether this turn had nothing else to do
+   */
+  int step(long nowNanos, boolean idle) {
+    boolean due = pace.isDue(nowNanos, idle);
+    if (isFinished()) {
+      release();
+      if (!hashing) {
+        giveBack(nowNanos);
+      }
+      return 0;
+    }
+    if (!due || isSaving(store.scheduledCompactRevision(), nowNanos)) {
+      return 0;
+    }
+    store.hashBeforeRemoval(this::inBackground);
+    long startNanos = meter.stepBegins();
+    int work = store.compactStep(pace.maxWork());
+    pace.stepped(work, startNanos, meter.stepEnds(store.compactedVersions(), isFinished()));
+    if (isFinished()) {
+      // etcd's wording: scripts wait for this line before they defragment.
+      LOG.info(
+          "finished scheduled compaction",
+          "compact-revision",
+          store.finishedCompactRevision(),
+          "took",
+          meter.lastDuration());
+    }
+    return work;
+  }
+
+  /**
+   * Whether the removal up to this revision has to wait for a save; starts the save at the first
+   * call.
+   */
+  private boolean isSaving(long mark, long nowNanos) {
+    if (!saving.isUnderWay() && mark > askedMark) {
+      askedMark = mark;
+      if (saving.isDue(nowNanos) && home.wantsSaving(mark)) {
+        boolean unused =
+            saving.begin(
+                nowNanos, () -> home.saveBefore(mark)); // if it cannot start, this save is skipped
+      }
+    }
+    return saving.isUnderWay();
+  }
+
+  private void giveBack(long nowNanos) {
+    long removed = store.compactedVersions();
+    if (removed != versionsBefore
+        && space.isDue(nowNanos)
+        && space.begin(nowNanos, store::giveBack)) {
+      versionsBefore = removed;
+    }
+  }
+
+  private boolean inBackground(Runnable hash) {
+    hashing = true;
+    boolean taken = environment.maintain(BackgroundTask.HASHING, () -> hash(hash));
+    if (!taken) {
+      hashing = false;
+    }
+    return taken;
+  }
+
+  private void hash(Runnable hash) {
+    try {
+      hash.run();
+    } catch (MvccException e) {
+      LOG.warn("failed to hash what a compaction removes", "error", e.getMessage());
+    } finally {
+      hashing = false;
+    }
+  }
+
+  private boolean isFinished() {
+    return store.finishedCompactRevision() >= store.scheduledCompactRevision();
+  }
+
+  /** When the next step is due if nothing else happens before. */
+  long deadlineNanos() {
+    return isFinished() || saving.isUnderWay() ? Long.MAX_VALUE : pace.deadlineNanos();
+  }
+
+  private void release() {
+    while (!held.isEmpty()
+        && held.peek().outcome().compactRevision() <= store.finishedCompactRevision()) {
+      Held done = held.poll();
+      pending.complete(done.requestId(), done.outcome());
+    }
+  }
+
+  /**
+   * Tells the clients that wait for the removal that the member stops; it continues after the next
+   * start.
+   */
+  void close() {
+    for (Held each : held) {
+      pending.complete(each.requestId(), new CommandOutcome.Failed(EtcdError.STOPPED));
+    }
+    held.clear();
+  }
+}

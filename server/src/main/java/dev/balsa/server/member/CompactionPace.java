@@ -1,0 +1,88 @@
+package dev.balsa.server.member;
+
+/**
+ * Decides when the next step of a compaction is due, and how much it may do.
+ *
+ * <pre>
+ *  the member has nothing else to do   steps without a pause, one per turn: new work waits for at most one
+ *  the member is busy                  a step, then a pause at least four times as long:
+ *
+ *      step  puts and reads ...        step  puts and reads ...
+ *     |----|------------------------->|----|------------------------->
+ * </pre>
+ *
+ * <p>A step is small, because new work waits for its end: half a millisecond once its code is
+ * compiled. The pause depends on how long the step really took. On a machine with little CPU time
+ * steps take longer, so compaction uses a fifth of the time that is actually available. The
+ * member's configured batch size and sleep apply as well.
+ *
+ * <p>Apply thread only.
+ */
+final class CompactionPace {
+
+  /** The most keys looked at and versions removed in one step. */
+  static final int MAX_STEP_WORK = 128;
+
+  /** Under load, the pause after a step is this many times as long as the step. */
+  static final int PAUSE_PER_STEP = 4;
+
+  /** The longest pause, however long a step took. */
+  static final long MAX_PAUSE_NANOS = 100_000_000L;
+
+  /** A member without other work for this long counts as idle. */
+  static final long LULL_NANOS = 20_000_000L;
+
+  private final int batch;
+  private final long sleepNanos;
+
+  private boolean busy;
+
+  /** When there last was other work. */
+  private long busyNanos;
+
+  private boolean pausing;
+  private long nextStepNanos;
+
+  /**
+   * @param batch the most revisions in a step, and under load in {@code sleepNanos}
+   * @param sleepNanos under load, the pause for each {@code batch} revisions
+   */
+  CompactionPace(int batch, long sleepNanos) {
+    this.batch = batch;
+    this.sleepNanos = sleepNanos;
+  }
+
+  /**
+   * Whether a step may be taken now. Called in every turn.
+   *
+   * @param idle whether this turn had nothing else to do
+   */
+  boolean isDue(long nowNanos, boolean idle) {
+    if (!idle) {
+      busy = true;
+      busyNanos = nowNanos;
+    } else if (busy && nowNanos - busyNanos >= LULL_NANOS) {
+      busy = false;
+    }
+    return !busy || !pausing || nowNanos - nextStepNanos >= 0;
+  }
+
+  /** The most work that the next step may do. */
+  int maxWork() {
+    return Math.min(batch, MAX_STEP_WORK);
+  }
+
+  /** Sets the pause after a step. */
+  void stepped(int work, long startNanos, long endNanos) {
+    long byTime = PAUSE_PER_STEP * (endNanos - startNanos);
+    long byCount = sleepNanos * work / batch;
+    pausing = true;
+    nextStepNanos = endNanos + Math.max(byCount, Math.min(byTime, MAX_PAUSE_NANOS));
+  }
+
+  /** When the next step is due if no other work comes in between. */
+  long deadlineNanos() {
+    long lull = busyNanos + LULL_NANOS;
+    return lull - nextStepNanos < 0 ? lull : nextStepNanos;
+  }
+}

@@ -1,0 +1,307 @@
+package dev.balsa.server.member;
+
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.Members;
+import dev.balsa.raft.Message;
+import dev.balsa.raft.MessageType;
+import dev.balsa.raft.RaftCore;
+import dev.balsa.raft.RestoredState;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.logging.Log;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps messages of another history away from Raft, which assumes that no member loses its disk and
+ * would merge two histories or overwrite one with the other. Node agent only.
+ *
+ * <pre>
+ *   the sender has another {@link HistoryId}           its messages are dropped, and it is notified
+ *   so many do that no majority is left               this member stops
+ *   the leader's log contradicts committed entries    this member stops; this needs no IDs
+ * </pre>
+ *
+ * <p>The ID travels in {@code rejectHint}, which only APPEND_REPLY uses. So every transport carries
+ * it, and older releases and etcd ignore it. A notification is a rejecting HEARTBEAT_REPLY without
+ * a term.
+ *
+ * <p>A member whose ID is missing takes that of its leader, and a leader that of a follower. If all
+ * members report in one term that it is missing, as after an upgrade, the leader draws one. No
+ * second one can be drawn, because every later leader has to ask this one, too.
+ */
+final class HistoryGuard {
+
+  private static final Log LOG = Log.of(HistoryGuard.class);
+
+  private final HistoryId id;
+  private final RaftCore core;
+  private final LongSupplier random;
+  private final PeerLink peers;
+
+  /** The members whose last known ID was another one, with that ID. */
+  private final TreeMap<Long, Long> foreign = new TreeMap<>();
+
+  /** The members that have reported in {@link #reportedTerm} that their ID is missing. */
+  private final Set<Long> missing = new TreeSet<>();
+
+  private long reportedTerm;
+
+  /** The leader's ID, for a member that has yet to derive its own. */
+  private long leadersId;
+
+  // The newest committed entry whose term is known here.
+  private long committedIndex;
+  private long committedTerm;
+
+  HistoryGuard(
+      HistoryId id, RaftCore core, RestoredState log, PeerLink peers, LongSupplier random) {
+    this.id = id;
+    this.core = core;
+    this.peers = peers;
+    this.random = random;
+    committedAt(log.snapshot().index(), log.snapshot().term());
+    for (Entry entry : log.entries()) {
+      if (entry.index() <= log.hardState().commit()) {
+        committedAt(entry.index(), entry.term());
+      }
+    }
+  }
+
+  /** The sender's ID in a message. */
+  static long idIn(Message message) {
+    return message.type() == MessageType.APPEND_REPLY ? HistoryId.UNKNOWN : message.rejectHint();
+  }
+
+  /** Returns outgoing messages with this member's ID. */
+  List<Message> stamp(List<Message> messages) {
+    if (messages.isEmpty()) {
+      return messages;
+    }
+    List<Message> stamped = new ArrayList<>(messages.size());
+    for (Message each : messages) {
+      stamped.add(each.type() == MessageType.APPEND_REPLY ? each : stamp(each));
+    }
+    return stamped;
+  }
+
+  /** A follower without an ID also reports its commit index, for the leader to check. */
+  private Message stamp(Message message) {
+    boolean reportsCommit =
+        message.type() == MessageType.HEARTBEAT_REPLY
+            && message.term() == core.term()
+            && !HistoryId.isKnown(id.value());
+    return new Message(
+        message.type(),
+        message.from(),
+        message.to(),
+        message.term(),
+        message.logTerm(),
+        message.index(),
+        message.entries(),
+        reportsCommit ? core.commitIndex() : message.commit(),
+        message.reject(),
+        id.value(),
+        message.context(),
+        message.snapshot());
+  }
+
+  /**
+   * Whether Raft may see an incoming message.
+   *
+   * @throws HistoryMismatchException if this member has to stop
+   */
+  boolean admits(Message message) {
+    long theirs = idIn(message);
+    boolean notification = message.type() == MessageType.HEARTBEAT_REPLY && message.reject();
+    if (HistoryId.differ(id.value(), theirs)) {
+      if (!notification) {
+        notify(message.from(), 0);
+      }
+      noteForeign(message.from(), theirs);
+      return false;
+    }
+    if (notification) {
+      if (message.index() != 0 && message.index() < core.commitIndex()) {
+        throw mismatch(theirs, "the log of its leader ends at index " + message.index());
+      }
+      return false;
+    }
+    if (!foreign.isEmpty() && foreign.containsKey(message.from())) {
+      if (theirs != id.value()) {
+        return false;
+      }
+      foreign.remove(message.from());
+    }
+    if (message.term() >= core.term() && isFromLeader(message)) {
+      checkLeader(message, theirs);
+    } else if (message.term() == core.term() && core.isLeader()) {
+      return admitsFromFollower(message, theirs);
+    }
+    return true;
+  }
+
+  private static boolean isFromLeader(Message message) {
+    return switch (message.type()) {
+      case APPEND, COMMIT, HEARTBEAT, SNAPSHOT -> true;
+      default -> false;
+    };
+  }
+
+  private void checkLeader(Message message, long theirs) {
+    checkPosition(message.index(), message.logTerm(), theirs);
+    List<Entry> entries = message.entries();
+    if (!entries.isEmpty()) {
+      // Terms never fall along a log, so the entry nearest to the committed one decides.
+      long offset = Math.min(committedIndex - message.index(), entries.size()) - 1;
+      Entry nearest = entries.get((int) Math.max(0, offset));
+      checkPosition(nearest.index(), nearest.term(), theirs);
+    }
+    if (message.snapshot() != null) {
+      checkPosition(message.snapshot().index(), message.snapshot().term(), theirs);
+    }
+    if (HistoryId.isKnown(theirs)) {
+      leadersId = theirs;
+      if (id.value() == HistoryId.MISSING && message.commit() >= core.commitIndex()) {
+        id.set(theirs);
+      }
+    }
+  }
+
+  /** A leader has all committed entries (Raft paper, section 5.4.3), whose terms never fall. */
+  private void checkPosition(long index, long term, long theirs) {
+    if (term != 0
+        && ((index <= committedIndex && term > committedTerm)
+            || (index >= committedIndex && term < committedTerm))) {
+      throw mismatch(
+          theirs,
+          "its leader has term %d at index %d, this member term %d at index %d"
+              .formatted(term, index, committedTerm, committedIndex));
+    }
+  }
+
+  private boolean admitsFromFollower(Message message, long theirs) {
+    long claimed =
+        switch (message.type()) {
+          case APPEND_REPLY -> message.reject() ? 0 : message.index();
+          case HEARTBEAT_REPLY -> message.commit();
+          default -> 0;
+        };
+    if (claimed > core.lastIndex()) {
+      notify(message.from(), core.lastIndex()); // it has committed entries that no leader may lack
+      return false;
+    }
+    if (id.value() == HistoryId.MISSING && message.type() == MessageType.HEARTBEAT_REPLY) {
+      if (HistoryId.isKnown(theirs)) {
+        id.set(theirs);
+      } else if (theirs == HistoryId.MISSING) {
+        reports().add(message.from());
+      }
+    }
+    return true;
+  }
+
+  private Set<Long> reports() {
+    if (reportedTerm != core.term()) {
+      reportedTerm = core.term();
+      missing.clear();
+    }
+    return missing;
+  }
+
+  /**
+   * Tells a member that it has another history.
+   *
+   * @param lastIndex the end of this leader's log, if that is the evidence; else 0
+   */
+  private void notify(long memberId, long lastIndex) {
+    MessageType type = MessageType.HEARTBEAT_REPLY;
+    long self = core.memberId();
+    peers.send(
+        List.of(
+            new Message(
+                type, self, memberId, 0, 0, lastIndex, List.of(), 0, true, id.value(), 0, null)));
+  }
+
+  private void noteForeign(long memberId, long theirs) {
+    Long before = foreign.put(memberId, theirs);
+    if (before == null || before != theirs) {
+      LOG.error(
+          "ignoring a member whose data belong to another founding of this cluster",
+          "peer-id",
+          Long.toHexString(memberId),
+          "peer-history",
+          HistoryId.format(theirs),
+          "local-history",
+          HistoryId.format(id.value()));
+    }
+    if (core.appliedIndex() < core.commitIndex()) {
+      return; // after a restart, the member list may be incomplete yet
+    }
+    List<Long> voters = core.members().voters();
+    List<Long> lost = voters.stream().filter(foreign::containsKey).toList();
+    if (!lost.isEmpty() && voters.size() - lost.size() <= voters.size() / 2) {
+      throw mismatch(
+          theirs,
+          lost.stream().map(Long::toHexString).collect(Collectors.joining(", ", "members ", "")));
+    }
+  }
+
+  /**
+   * Notes committed entries, before they are applied.
+   *
+   * @throws HistoryMismatchException if they are left from another history than the leader's
+   */
+  void committed(List<Entry> entries) {
+    Entry first = id.value() == HistoryId.UNKNOWN ? HistoryId.firstCommand(entries) : null;
+    if (first != null) {
+      id.set(HistoryId.of(first));
+      if (HistoryId.differ(id.value(), leadersId)) {
+        throw mismatch(leadersId, "its leader has another entry at index " + first.index());
+      }
+    }
+    Entry last = entries.get(entries.size() - 1);
+    committedAt(last.index(), last.term());
+  }
+
+  /** Notes that Raft has accepted the snapshot of this message in place of the log. */
+  void replacedBy(Message message) {
+    if (!HistoryId.isKnown(id.value())) {
+      if (HistoryId.isKnown(idIn(message))) {
+        id.set(idIn(message));
+      } else {
+        id.markMissing();
+      }
+    }
+    SnapshotMetadata mark = message.snapshot();
+    committedAt(mark.index(), mark.term());
+  }
+
+  private void committedAt(long index, long term) {
+    if (index > committedIndex) {
+      committedIndex = index;
+      committedTerm = term;
+    }
+  }
+
+  /** Draws an ID if this member leads and all members lack one. Called at each tick. */
+  void tick() {
+    if (id.value() != HistoryId.MISSING || !core.isLeader() || core.isChangingMembers()) {
+      return;
+    }
+    Members members = core.members();
+    if (Stream.concat(members.voters().stream(), members.learners().stream())
+        .allMatch(each -> each == core.memberId() || reports().contains(each))) {
+      id.set(HistoryId.ofBits(random.getAsLong()));
+    }
+  }
+
+  private HistoryMismatchException mismatch(long theirs, String evidence) {
+    return new HistoryMismatchException(id.value(), core.commitIndex(), theirs, evidence);
+  }
+}

@@ -1,0 +1,400 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.Lease;
+import dev.balsa.mvcc.LeaseRows;
+import dev.balsa.server.platform.env.Clock;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Tracks when leases expire, on the leader.
+ *
+ * <p>Leases and their keys are replicated data without a clock. The leader alone decides when a
+ * lease expires, and proposes its revocation; on other members leases never expire. Apply thread
+ * only, except for {@link #renewNow}; the time is an argument.
+ *
+ * <p>A renewal only moves the lease's deadline. The queue keeps the earlier time; when that is
+ * reached, the lease is queued again with its real deadline. So each renewal costs only one
+ * look-up.
+ *
+ * <pre>
+ *   rows     id -> deadline, seconds granted, time of its queue entry              guarded by the lock
+ *   queue    time, id                                                         apply thread
+ *   late     id -> renewals that wait for the end of a lease                  apply thread
+ * </pre>
+ */
+final class LeaseExpiryTracker {
+
+  /** A renewal that came after the lease expired, and the revision at which it was received. */
+  private record Waiting(long revision, LeaseReply reply) {}
+
+  /**
+   * The most leases handed out for revocation in one scan, so that many expiries at once leave room
+   * for other work.
+   */
+  static final int MAX_EXPIRED_PER_SCAN = 500;
+
+  /** The interval between scans for expired leases. */
+  static final long SCAN_INTERVAL_NANOS = 500_000_000L;
+
+  /**
+   * The most leases that may expire in one second after a change of leader; the rest are spread
+   * over the following seconds.
+   */
+  static final int MAX_EXPIRIES_PER_SECOND = 750;
+
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
+  private static final long FOREVER = Long.MAX_VALUE;
+
+  /** Attempts to get the lock before {@link #renewNow} gives up; the lock is held only briefly. */
+  private static final int LOOKS = 64;
+
+  /** How far {@link #expiring} looks ahead. */
+  private static final int FORECAST_SECONDS = 60;
+
+  private static final int DEADLINE = 0;
+  private static final int TTL = 1;
+  private static final int QUEUED = 2;
+
+  /** Proposes that a lease be revoked because it has run out. */
+  @FunctionalInterface
+  interface Revocation {
+    void revoke(long leaseId, long leaderTerm);
+  }
+
+  private final long revokeRetryNanos;
+  private long term;
+  private final LeaseQueue queue = new LeaseQueue();
+  private final Long2ObjectHashMap<List<Waiting>> late = new Long2ObjectHashMap<>();
+  private long nextScanNanos;
+
+  // ---- Guarded by the lock; replies are never called under it.
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final LeaseRows rows = new LeaseRows(3);
+  private boolean primary;
+
+  /**
+   * @param revokeRetryNanos the time after which a revocation that has not been applied is proposed
+   *     again
+   */
+  LeaseExpiryTracker(long revokeRetryNanos) {
+    this.revokeRetryNanos = revokeRetryNanos;
+  }
+
+  /**
+   * Starts expiry, because this member now leads: every lease gets its full time, plus {@code
+   * graceNanos} for clients to find the new leader.
+   */
+  void promote(Iterable<Lease> leases, long nowNanos, long graceNanos, long newTerm) {
+    term = newTerm;
+    nextScanNanos = nowNanos + SCAN_INTERVAL_NANOS;
+    LeaseQueue wanted = new LeaseQueue();
+    lock.lock();
+    try {
+      primary = true;
+      rows.clear();
+      for (Lease lease : leases) {
+        long seconds =
+            lease.remainingTtlSeconds() > 0 ? lease.remainingTtlSeconds() : lease.ttlSeconds();
+        rows.add(lease.id());
+        rows.set(TTL, lease.ttlSeconds());
+        wanted.add(nowNanos + seconds * NANOS_PER_SECOND + graceNanos, lease.id());
+      }
+      queue.clear();
+      spread(wanted, nowNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Limits how many leases expire in the same second. */
+  private void spread(LeaseQueue wanted, long nowNanos) {
+    long second = Long.MIN_VALUE;
+    int inSecond = 0;
+    for (; !wanted.isEmpty(); wanted.removeFirst()) {
+      long next = Math.max(second, (wanted.firstNanos() - nowNanos) / NANOS_PER_SECOND);
+      if (next > second) {
+        second = next;
+        inSecond = 0;
+      } else if (inSecond >= MAX_EXPIRIES_PER_SECOND) {
+        second++;
+        inSecond = 0;
+      }
+      inSecond++;
+      rows.add(wanted.firstId());
+      rows.set(DEADLINE, Math.max(wanted.firstNanos(), nowNanos + second * NANOS_PER_SECOND));
+      enqueue(wanted.firstId(), rows.get(DEADLINE));
+    }
+  }
+
+  /**
+   * Stops expiry, because this member no longer leads. Clients that wait for a revocation must ask
+   * the new leader.
+   */
+  void demote() {
+    lock.lock();
+    try {
+      primary = false;
+    } finally {
+      lock.unlock();
+    }
+    queue.clear();
+    List<List<Waiting>> all = new ArrayList<>(late.values());
+    late.clear();
+    all.forEach(LeaseExpiryTracker::answer);
+  }
+
+  /** The term in which this member leads; its decisions on expiry hold in no other term. */
+  long term() {
+    return term;
+  }
+
+  boolean isPrimary() {
+    return primary;
+  }
+
+  /**
+   * Adopts the leases of a newer store that replaced the old one: some were granted or revoked in
+   * between. Leases in both keep their deadlines.
+   */
+  void replaced(Iterable<Lease> leases, long nowNanos) {
+    LongHashSet before = new LongHashSet();
+    for (long id : ids()) {
+      before.add(id);
+    }
+    for (Lease lease : leases) {
+      if (!before.remove(lease.id()) || ttlOf(lease.id()) != lease.ttlSeconds()) {
+        granted(lease.id(), lease.ttlSeconds(), nowNanos);
+      }
+    }
+    for (long id : before) {
+      removeRevoked(id);
+      answerRevoked(id);
+    }
+  }
+
+  private long[] ids() {
+    lock.lock();
+    try {
+      return rows.ids();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long ttlOf(long id) {
+    lock.lock();
+    try {
+      return rows.find(id) ? rows.get(TTL) : 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Adds a granted lease. */
+  void granted(long id, long ttlSeconds, long nowNanos) {
+    lock.lock();
+    try {
+      rows.add(id);
+      rows.set(TTL, ttlSeconds);
+      if (primary) {
+        rows.set(DEADLINE, nowNanos + ttlSeconds * NANOS_PER_SECOND);
+        enqueue(id, rows.get(DEADLINE));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Removes a revoked lease just before readers see the revocation, so that it can no longer be
+   * renewed. Clients that wait for its end are answered by {@link #answerRevoked}.
+   */
+  void removeRevoked(long id) {
+    lock.lock();
+    try {
+      rows.remove(id);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Answers clients that waited for a revocation, now that readers see it. A lease with the same id
+   * may have been granted since.
+   */
+  void answerRevoked(long id) {
+    List<Waiting> waiting = late.remove(id);
+    if (waiting != null) {
+      answer(waiting);
+    }
+  }
+
+  /**
+   * Renews a lease for its full time.
+   *
+   * <p>If the lease has expired, the reply waits until its revocation has been applied, and then
+   * says that the lease is gone.
+   */
+  void renew(long id, long revision, long nowNanos, LeaseReply reply) {
+    boolean known;
+    long seconds;
+    lock.lock();
+    try {
+      known = rows.find(id);
+      seconds = known ? renewFound(nowNanos) : 0;
+    } finally {
+      lock.unlock();
+    }
+    if (known && seconds == 0) {
+      late.computeIfAbsent(id, any -> new ArrayList<>(1)).add(new Waiting(revision, reply));
+    } else {
+      reply.lease(revision, seconds, seconds, List.of());
+    }
+  }
+
+  /**
+   * Renews a lease on the calling thread if that is possible without waiting. Any thread.
+   *
+   * @return the renewed time in seconds; 0 if it was not renewed, and {@link #renew} has to say why
+   */
+  long renewNow(long id, Clock clock) {
+    for (int looks = 0; !lock.tryLock(); looks++) {
+      if (looks == LOOKS) {
+        return 0;
+      }
+    }
+    try {
+      // The time is read under the lock, so it is later than the time at which a scan found a
+      // lease expired.
+      return primary && rows.find(id) ? renewFound(clock.nanoTime()) : 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the renewed time in seconds; 0 if the lease has expired. */
+  private long renewFound(long nowNanos) {
+    if (rows.get(DEADLINE) - nowNanos <= 0) {
+      return 0;
+    }
+    rows.set(DEADLINE, nowNanos + rows.get(TTL) * NANOS_PER_SECOND);
+    return rows.get(TTL);
+  }
+
+  /** Whole seconds that a lease has left; -1 if there is no such lease. */
+  long remainingSeconds(long id, long nowNanos) {
+    lock.lock();
+    try {
+      if (!rows.find(id)) {
+        return -1;
+      }
+      return primary
+          ? Math.max(0, Math.floorDiv(rows.get(DEADLINE) - nowNanos, NANOS_PER_SECOND))
+          : rows.get(TTL);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A copy of all leases, for another thread to sort. */
+  LeaseListing listing() {
+    lock.lock();
+    try {
+      long[] deadlinesNanos = rows.numbers(DEADLINE);
+      if (!primary) {
+        Arrays.fill(deadlinesNanos, FOREVER);
+      }
+      return new LeaseListing(rows.ids(), deadlinesNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * How many leases will expire in each of the next seconds because their owners missed a renewal.
+   * Clients renew after a third of the time, so a lease with less than half of its time left has
+   * missed one. Null if another member leads. Any thread.
+   */
+  int[] expiring(long nowNanos) {
+    long[] deadlinesNanos;
+    long[] seconds;
+    lock.lock();
+    try {
+      if (!primary) {
+        return null;
+      }
+      deadlinesNanos = rows.numbers(DEADLINE);
+      seconds = rows.numbers(TTL);
+    } finally {
+      lock.unlock();
+    }
+    int[] expiring = new int[FORECAST_SECONDS];
+    for (int i = 0; i < deadlinesNanos.length; i++) {
+      long leftNanos = Math.max(0, deadlinesNanos[i] - nowNanos);
+      long second = leftNanos / NANOS_PER_SECOND;
+      if (second < FORECAST_SECONDS && leftNanos < seconds[i] * NANOS_PER_SECOND / 2) {
+        expiring[(int) second]++;
+      }
+    }
+    return expiring;
+  }
+
+  /** When {@link #expired} should be called next. */
+  long deadlineNanos() {
+    return queue.isEmpty() ? FOREVER : nextScanNanos;
+  }
+
+  /**
+   * The expired leases whose revocation must be proposed now; at most {@link
+   * #MAX_EXPIRED_PER_SCAN}.
+   */
+  List<Long> expired(long nowNanos) {
+    if (queue.isEmpty() || nowNanos - nextScanNanos < 0) {
+      return List.of();
+    }
+    nextScanNanos = nowNanos + SCAN_INTERVAL_NANOS;
+    List<Long> expired = new ArrayList<>();
+    lock.lock();
+    try {
+      while (expired.size() < MAX_EXPIRED_PER_SCAN
+          && !queue.isEmpty()
+          && queue.firstNanos() - nowNanos <= 0) {
+        long id = queue.firstId();
+        long dueNanos = queue.firstNanos();
+        queue.removeFirst();
+        if (!rows.find(id) || rows.get(QUEUED) != dueNanos) {
+          continue; // revoked in the meantime, and perhaps granted again
+        }
+        if (rows.get(DEADLINE) - nowNanos > 0) {
+          enqueue(id, rows.get(DEADLINE)); // renewed in the meantime
+        } else {
+          enqueue(id, nowNanos + revokeRetryNanos);
+          expired.add(id);
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    return expired;
+  }
+
+  /**
+   * Queues the lease of the current row for that time; its earlier queue entry no longer counts.
+   */
+  private void enqueue(long id, long atNanos) {
+    rows.set(QUEUED, atNanos);
+    queue.add(atNanos, id);
+  }
+
+  private static void answer(List<Waiting> waiting) {
+    for (Waiting each : waiting) {
+      each.reply().lease(each.revision(), 0, 0, List.of());
+    }
+  }
+}

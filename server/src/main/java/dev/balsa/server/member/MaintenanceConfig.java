@@ -1,0 +1,36 @@
+package dev.balsa.server.member;
+
+/**
+ * Settings for a member's maintenance tasks.
+ *
+ * @param slowApplyNanos an entry that takes longer than this to apply is logged; 0 or less for
+ *     never
+ * @param compactionBatch the most revisions that a compaction removes between two pauses, 1 or more
+ * @param compactionSleepNanos the shortest pause of a busy member after that many
+ * @param autoDisarm whether a member disarms its NOSPACE alarm by itself when there is space again
+ * @param compactHashCheckNanos how often the leader compares the members' hashes at the compacted
+ *     revision; 0 for never
+ * @param downgradeCheckNanos how often the leader checks whether a downgrade is complete; 0 for
+ *     never
+ * @param observerTimeoutNanos how long an observer may be gone before the leader removes it; 0 for
+ *     no limit
+ */
+public record MaintenanceConfig(
+    long slowApplyNanos,
+    int compactionBatch,
+    long compactionSleepNanos,
+    boolean autoDisarm,
+    long compactHashCheckNanos,
+    long downgradeCheckNanos,
+    long observerTimeoutNanos) {
+
+  /** Settings without periodic checks by the leader. */
+  public MaintenanceConfig(
+      long slowApplyNanos, int compactionBatch, long compactionSleepNanos, boolean autoDisarm) {
+    this(slowApplyNanos, compactionBatch, compactionSleepNanos, autoDisarm, 0, 0, 0);
+  }
+
+  /** etcd's defaults. */
+  public static final MaintenanceConfig DEFAULT =
+      new MaintenanceConfig(100_000_000L, 1_000, 10_000_000L, false);
+}

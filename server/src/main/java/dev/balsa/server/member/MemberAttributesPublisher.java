@@ -1,0 +1,126 @@
+package dev.balsa.server.member;
+
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.Attributes;
+import dev.balsa.server.state.command.ClusterMemberAttrSetRequest;
+import dev.balsa.server.state.command.ClusterVersionSetRequest;
+import java.util.List;
+
+/**
+ * Publishes this member's name and client URLs through the log, and the cluster version if it
+ * leads. Only then is the member ready: there is a leader, and clients see everything that was
+ * acknowledged before the restart.
+ *
+ * <p>Node agent only; called at every tick and at every change of leader until everything is
+ * published.
+ */
+final class MemberAttributesPublisher {
+
+  private final long memberId;
+  private final String name;
+  private final List<String> clientUrls;
+  private final String clusterVersion;
+  private final ClusterState cluster;
+  private final Replica replica;
+  private final Runnable whenReady;
+
+  /**
+   * Ticks without an answer after which the proposal is repeated: a message to the leader may have
+   * been lost, and publishing twice does no harm. About a second.
+   */
+  private static final int RETRY_TICKS = 40;
+
+  private volatile boolean underWay;
+
+  /** Ticks since the last proposal. Node agent. */
+  private int waitedTicks;
+
+  private volatile boolean published;
+  private volatile boolean versionUnderWay;
+
+  /** Whether a downgrade was started and the version is not back to normal yet. Node agent. */
+  private boolean lowered;
+
+  MemberAttributesPublisher(
+      long memberId,
+      String name,
+      List<String> clientUrls,
+      String clusterVersion,
+      ClusterState cluster,
+      Replica replica,
+      Runnable whenReady) {
+    this.memberId = memberId;
+    this.name = name;
+    this.clientUrls = List.copyOf(clientUrls);
+    this.clusterVersion = clusterVersion;
+    this.cluster = cluster;
+    this.replica = replica;
+    this.whenReady = whenReady;
+  }
+
+  /** Called at each tick. */
+  void tick(Node.Status status) {
+    waitedTicks++;
+    step(status);
+  }
+
+  /** Proposes what has not been published yet. */
+  void step(Node.Status status) {
+    if (status.leaderId() == 0) {
+      return;
+    }
+    ClusterSnapshot facts = cluster.snapshot();
+    String wanted =
+        facts.downgrade().enabled()
+            ? facts.downgrade().targetVersion()
+            : replica.etcdMode().version(clusterVersion);
+    if (status.leader() && !versionUnderWay && mustChange(facts, wanted)) {
+      versionUnderWay = true;
+      byte[] body = ClusterVersionSetRequest.newBuilder().setVer(wanted).build().toByteArray();
+      replica.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> versionUnderWay = false);
+    }
+    if (published || !isMember(facts) || (underWay && waitedTicks < RETRY_TICKS)) {
+      return;
+    }
+    underWay = true;
+    waitedTicks = 0;
+    byte[] body =
+        ClusterMemberAttrSetRequest.newBuilder()
+            .setMemberID(memberId)
+            .setMemberAttributes(Attributes.newBuilder().setName(name).addAllClientUrls(clientUrls))
+            .build()
+            .toByteArray();
+    replica.propose(CommandKind.CLUSTER_MEMBER_ATTR_SET, body, this::attributesDone);
+  }
+
+  /**
+   * Whether the leader has to set the cluster version: there is none yet, a downgrade is under way,
+   * or one was cancelled.
+   */
+  private boolean mustChange(ClusterSnapshot facts, String wanted) {
+    boolean differs = !wanted.equals(facts.version());
+    lowered = facts.downgrade().enabled() || (lowered && differs);
+    return differs && (facts.version() == null || lowered);
+  }
+
+  private void attributesDone(CommandOutcome outcome) {
+    if (outcome instanceof CommandOutcome.Done) {
+      published = true;
+      whenReady.run();
+    }
+    underWay = false; // a refused or lost proposal is repeated at the next tick
+  }
+
+  private boolean isMember(ClusterSnapshot facts) {
+    for (MemberInfo member : facts.members()) {
+      if (member.id() == memberId) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,156 @@
+package dev.balsa.server.member;
+
+import dev.balsa.server.config.AutoCompaction;
+
+/**
+ * The settings of a running member.
+ *
+ * @param tickNanos the length of one tick of consensus: a fraction of the heartbeat interval,
+ *     because election timeouts are spread, and broken connections repaired, in steps of a tick
+ * @param heartbeatTicks ticks between a leader's heartbeats
+ * @param electionTicks ticks without a leader before a member campaigns
+ * @param shortFirstElection whether a member that has just started and reaches a majority waits
+ *     less than an election timeout for a leader
+ * @param snapshotCount entries between two checkpoints of the store
+ * @param snapshotCatchupEntries entries before a checkpoint that are kept in memory for members
+ *     that lag
+ * @param maxRequestBytes the largest log entry that a request may produce
+ * @param maxPendingRequests requests that may wait for their outcome at once
+ * @param maxPendingBytes bytes of such requests
+ * @param maxApplyLag committed entries that may wait to be applied before new requests are refused
+ * @param requestTimeoutNanos the time after which a request fails, its outcome unknown
+ * @param quotaBytes the size of the store beyond which writes are refused; 0 or less for no limit
+ * @param autoCompaction the leader's automatic compaction
+ * @param corruptCheckNanos how often the leader compares what the members store; 0 for never
+ * @param upkeep settings for maintenance
+ * @param zone the label of the zone where the member runs; empty for none
+ */
+public record NodeConfig(
+    long tickNanos,
+    int heartbeatTicks,
+    int electionTicks,
+    boolean shortFirstElection,
+    long snapshotCount,
+    long snapshotCatchupEntries,
+    int maxRequestBytes,
+    int maxPendingRequests,
+    long maxPendingBytes,
+    long maxApplyLag,
+    long requestTimeoutNanos,
+    long quotaBytes,
+    AutoCompaction autoCompaction,
+    long corruptCheckNanos,
+    MaintenanceConfig upkeep,
+    String zone) {
+
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  /** The approximate length of a tick. */
+  private static final long TICK_MILLIS = 25;
+
+  /**
+   * The members' election timeouts are spread over this fraction of the configured timeout, on top
+   * of it: a dead leader is replaced after 1.25 election timeouts at the latest if network latency
+   * is small by comparison.
+   */
+  private static final int SPREAD_PART = 4;
+
+  /** How far applying may fall behind before requests are refused; etcd's number. */
+  public static final long DEFAULT_MAX_APPLY_LAG = 5_000;
+
+  /** Requests under way at once. */
+  public static final int DEFAULT_MAX_PENDING_REQUESTS = 16_384;
+
+  /** Bytes of requests under way at once. */
+  public static final long DEFAULT_MAX_PENDING_BYTES = 256L << 20;
+
+  /** The settings that follow from etcd's flags, for a member without a zone. */
+  public static NodeConfig of(
+      long heartbeatMillis,
+      long electionMillis,
+      long snapshotCount,
+      long snapshotCatchupEntries,
+      int maxRequestBytes,
+      long quotaBytes) {
+    return of(
+        heartbeatMillis,
+        electionMillis,
+        true,
+        snapshotCount,
+        snapshotCatchupEntries,
+        maxRequestBytes,
+        quotaBytes,
+        "");
+  }
+
+  /** The settings that follow from the member's flags, without those for maintenance. */
+  public static NodeConfig of(
+      long heartbeatMillis,
+      long electionMillis,
+      boolean shortFirstElection,
+      long snapshotCount,
+      long snapshotCatchupEntries,
+      int maxRequestBytes,
+      long quotaBytes,
+      String zone) {
+    long heartbeatTicks = Math.max(1, heartbeatMillis / TICK_MILLIS);
+    return new NodeConfig(
+        heartbeatMillis * NANOS_PER_MILLI / heartbeatTicks,
+        (int) heartbeatTicks,
+        (int) (electionMillis * heartbeatTicks / heartbeatMillis),
+        shortFirstElection,
+        snapshotCount,
+        snapshotCatchupEntries,
+        maxRequestBytes,
+        DEFAULT_MAX_PENDING_REQUESTS,
+        DEFAULT_MAX_PENDING_BYTES,
+        DEFAULT_MAX_APPLY_LAG,
+        (5_000 + 2 * electionMillis) * NANOS_PER_MILLI,
+        quotaBytes,
+        new AutoCompaction.Off(),
+        0,
+        MaintenanceConfig.DEFAULT,
+        zone);
+  }
+
+  /** Returns a copy with other settings for compaction, corruption checks and maintenance. */
+  public NodeConfig withUpkeep(
+      AutoCompaction otherCompaction, long otherCheckNanos, MaintenanceConfig otherUpkeep) {
+    return new NodeConfig(
+        tickNanos,
+        heartbeatTicks,
+        electionTicks,
+        shortFirstElection,
+        snapshotCount,
+        snapshotCatchupEntries,
+        maxRequestBytes,
+        maxPendingRequests,
+        maxPendingBytes,
+        maxApplyLag,
+        requestTimeoutNanos,
+        quotaBytes,
+        otherCompaction,
+        otherCheckNanos,
+        otherUpkeep,
+        zone);
+  }
+
+  /** Nanoseconds without a leader after which a member campaigns at the earliest. */
+  long electionNanos() {
+    return electionTicks * tickNanos;
+  }
+
+  /** The number of ticks over which the members' election timeouts are spread. */
+  int electionSpreadTicks() {
+    return Math.max(2, electionTicks / SPREAD_PART);
+  }
+
+  /**
+   * The shortest time to live of a lease: one and a half election timeouts, in whole seconds,
+   * rounded up.
+   */
+  long minLeaseTtlSeconds() {
+    long nanos = 3L * electionTicks / 2 * tickNanos;
+    return (nanos + 999_999_999L) / 1_000_000_000L;
+  }
+}

@@ -1,0 +1,33 @@
+package dev.balsa.server.member;
+
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.util.List;
+
+/** Checks at the start whether a member's data belong to the intended cluster. */
+@FunctionalInterface
+public interface OriginCheck {
+
+  /** Accepts everything, as etcd does. */
+  OriginCheck NONE = origin -> {};
+
+  /**
+   * The origin of the data.
+   *
+   * @param members all members of that cluster, as far as the store has applied the log
+   * @param justRestored whether the data were restored by a tool and no member has started with
+   *     them yet
+   */
+  record Origin(long clusterId, List<MemberInfo> members, boolean justRestored) {
+    public Origin {
+      members = List.copyOf(members);
+    }
+  }
+
+  /**
+   * Called before the member votes or serves clients.
+   *
+   * @throws StartException if the data belong to another cluster
+   */
+  void check(Origin origin) throws StartException;
+}

@@ -1,0 +1,107 @@
+package dev.balsa.server.member;
+
+import dev.balsa.api.StatusResponse;
+import dev.balsa.raft.Message;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.storage.store.StoreLocation;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** The interface of this member for other members. Thread-safe; no method blocks. */
+public interface PeerHost extends PeerQueryService {
+
+  /** This member's id. */
+  long memberId();
+
+  /** The id of this member's cluster. */
+  long clusterId();
+
+  /** The value of this member's {@link HistoryId}. */
+  default long historyId() {
+    return HistoryId.UNKNOWN;
+  }
+
+  /** The members and their URLs, as far as this member has applied the log. */
+  ClusterSnapshot cluster();
+
+  /**
+   * Takes a message from another member.
+   *
+   * @return false if it was dropped: this member is overloaded, or the message is not for it
+   */
+  boolean receive(Message message);
+
+  /** Notes that a message to that member was probably lost. */
+  void unreachable(long memberId);
+
+  /**
+   * Notes that the connection to that member broke and its address no longer answers: its process
+   * has most likely ended. A hint that may be wrong.
+   */
+  void gone(long memberId);
+
+  /**
+   * Returns a message with proposals that was not sent and never will be: they may be proposed
+   * again.
+   */
+  void undelivered(Message message);
+
+  /**
+   * Accepts a snapshot of another member's store.
+   *
+   * @param message the SNAPSHOT message that goes with it
+   * @param sizeBytes the size of the snapshot, or {@link StoreLocation.Incoming#ETCD_FILE}
+   * @return the receiver of the snapshot's bytes
+   * @throws IOException if this member cannot take it now; the message says why
+   */
+  StoreLocation.Incoming receiveSnapshot(Message message, long sizeBytes) throws IOException;
+
+  /** Reports whether a snapshot for that member has arrived. */
+  void snapshotEnded(long memberId, boolean ok);
+
+  /**
+   * Stops this member, because another one reports that it was removed from the cluster for good.
+   * The report is reliable: members make it only when they are sure.
+   */
+  void removed();
+
+  /** Whether the cluster may have etcd members, and what follows from that. */
+  default EtcdMode etcdMode() {
+    return EtcdMode.OFF;
+  }
+
+  /**
+   * Stops this member, because its data differ from those of the others.
+   *
+   * @param how the difference, for the operator
+   */
+  default void differs(String how) {
+    removed();
+  }
+
+  /** The version that this member runs, as {@code 3.6.0}; null if unknown. */
+  default String version() {
+    return null;
+  }
+
+  /** This member's status. */
+  default StatusResponse status() {
+    return StatusResponse.getDefaultInstance();
+  }
+
+  @Override
+  default void version(Consumer<String> whenKnown) {
+    whenKnown.accept(version());
+  }
+
+  @Override
+  default void moveReadiness(Consumer<MoveReadiness> whenKnown) {
+    whenKnown.accept(MoveReadiness.READY);
+  }
+
+  @Override
+  default void status(Consumer<StatusResponse> whenKnown) {
+    whenKnown.accept(status());
+  }
+}

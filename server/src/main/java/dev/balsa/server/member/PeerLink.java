@@ -1,0 +1,196 @@
+package dev.balsa.server.member;
+
+import dev.balsa.raft.Members;
+import dev.balsa.raft.Message;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.server.storage.store.StoreLocation;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The connections to the other members. No call blocks, and any message may be lost.
+ *
+ * <p>{@link #send}, {@link #setMembers} and {@link #tick} are for the node agent; the rest may be
+ * called from any thread.
+ */
+public interface PeerLink extends AutoCloseable {
+
+  /**
+   * Runs the node agent on the thread that sends and receives its messages, if there is one, so
+   * that no message waits for another thread to wake up.
+   *
+   * @return null if there is no such thread, and the agent may stay where it is
+   */
+  default AgentHandle start(Agent consensus) {
+    return null;
+  }
+
+  /**
+   * Sends messages, each to the member it names. Messages to one member arrive in order or not at
+   * all, except that small ones may overtake large ones. None arrives twice: retrying proposals is
+   * safe only because of that (see {@link ProposalFlow}). Proposals that were certainly not sent
+   * are returned through {@link PeerHost#undelivered}. Never a SNAPSHOT message: see {@link
+   * #sendSnapshot}.
+   */
+  void send(List<Message> messages);
+
+  /**
+   * Sends a snapshot of this member's store to the receiver of a SNAPSHOT message, together with
+   * the message. The link closes the snapshot, and reports the result exactly once to {@link
+   * PeerHost#snapshotEnded}. Any thread.
+   */
+  void sendSnapshot(Message message, StoreLocation.Outgoing snapshot);
+
+  /** Calls {@link PeerQueryService#sendSnapshot} on a member. Any thread. */
+  default void sendSnapshotFrom(long memberId, Message request, Consumer<Message> whenOver) {
+    queriesTo(memberId).sendSnapshot(request, whenOver);
+  }
+
+  /** Sets the current members. */
+  void setMembers(Members members);
+
+  /**
+   * Makes sure that other members can reach this one, before one is added. Any thread.
+   *
+   * @param whenDone receives whether they can, on any thread
+   */
+  default void makeReachable(Consumer<Boolean> whenDone) {
+    whenDone.accept(true);
+  }
+
+  /** Called at each tick of consensus, to repair broken connections. */
+  void tick();
+
+  /** Whether {@link #tick} may come a heartbeat interval late, because no connection is broken. */
+  default boolean isSettled() {
+    return false;
+  }
+
+  /** Whether there is a connection to that member, as far as this one knows. Any thread. */
+  boolean isConnected(long memberId);
+
+  /** Whether a connected member may be an etcd, which this one lets campaign first. Any thread. */
+  default boolean reachesEtcd() {
+    return false;
+  }
+
+  /**
+   * Whether messages from that member can arrive, as far as this one knows: a member may be
+   * reachable but unable to connect back. Any thread.
+   */
+  default boolean canReceiveFrom(long memberId) {
+    return isConnected(memberId);
+  }
+
+  /** Why a reachable member refuses this one; empty if it does not. */
+  default String refusal(long memberId) {
+    return "";
+  }
+
+  /**
+   * The number of ticks since the connection to that member was made, at least one; 0 if there is
+   * no connection. Any thread.
+   */
+  long connectedTicks(long memberId);
+
+  /** The queries to a member; {@link PeerQueryService#UNREACHABLE} if it cannot be reached. */
+  default PeerQueryService queriesTo(long memberId) {
+    return PeerQueryService.UNREACHABLE;
+  }
+
+  /** Calls {@link PeerQueryService#promote(long, Reply)} on the leader. */
+  default void promote(long leaderId, long learnerId, CommandReply reply) {
+    queriesTo(leaderId).promote(learnerId, reply);
+  }
+
+  /**
+   * Calls {@link PeerQueryService#promote(long, String, Reply)} on the leader, which may require a
+   * token.
+   */
+  default void promote(long leaderId, long learnerId, String token, CommandReply reply) {
+    promote(leaderId, learnerId, reply);
+  }
+
+  /** Calls {@link PeerQueryService#keepAlive} on the leader, for a client of this member. */
+  default void keepAlive(long leaderId, long leaseId, LeaseReply reply) {
+    queriesTo(leaderId).keepAlive(leaseId, reply);
+  }
+
+  /** Calls {@link PeerQueryService#timeToLive} on the leader. */
+  default void timeToLive(long leaderId, long leaseId, boolean withKeys, LeaseReply reply) {
+    queriesTo(leaderId).timeToLive(leaseId, withKeys, reply);
+  }
+
+  /** Calls {@link PeerQueryService#hashKv} on a member. */
+  default void hashKv(long memberId, long revision, HashReply reply) {
+    queriesTo(memberId).hashKv(revision, reply);
+  }
+
+  /** Closes all connections. */
+  @Override
+  void close();
+
+  /** Connects members. */
+  @FunctionalInterface
+  interface Network {
+
+    /** The network of a member that never has peers. */
+    Network NONE = self -> new Alone();
+
+    /**
+     * Connects a member that is about to start.
+     *
+     * @param self receives what arrives for the member, but not before this call has returned
+     */
+    PeerLink join(PeerHost self);
+
+    /**
+     * The link of a single-member cluster, which never has anything to send; sending is an error.
+     */
+    final class Alone implements PeerLink {
+
+      @Override
+      public void send(List<Message> messages) {
+        if (!messages.isEmpty()) {
+          throw new IllegalStateException(
+              "a cluster of one has no member to send to: " + messages.get(0));
+        }
+      }
+
+      @Override
+      public void sendSnapshot(Message message, StoreLocation.Outgoing snapshot) {
+        snapshot.close();
+        throw new IllegalStateException(
+            "a cluster of one has no member to send a snapshot to: " + message);
+      }
+
+      @Override
+      public void setMembers(Members members) {
+        if (members.voters().size() + members.learners().size() > 1) {
+          throw new IllegalStateException("this member knows no way to others: " + members);
+        }
+      }
+
+      @Override
+      public void tick() {
+        // there are no connections
+      }
+
+      @Override
+      public boolean isConnected(long memberId) {
+        return false;
+      }
+
+      @Override
+      public long connectedTicks(long memberId) {
+        return 0;
+      }
+
+      @Override
+      public void close() {
+        // nothing is open
+      }
+    }
+  }
+}

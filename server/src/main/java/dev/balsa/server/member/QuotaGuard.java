@@ -1,0 +1,102 @@
+package dev.balsa.server.member;
+
+import dev.balsa.api.AlarmRequest;
+import dev.balsa.mvcc.Store;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.auth.Caller;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Refuses requests that would exceed the store's quota, and raises the alarm that makes all members
+ * refuse them.
+ *
+ * <p>Asking the store for its size costs several native calls, which a client would wait for. So
+ * the guard adds what it has admitted since, and asks again only after some time or some bytes, or
+ * before it refuses a request.
+ */
+final class QuotaGuard {
+
+  private static final Log LOG = Log.of(QuotaGuard.class);
+
+  /** The size is never asked for more often than this. */
+  private static final long MIN_AGE_NANOS = 100_000_000L;
+
+  private static final long MAX_AGE_NANOS = 10_000_000_000L;
+
+  /** Admitted requests of this size make the sum inexact. */
+  private static final long MAX_ADDED_BYTES = 1L << 20;
+
+  /** An overloaded member refuses its own alarm, too, and the next write raises it again. */
+  private static final long WARNING_INTERVAL_NANOS = 60_000_000_000L;
+
+  private final Store store;
+  private final Clock clock;
+  private final long memberId;
+  private final long quotaBytes;
+  private final AtomicLong sizeBytes = new AtomicLong();
+  private final AtomicLong addedBytes = new AtomicLong();
+  private final AtomicLong readAtNanos;
+  private final AtomicBoolean raising = new AtomicBoolean();
+
+  /** When the last warning was logged. Guarded by {@link #raising}. */
+  private long warnedNanos;
+
+  QuotaGuard(Store store, Clock clock, long memberId, long quotaBytes) {
+    this.store = store;
+    this.clock = clock;
+    this.memberId = memberId;
+    this.quotaBytes = quotaBytes;
+    this.readAtNanos = new AtomicLong(clock.nanoTime() - MAX_AGE_NANOS);
+    this.warnedNanos = clock.nanoTime() - WARNING_INTERVAL_NANOS;
+  }
+
+  /**
+   * Whether there is room for this many bytes; if not, an alarm is proposed through {@code
+   * replica}, one at a time.
+   */
+  boolean admits(long costBytes, Replica replica) {
+    if (quotaBytes <= 0 || costBytes == 0) {
+      return true;
+    }
+    long now = clock.nanoTime();
+    long read = readAtNanos.get();
+    boolean exact =
+        now - read < MAX_AGE_NANOS
+            && addedBytes.get() < MAX_ADDED_BYTES
+            && sizeBytes.get() + addedBytes.get() + costBytes < quotaBytes;
+    if (!exact && now - read >= MIN_AGE_NANOS && readAtNanos.compareAndSet(read, now)) {
+      sizeBytes.set(store.sizeBytes());
+      addedBytes.set(0);
+    }
+    if (sizeBytes.get() + addedBytes.get() + costBytes < quotaBytes) {
+      addedBytes.addAndGet(costBytes);
+      return true;
+    }
+    raise(replica);
+    return false;
+  }
+
+  private void raise(Replica replica) {
+    if (!raising.compareAndSet(false, true)) {
+      return;
+    }
+    Alarm alarm = new Alarm(memberId, Alarm.NOSPACE);
+    long now = clock.nanoTime();
+    if (now - warnedNanos >= WARNING_INTERVAL_NANOS && !replica.alarms().contains(alarm)) {
+      warnedNanos = now;
+      LOG.warn(
+          "the store has reached its quota: the cluster refuses writes until you compact the"
+              + " history or raise the quota, and then disarm the alarm",
+          "size-bytes",
+          sizeBytes.get(),
+          "quota-backend-bytes",
+          quotaBytes);
+    }
+    byte[] request = alarm.request(AlarmRequest.AlarmAction.ACTIVATE);
+    replica.propose(CommandKind.ALARM, request, Caller.SERVER, outcome -> raising.set(false));
+  }
+}

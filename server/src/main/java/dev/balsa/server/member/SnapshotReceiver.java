@@ -1,0 +1,174 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.PreparedStore;
+import dev.balsa.raft.Message;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.DiskMetrics;
+import dev.balsa.server.storage.store.StoreLocation;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Receives a snapshot of the leader's store when the log no longer has the entries that this member
+ * lacks; one at a time. The steps:
+ *
+ * <pre>
+ *   transport     LocalHost.receiveSnapshot     refuses what is not ahead of this member
+ *                 receive(message)              StoreLocation prepares a file
+ *                 write(bytes) ...              to disk (StoreLocation.Incoming)
+ *                 finish()                      durable and checked: SnapshotArrived
+ *   node agent    Snapshots.handle              Raft accepts it, or discard()
+ *   log agent     LogWriter, WalAgent           the log gets its mark [COMMIT POINT]
+ *   node agent    Snapshots.replaced            it is queued after the committed entries
+ *   apply agent   ApplyAgent.install            it replaces the store; installed()
+ *   background    clean()                       removes what was replaced; the next one may come
+ * </pre>
+ */
+final class SnapshotReceiver {
+
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final Log LOG = Log.of(SnapshotReceiver.class);
+
+  /** A cleanup, which is retried if the background threads are busy. */
+  private interface Cleanup {
+    void run() throws IOException;
+  }
+
+  private final StoreLocation home;
+  private final Environment environment;
+  private final NodeInbox inbox;
+  private final DiskMetrics metrics;
+
+  /** True from the start of a transfer until its cleanup is done. */
+  private final AtomicBoolean busy = new AtomicBoolean();
+
+  /** A cleanup that the background threads had no room for; retried at the next tick. */
+  private volatile Cleanup waiting;
+
+  SnapshotReceiver(
+      StoreLocation home, Environment environment, NodeInbox inbox, DiskMetrics metrics) {
+    this.metrics = metrics;
+    this.home = home;
+    this.environment = environment;
+    this.inbox = inbox;
+  }
+
+  /** Whether a snapshot is being received or installed. Any thread. */
+  boolean isBusy() {
+    return busy.get();
+  }
+
+  /**
+   * Starts receiving the snapshot that belongs to a SNAPSHOT message. Any thread that may block.
+   */
+  StoreLocation.Incoming receive(Message message, long sizeBytes) throws IOException {
+    if (!busy.compareAndSet(false, true)) {
+      throw new IOException("another snapshot is being received or installed");
+    }
+    try {
+      StoreLocation.Incoming incoming =
+          sizeBytes == StoreLocation.Incoming.ETCD_FILE
+              ? home.receiveEtcdFile(message.snapshot())
+              : home.receive(message.snapshot(), sizeBytes);
+      inbox.tell(new NodeInbox.Event.SnapshotArriving());
+      return new Receiver(message, incoming);
+    } catch (IOException | RuntimeException e) {
+      busy.set(false);
+      throw e;
+    }
+  }
+
+  private final class Receiver implements StoreLocation.Incoming {
+    private final Message message;
+    private final StoreLocation.Incoming incoming;
+    private final long startNanos = environment.clock().nanoTime();
+    private boolean over;
+
+    private Receiver(Message message, StoreLocation.Incoming incoming) {
+      this.message = message;
+      this.incoming = incoming;
+    }
+
+    @Override
+    public void write(byte[] bytes) throws IOException {
+      incoming.write(bytes);
+    }
+
+    @Override
+    public PreparedStore finish() throws IOException {
+      PreparedStore snapshot = incoming.finish();
+      double nanos = environment.clock().nanoTime() - startNanos;
+      metrics.snapDbSaveSeconds.observe(nanos / NANOS_PER_SECOND);
+      SnapshotMetadata mark = message.snapshot();
+      over = true;
+      if (snapshot.appliedIndex() != mark.index() || snapshot.appliedTerm() != mark.term()) {
+        discard(snapshot);
+        throw new IOException(
+            "a snapshot was announced for "
+                + mark.term()
+                + "/"
+                + mark.index()
+                + " and stands at "
+                + snapshot.appliedTerm()
+                + "/"
+                + snapshot.appliedIndex());
+      }
+      inbox.tell(new NodeInbox.Event.SnapshotArrived(message, snapshot));
+      return snapshot;
+    }
+
+    @Override
+    public void abort(String reason) {
+      if (!over) {
+        LOG.warn("a snapshot of the leader's store did not arrive: " + reason);
+        close();
+      }
+    }
+
+    @Override
+    public void close() {
+      if (!over) {
+        over = true;
+        incoming.close();
+        busy.set(false);
+      }
+    }
+  }
+
+  /** Removes a snapshot that is not needed. Any thread. */
+  void discard(PreparedStore snapshot) {
+    later(() -> home.discard(snapshot));
+  }
+
+  /** Cleans up after the snapshot was installed. Apply thread. */
+  void installed() {
+    later(home::installed);
+  }
+
+  private void later(Cleanup cleanup) {
+    if (!environment.execute(() -> clean(cleanup))) {
+      waiting = cleanup;
+    }
+  }
+
+  /** Retries a cleanup. Called by the node agent at each tick. */
+  void tick() {
+    Cleanup again = waiting;
+    if (again != null) {
+      waiting = null;
+      later(again);
+    }
+  }
+
+  private void clean(Cleanup cleanup) {
+    try {
+      cleanup.run();
+    } catch (IOException e) {
+      LOG.warn("what a snapshot of the leader's store replaced goes at the next start only", e);
+    } finally {
+      busy.set(false);
+    }
+  }
+}

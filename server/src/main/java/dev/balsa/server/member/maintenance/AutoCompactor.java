@@ -1,0 +1,54 @@
+package dev.balsa.server.member.maintenance;
+
+import dev.balsa.api.CompactionRequest;
+import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.auth.Caller;
+
+/**
+ * Proposes compactions by the rule that the operator has configured. Every member updates the state
+ * of the rule, but only the leader proposes, so that a new leader continues where the old one
+ * stopped.
+ */
+final class AutoCompactor implements PeriodicTask {
+
+  private static final Log LOG = Log.of(AutoCompactor.class);
+
+  private final Replica replica;
+  private final CompactionRule rule;
+
+  /** Whether a proposed compaction is pending; its result arrives on another thread. */
+  private volatile boolean underWay;
+
+  AutoCompactor(Replica replica, CompactionRule rule) {
+    this.replica = replica;
+    this.rule = rule;
+  }
+
+  @Override
+  public void tick(long nowNanos, boolean leads) {
+    long revision = rule.sample(nowNanos, replica.view().revision());
+    if (revision <= 0 || !leads || underWay) {
+      return;
+    }
+    underWay = true;
+    byte[] body = CompactionRequest.newBuilder().setRevision(revision).build().toByteArray();
+    replica.propose(
+        CommandKind.COMPACTION, body, Caller.SERVER, outcome -> ended(nowNanos, revision, outcome));
+  }
+
+  private void ended(long startedNanos, long revision, CommandOutcome outcome) {
+    if (outcome instanceof CommandOutcome.Failed failed && failed.error() != EtcdError.COMPACTED) {
+      // The rule will return a revision again at its next interval, so there is no retry here.
+      LOG.warn("failed auto compaction", "revision", revision, "error", failed.error().text());
+    } else {
+      rule.compacted(startedNanos, revision);
+      LOG.info("completed auto compaction", "revision", revision);
+    }
+    underWay = false;
+  }
+}

@@ -1,0 +1,48 @@
+package dev.balsa.server.member.maintenance;
+
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.Replica;
+
+/** A periodic check in which the leader queries all members. Only one runs at a time. */
+abstract class LeaderCheckTask implements PeriodicTask {
+
+  final Replica replica;
+  final PeerLink peers;
+  private final long intervalNanos;
+  private long nextNanos;
+  private volatile boolean underWay;
+
+  /**
+   * @param intervalNanos the time between two checks
+   */
+  LeaderCheckTask(Replica replica, PeerLink peers, long intervalNanos, long nowNanos) {
+    this.replica = replica;
+    this.peers = peers;
+    this.intervalNanos = intervalNanos;
+    this.nextNanos = nowNanos + intervalNanos;
+  }
+
+  @Override
+  public final void tick(long nowNanos, boolean leads) {
+    if (nowNanos - nextNanos < 0) {
+      return;
+    }
+    nextNanos = nowNanos + intervalNanos;
+    if (leads && !underWay && isNeeded()) {
+      underWay = true;
+      begin();
+    }
+  }
+
+  /** Whether a check is needed. */
+  abstract boolean isNeeded();
+
+  /** Starts a check; {@link #ended} must be called afterwards, on any thread. */
+  abstract void begin();
+
+  /** Ends a check, so that the next one may start. */
+  final void ended() {
+    underWay = false;
+  }
+}

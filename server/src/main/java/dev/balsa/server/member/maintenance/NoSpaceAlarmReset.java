@@ -1,0 +1,58 @@
+package dev.balsa.server.member.maintenance;
+
+import dev.balsa.api.AlarmRequest;
+import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+
+/**
+ * Disarms this member's NOSPACE alarm when a tenth of its quota is free again. The margin prevents
+ * the alarm from being raised and disarmed with every write.
+ */
+final class NoSpaceAlarmReset implements PeriodicTask {
+
+  private static final Log LOG = Log.of(NoSpaceAlarmReset.class);
+  private static final long INTERVAL_NANOS = 1_000_000_000L;
+  private static final int FREE_PART = 10;
+
+  private final Replica replica;
+  private final long quotaBytes;
+  private long nextNanos;
+
+  /** Whether a proposal is pending; its result arrives on another thread. */
+  private volatile boolean underWay;
+
+  NoSpaceAlarmReset(Replica replica, long quotaBytes, long nowNanos) {
+    this.replica = replica;
+    this.quotaBytes = quotaBytes;
+    this.nextNanos = nowNanos;
+  }
+
+  @Override
+  public void tick(long nowNanos, boolean leads) {
+    if (underWay || nowNanos - nextNanos < 0) {
+      return;
+    }
+    nextNanos = nowNanos + INTERVAL_NANOS;
+    Alarm own = new Alarm(replica.memberId(), Alarm.NOSPACE);
+    if (!replica.alarms().contains(own)
+        || replica.storeSizeBytes() > quotaBytes - quotaBytes / FREE_PART) {
+      return;
+    }
+    underWay = true;
+    replica.propose(
+        CommandKind.ALARM, own.request(AlarmRequest.AlarmAction.DEACTIVATE), this::ended);
+  }
+
+  private void ended(CommandOutcome outcome) {
+    if (outcome instanceof CommandOutcome.Failed failed) {
+      LOG.warn("the NOSPACE alarm could not be lifted yet", "error", failed.error().text());
+    } else {
+      LOG.info("there is space again: the NOSPACE alarm of this member is lifted");
+    }
+    underWay = false;
+  }
+}

@@ -1,0 +1,83 @@
+package dev.balsa.server.member.maintenance;
+
+import dev.balsa.server.member.MemberChange;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Removes observers to which the leader has had no connection for a long time. A new leader starts
+ * to measure from zero.
+ */
+final class ObserverRemoval implements PeriodicTask {
+
+  private static final Log LOG = Log.of(ObserverRemoval.class);
+  private static final long INTERVAL_NANOS = 1_000_000_000L;
+
+  private final Replica replica;
+  private final PeerLink peers;
+  private final long timeoutNanos;
+  private final Map<Long, Long> goneSinceNanos = new TreeMap<>();
+  private long nextNanos;
+
+  /** Whether a removal is pending; its result arrives on another thread. */
+  private volatile boolean underWay;
+
+  /**
+   * @param timeoutNanos the time without a connection after which observers are removed
+   */
+  ObserverRemoval(Replica replica, PeerLink peers, long timeoutNanos, long nowNanos) {
+    this.replica = replica;
+    this.peers = peers;
+    this.timeoutNanos = timeoutNanos;
+    this.nextNanos = nowNanos;
+  }
+
+  @Override
+  public void tick(long nowNanos, boolean leads) {
+    if (nowNanos - nextNanos < 0) {
+      return;
+    }
+    nextNanos = nowNanos + INTERVAL_NANOS;
+    if (!leads) {
+      goneSinceNanos.clear();
+      return;
+    }
+    for (MemberInfo member : replica.members()) {
+      if (!member.learner() || !MemberIds.isObserver(member.id())) {
+        continue;
+      }
+      if (peers.isConnected(member.id())) {
+        goneSinceNanos.remove(member.id());
+      } else if (nowNanos - goneSinceNanos.computeIfAbsent(member.id(), id -> nowNanos)
+              >= timeoutNanos
+          && !underWay) {
+        remove(member);
+      }
+    }
+  }
+
+  private void remove(MemberInfo observer) {
+    underWay = true;
+    LOG.info(
+        "removes an observer that has been gone for too long",
+        "member-id",
+        Long.toHexString(observer.id()),
+        "name",
+        observer.name());
+    replica.changeMembers(new MemberChange.Remove(observer.id()), this::ended);
+  }
+
+  private void ended(CommandOutcome outcome) {
+    if (outcome instanceof CommandOutcome.Failed failed) {
+      LOG.warn("the observer could not be removed yet", "error", failed.error().text());
+    }
+    underWay = false;
+  }
+}

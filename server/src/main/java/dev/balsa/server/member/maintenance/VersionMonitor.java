@@ -1,0 +1,148 @@
+package dev.balsa.server.member.maintenance;
+
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.Downgrade;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.ClusterVersionSetRequest;
+import dev.balsa.server.state.command.DowngradeInfoSetRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps the cluster version in line with the members' versions: raises it when all members run a
+ * newer release, and ends a downgrade when all run the older one.
+ *
+ * <pre>
+ *   leader, every --downgrade-check-time:
+ *     a downgrade is enabled, and it runs the target       requests the versions of all other members
+ *     no downgrade, and it runs more than the cluster's    requests them, too
+ *     a member does not answer                             does nothing until the next time
+ *     downgrade, and all run the target                    proposes the end of the downgrade
+ *     the lowest version is above the cluster's            proposes it as the cluster version
+ * </pre>
+ *
+ * <p>The rules are etcd's: {@code server/etcdserver/version/monitor.go}. Patch versions are
+ * ignored: 3.6.1 counts as 3.6.0. The first version of a cluster, and the lower one when a
+ * downgrade is enabled, are not handled here: a member proposes them as soon as it becomes the
+ * leader.
+ */
+final class VersionMonitor extends LeaderCheckTask {
+
+  private static final Log LOG = Log.of(VersionMonitor.class);
+
+  private static final Pattern VERSION = Pattern.compile("[0-9]{1,5}\\.[0-9]{1,5}\\.[0-9]{1,5}");
+
+  private final String configuredVersion;
+
+  /**
+   * @param configuredVersion the version of this member, such as {@code 3.6.0}
+   * @param intervalNanos the time between two checks
+   */
+  VersionMonitor(
+      Replica replica,
+      PeerLink peers,
+      String configuredVersion,
+      long intervalNanos,
+      long nowNanos) {
+    super(replica, peers, intervalNanos, nowNanos);
+    this.configuredVersion = configuredVersion;
+  }
+
+  private String ownVersion() {
+    return replica.etcdMode().version(configuredVersion);
+  }
+
+  @Override
+  void begin() {
+    new Round().ask();
+  }
+
+  @Override
+  boolean isNeeded() {
+    Downgrade job = replica.downgrade();
+    String cluster = replica.clusterVersion();
+    return job.enabled()
+        ? job.targetVersion().equals(ownVersion())
+        : cluster != null && compare(ownVersion(), cluster) > 0;
+  }
+
+  /** Compares two versions numerically. */
+  static int compare(String one, String other) {
+    return Arrays.compare(numbers(one), numbers(other));
+  }
+
+  private static int[] numbers(String version) {
+    return Arrays.stream(version.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
+  }
+
+  /** One round of requests to all other members. */
+  private final class Round {
+
+    /** Both fields are guarded by this. */
+    private final List<String> versions = new ArrayList<>();
+
+    private int missing;
+
+    void ask() {
+      List<MemberInfo> others =
+          replica.members().stream().filter(member -> member.id() != replica.memberId()).toList();
+      missing = others.size() + 1;
+      others.forEach(other -> peers.queriesTo(other.id()).version(this::answered));
+      answered(ownVersion());
+    }
+
+    /**
+     * @param version null from a member that does not report one
+     */
+    private void answered(String version) {
+      synchronized (this) {
+        versions.add(version != null && VERSION.matcher(version).matches() ? version : null);
+        missing--;
+        if (missing > 0) {
+          return;
+        }
+      }
+      conclude();
+    }
+
+    private void conclude() {
+      if (versions.contains(null) || !isNeeded()) {
+        ended();
+      } else if (replica.downgrade().enabled()) {
+        endIfArrived();
+      } else {
+        rise(versions.stream().min(VersionMonitor::compare).orElseThrow());
+      }
+    }
+
+    private void endIfArrived() {
+      if (!versions.stream().allMatch(ownVersion()::equals)) {
+        ended();
+        return;
+      }
+      LOG.info("the cluster has been downgraded", "cluster-version", ownVersion());
+      byte[] body =
+          DowngradeInfoSetRequest.newBuilder()
+              .setEnabled(false)
+              .setVer(ownVersion())
+              .build()
+              .toByteArray();
+      replica.propose(CommandKind.DOWNGRADE_INFO_SET, body, outcome -> ended());
+    }
+
+    private void rise(String lowest) {
+      if (compare(lowest, replica.clusterVersion()) <= 0) {
+        ended();
+        return;
+      }
+      LOG.info("updating cluster version", "from", replica.clusterVersion(), "to", lowest);
+      byte[] body = ClusterVersionSetRequest.newBuilder().setVer(lowest).build().toByteArray();
+      replica.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> ended());
+    }
+  }
+}

@@ -1,9 +1,0 @@
-package dev.balsa.server.node;
-
-/** Whether a member can apply the entry that finishes a move from etcd. */
-public enum MoveReadiness {
-  READY,
-  RUNS_ETCD,
-  RUNS_OLDER_BALSA,
-  NO_ANSWER
-}

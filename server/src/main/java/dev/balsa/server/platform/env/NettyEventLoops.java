@@ -1,0 +1,57 @@
+package dev.balsa.server.platform.env;
+
+import dev.balsa.client.dns.MachineName;
+import dev.balsa.server.platform.logging.LoggedThread;
+import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+
+/** Creates Netty event loops, which use epoll if available. */
+public final class NettyEventLoops {
+
+  private NettyEventLoops() {}
+
+  /**
+   * Returns daemon event loops that start when they are first used.
+   *
+   * <p>Netty 4.2 has newer names for these classes. An embedding application may use a gRPC version
+   * with Netty 4.1 inside, which has only these.
+   */
+  @SuppressWarnings("deprecation")
+  public static EventLoopGroup group(int threads, String name) {
+    MachineName.settle();
+    ThreadFactory factory = threads(name);
+    return Epoll.isAvailable()
+        ? new EpollEventLoopGroup(threads, factory)
+        : new NioEventLoopGroup(threads, factory);
+  }
+
+  /**
+   * Returns one event loop for connections inside this JVM, which socket event loops cannot serve.
+   */
+  @SuppressWarnings("deprecation")
+  public static EventLoopGroup inside(String name) {
+    return new DefaultEventLoopGroup(1, threads(name));
+  }
+
+  /** Returns daemon threads that log where the current thread does. */
+  private static ThreadFactory threads(String name) {
+    Optional<System.Logger> target = LoggedThread.currentTarget();
+    return new DefaultThreadFactory(name, true, Thread.currentThread().getPriority()) {
+      @Override
+      protected Thread newThread(Runnable task, String threadName) {
+        if (target.isEmpty()) {
+          return super.newThread(task, threadName);
+        }
+        Thread thread = new LoggedThread(task, target.get());
+        thread.setName(threadName);
+        return thread;
+      }
+    };
+  }
+}

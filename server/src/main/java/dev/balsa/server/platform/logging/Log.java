@@ -1,0 +1,102 @@
+package dev.balsa.server.platform.logging;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
+/**
+ * Logger for structured messages: a fixed sentence, and fields with the details.
+ *
+ * <pre>{@code
+ * private static final Log LOG = Log.of(Node.class);
+ * LOG.info("became leader", "local-member-id", Long.toHexString(id), "term", term);
+ * LOG.error("cannot sync the log", failure, "file", path);
+ * }</pre>
+ *
+ * <p>All messages go to {@link System.Logger}, so embedding applications find them in their own
+ * log, as {@code became leader local-member-id=8e9e05c52164694d term=2}. Messages from a {@link
+ * LoggedThread} go to the logger of that thread. Thread-safe.
+ */
+public final class Log {
+
+  private static final StackWalker STACK = StackWalker.getInstance();
+
+  private final Logger logger;
+
+  private Log(Logger logger) {
+    this.logger = logger;
+  }
+
+  /** Returns the log of a class, named after the class. */
+  public static Log of(Class<?> source) {
+    String name = source.getName();
+    return new Log(
+        ServerLogging.isServerProcess() ? new ServerLogger(name) : System.getLogger(name));
+  }
+
+  /** Logs a message for developers. */
+  public void debug(String message, Object... fields) {
+    log(Level.DEBUG, message, null, fields);
+  }
+
+  /** Logs a message for developers, with its cause. */
+  public void debug(String message, Throwable cause, Object... fields) {
+    log(Level.DEBUG, message, cause, fields);
+  }
+
+  /** Logs a message that may interest an operator. */
+  public void info(String message, Object... fields) {
+    log(Level.INFO, message, null, fields);
+  }
+
+  /** Logs a message that an operator should look into. */
+  public void warn(String message, Object... fields) {
+    log(Level.WARNING, message, null, fields);
+  }
+
+  /** Logs a message that an operator should look into, with its cause. */
+  public void warn(String message, Throwable cause, Object... fields) {
+    log(Level.WARNING, message, cause, fields);
+  }
+
+  /** Logs a failure that keeps this member from working. */
+  public void error(String message, Object... fields) {
+    log(Level.ERROR, message, null, fields);
+  }
+
+  /** Logs a failure that keeps this member from working, with its cause. */
+  public void error(String message, Throwable cause, Object... fields) {
+    log(Level.ERROR, message, cause, fields);
+  }
+
+  private void log(Level level, String message, Throwable cause, Object... fields) {
+    Logger target = target();
+    if (target.isLoggable(level)) {
+      // The event is a parameter, not the format, so none of its characters is interpreted as a
+      // pattern.
+      target.log(level, "{0}", new LogEvent(caller(), message, cause, fields));
+    }
+  }
+
+  /** Returns the file and line of the caller in the form of zap: {@code member/Member.java:123}. */
+  private static String caller() {
+    return STACK.walk(
+        frames ->
+            frames
+                .filter(frame -> !frame.getClassName().equals(Log.class.getName()))
+                .findFirst()
+                .map(Log::placeOf)
+                .orElse(""));
+  }
+
+  private static String placeOf(StackWalker.StackFrame frame) {
+    String name = frame.getClassName();
+    int dot = name.lastIndexOf('.');
+    int before = name.lastIndexOf('.', dot - 1);
+    String room = dot < 0 ? "" : name.substring(before + 1, dot) + "/";
+    return room + frame.getFileName() + ":" + frame.getLineNumber();
+  }
+
+  private Logger target() {
+    return Thread.currentThread() instanceof LoggedThread own ? own.target() : logger;
+  }
+}

@@ -1,0 +1,283 @@
+package dev.balsa.server.platform.logging;
+
+import dev.balsa.mvcc.backend.EarlyWriteback;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * A log file with rotation. When it is too large, it is renamed with a timestamp: {@code
+ * balsa-2026-11-21T17-05-00.000.log} beside {@code balsa.log}. Not thread-safe: only the thread of
+ * the {@link LineQueue} writes it.
+ *
+ * <p>Rotation never splits a line, because the lines of one write stay together.
+ */
+final class LogFile implements WritableByteChannel {
+
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss.SSS", Locale.ROOT);
+  private static final String COMPRESSED = ".gz";
+  private static final Set<OpenOption> CREATE =
+      Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+
+  private final Path file;
+  private final Rotation rotation;
+  private final InstantSource now;
+  private final EarlyWriteback writeback;
+
+  /** Why earlier lines did not reach the disk; null if none are missing. */
+  private volatile IOException lost;
+
+  /** Null if reopening the file failed; the next write tries again. */
+  private FileChannel out;
+
+  /** For new files: those of the file before, which an operator may have changed. */
+  private FileAttribute<?>[] permissions;
+
+  /** False for a pipe or a device, which cannot be synced. */
+  private boolean isOnDisk;
+
+  private long sizeBytes;
+
+  /** Whether the file ends with an incomplete line, because the disk was full. */
+  private boolean endsWithinLine;
+
+  /**
+   * Opens the file for appending.
+   *
+   * @param ownerOnly whether only its owner may read the file if it does not exist yet
+   * @param background syncs the file
+   * @throws IOException if it cannot be written
+   */
+  LogFile(
+      Path file,
+      Rotation rotation,
+      InstantSource now,
+      boolean ownerOnly,
+      Consumer<Runnable> background)
+      throws IOException {
+    this.writeback = new EarlyWriteback(background, failure -> lost = failure);
+    this.file = file.toAbsolutePath();
+    this.rotation = rotation;
+    this.now = now;
+    this.permissions =
+        ownerOnly && hasPermissions(file)
+            ? attribute(PosixFilePermissions.fromString("rw-------"))
+            : new FileAttribute<?>[0];
+    open();
+  }
+
+  private void open() throws IOException {
+    if (Files.notExists(file)) {
+      Files.newByteChannel(file, CREATE, permissions).close();
+    }
+    out = FileChannel.open(file, StandardOpenOption.APPEND);
+    isOnDisk = Files.isRegularFile(file);
+    sizeBytes = Files.size(file);
+  }
+
+  /** Writes complete lines, all of them. */
+  @Override
+  public int write(ByteBuffer lines) throws IOException {
+    int length = lines.remaining();
+    boolean tooLarge = rotation.maxSizeBytes() > 0 && sizeBytes + length > rotation.maxSizeBytes();
+    boolean full = tooLarge && sizeBytes > 0;
+    if (full) {
+      close();
+      Path aside = freeName();
+      Files.move(file, aside);
+      permissions = permissionsOf(aside);
+    }
+    if (out == null) {
+      open();
+    }
+    append(lines);
+    if (full) {
+      tidyUp();
+    }
+    return length;
+  }
+
+  private static FileAttribute<?>[] permissionsOf(Path model) throws IOException {
+    return hasPermissions(model)
+        ? attribute(Files.getPosixFilePermissions(model))
+        : new FileAttribute<?>[0];
+  }
+
+  private static boolean hasPermissions(Path file) {
+    return file.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  private static FileAttribute<?>[] attribute(Set<PosixFilePermission> permissions) {
+    return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)};
+  }
+
+  private void append(ByteBuffer lines) throws IOException {
+    if (lost != null) {
+      IOException cause = lost;
+      lost = null;
+      throw cause; // so that the log reports dropped lines
+    }
+    long before = sizeBytes;
+    try {
+      if (endsWithinLine) {
+        LineQueue.writeFully(ByteBuffer.wrap(new byte[] {'\n'}), out);
+        endsWithinLine = false;
+        before++;
+      }
+      int length = lines.remaining();
+      LineQueue.writeFully(lines, out);
+      sizeBytes = before + length;
+      if (isOnDisk) {
+        writeback.wrote(out, length);
+      }
+    } catch (IOException e) {
+      sizeBytes = Files.size(file);
+      endsWithinLine |= sizeBytes > before;
+      throw e;
+    }
+  }
+
+  private void tidyUp() {
+    try {
+      if (rotation.compress()) {
+        for (Path aside : putAsideBefore()) {
+          if (!aside.toString().endsWith(COMPRESSED)) {
+            compress(aside);
+          }
+        }
+      }
+      removeOld();
+    } catch (IOException e) {
+      // For example on a full disk. Nothing is lost; the next rotation finishes the work.
+    }
+  }
+
+  /** Returns the name for the current time, or for the next free millisecond. */
+  private Path freeName() {
+    LocalDateTime stamp = local(now.instant());
+    while (true) {
+      Path name = file.resolveSibling(stem() + "-" + STAMP.format(stamp) + suffix());
+      if (Files.notExists(name)
+          && Files.notExists(name.resolveSibling(name.getFileName() + COMPRESSED))) {
+        return name;
+      }
+      stamp = stamp.plus(Duration.ofMillis(1));
+    }
+  }
+
+  private LocalDateTime local(Instant instant) {
+    return LocalDateTime.ofInstant(
+        instant, rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC);
+  }
+
+  private String stem() {
+    String name = file.getFileName().toString();
+    return name.substring(0, name.length() - suffix().length());
+  }
+
+  private String suffix() {
+    String name = file.getFileName().toString();
+    int dot = name.lastIndexOf('.');
+    return dot <= 0 ? "" : name.substring(dot);
+  }
+
+  /** Compresses a file; the result appears under its name only when it is complete. */
+  private static void compress(Path aside) throws IOException {
+    Path part = aside.resolveSibling(aside.getFileName() + COMPRESSED + ".part");
+    Files.deleteIfExists(part);
+    Files.createFile(part, permissionsOf(aside));
+    try (InputStream in = Files.newInputStream(aside);
+        OutputStream gzip = new GZIPOutputStream(Files.newOutputStream(part))) {
+      in.transferTo(gzip);
+    } catch (IOException e) {
+      Files.deleteIfExists(part);
+      throw e;
+    }
+    Files.move(part, aside.resolveSibling(aside.getFileName() + COMPRESSED));
+    Files.delete(aside);
+  }
+
+  private void removeOld() throws IOException {
+    List<Path> aside = putAsideBefore();
+    LocalDateTime oldest =
+        local(now.instant()).minus(Duration.ofDays(Math.max(0, rotation.maxAgeDays())));
+    for (int i = 0; i < aside.size(); i++) {
+      boolean tooMany = rotation.maxBackups() > 0 && aside.size() - i > rotation.maxBackups();
+      boolean tooOld = rotation.maxAgeDays() > 0 && timeOf(aside.get(i)).isBefore(oldest);
+      if (tooMany || tooOld) {
+        Files.deleteIfExists(aside.get(i));
+      }
+    }
+  }
+
+  /**
+   * Returns the rotated files, oldest first; only files whose names follow the pattern of this log.
+   */
+  private List<Path> putAsideBefore() throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (Stream<Path> siblings = Files.list(file.getParent())) {
+      siblings.filter(each -> timeOf(each) != null).forEach(found::add);
+    }
+    found.sort(Comparator.comparing(this::timeOf));
+    return found;
+  }
+
+  /** Returns when a file was rotated; null if it is not a rotated file of this log. */
+  private LocalDateTime timeOf(Path sibling) {
+    String name = sibling.getFileName().toString();
+    String whole =
+        name.endsWith(COMPRESSED) ? name.substring(0, name.length() - COMPRESSED.length()) : name;
+    String prefix = stem() + "-";
+    if (!whole.startsWith(prefix)
+        || !whole.endsWith(suffix())
+        || whole.length() < prefix.length() + suffix().length()) {
+      return null;
+    }
+    try {
+      return LocalDateTime.parse(
+          whole.substring(prefix.length(), whole.length() - suffix().length()), STAMP);
+    } catch (DateTimeParseException other) {
+      return null;
+    }
+  }
+
+  @Override
+  public boolean isOpen() {
+    return out != null;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (out != null) {
+      out.close();
+      out = null;
+    }
+  }
+}

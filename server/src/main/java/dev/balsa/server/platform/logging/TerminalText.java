@@ -1,0 +1,43 @@
+package dev.balsa.server.platform.logging;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Makes text safe for a terminal: it can neither move the cursor nor set colours. */
+final class TerminalText {
+
+  private static final int VALUE_CHARS_MAX = 120;
+
+  private TerminalText() {}
+
+  /** Appends a text; non-printable characters are written as their code. */
+  static void append(StringBuilder out, String text) {
+    text.codePoints()
+        .forEach(
+            point -> {
+              switch (Character.getType(point)) {
+                case Character.CONTROL, Character.FORMAT, Character.SURROGATE ->
+                    out.append(String.format("\\u%04x", point));
+                default -> out.appendCodePoint(point);
+              }
+            });
+  }
+
+  /** Appends a field value, shortened if it is long; the JSON log contains all of it. */
+  static void appendValue(StringBuilder out, Object value) {
+    String text = textOf(value);
+    if (text.length() > VALUE_CHARS_MAX) {
+      text = text.substring(0, VALUE_CHARS_MAX) + "...";
+    }
+    append(out, text);
+  }
+
+  private static String textOf(Object value) {
+    if (value instanceof Duration || (value instanceof Iterable<?> && !(value instanceof Path))) {
+      StringBuilder json = new StringBuilder();
+      JsonText.value(json, value);
+      return json.toString().replace("\"", "");
+    }
+    return String.valueOf(value);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.balsa.server.platform.metrics;
+
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Counter;
+import io.prometheus.client.Gauge;
+
+/** {@code balsa_archive_*}: the log archive beside the backups. */
+public final class ArchiveMetrics extends Series {
+
+  public final Counter segments =
+      counter("balsa_archive_segments_total", "Log segments that were archived.");
+  public final Counter bytes =
+      counter("balsa_archive_bytes_total", "Bytes of archived log segments, as stored.");
+  public final Counter failed =
+      counter("balsa_archive_failed_total", "Attempts to write that failed.");
+
+  /** How often the archive was started anew, without continuing an earlier one. */
+  public final Counter begun =
+      counter("balsa_archive_begun_total", "Times the log was archived anew, with a gap.");
+
+  /** Files passed to the upload command, and failed attempts. */
+  public final Counter delivered =
+      counter("balsa_archive_delivered_total", "Files that --balsa-backup-command has taken.");
+
+  public final Counter undeliverable =
+      counter(
+          "balsa_archive_delivery_failed_total", "Calls of --balsa-backup-command that failed.");
+
+  /** 1 while the archive cannot be written, and while the upload command fails. */
+  public final Gauge failing =
+      gauge("balsa_archive_failing", "1 if the last attempt to write failed, else 0.");
+
+  public final Gauge deliveryFailing =
+      gauge(
+          "balsa_archive_delivery_failing",
+          "1 if the last call of --balsa-backup-command failed, else 0.");
+
+  /** Seconds; 0 if everything is archived. */
+  public final Gauge lagSeconds =
+      gauge(
+          "balsa_archive_lag_seconds",
+          "For how long the oldest change that is not in the archive has waited.");
+
+  /** Seconds since 1970. */
+  public final Gauge newestTimestampSeconds =
+      gauge(
+          "balsa_archive_newest_timestamp_seconds",
+          "When the newest change took effect that this member has archived.");
+
+  ArchiveMetrics(CollectorRegistry registry) {
+    super(registry);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.balsa.server.platform.metrics;
+
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Counter;
+import io.prometheus.client.Gauge;
+
+/** {@code balsa_backup_*}: scheduled backups. */
+public final class BackupMetrics extends Series {
+
+  public final Counter taken =
+      counter("balsa_backup_taken_total", "Backups that were written in whole.");
+  public final Counter failed =
+      counter("balsa_backup_failed_total", "Backups that could not be written.");
+
+  /** 1 from a failed backup until the next one that succeeds. */
+  public final Gauge failing =
+      gauge("balsa_backup_failing", "1 if the last attempt failed, else 0.");
+
+  /**
+   * Start of the newest backup in seconds since 1970; 0 if there was none since the server started.
+   */
+  public final Gauge newestTimestampSeconds =
+      gauge("balsa_backup_newest_timestamp_seconds", "Unix time at which the newest backup began.");
+
+  public final Gauge newestSizeBytes =
+      gauge("balsa_backup_newest_size_bytes", "Size of the newest backup.");
+
+  BackupMetrics(CollectorRegistry registry) {
+    super(registry);
+  }
+}

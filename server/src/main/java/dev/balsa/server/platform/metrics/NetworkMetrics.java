@@ -1,0 +1,102 @@
+package dev.balsa.server.platform.metrics;
+
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Counter;
+import io.prometheus.client.Gauge;
+import io.prometheus.client.Histogram;
+
+/**
+ * {@code etcd_network_*}: bytes to and from clients and peers. Peer labels hold member ids in
+ * hexadecimal.
+ */
+public final class NetworkMetrics extends Series {
+
+  public final Counter clientReceivedBytes =
+      counter("etcd_network_client_grpc_received_bytes_total", "Bytes received from clients.");
+  public final Counter clientSentBytes =
+      counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to clients.");
+
+  /** Labels: From. */
+  public final Counter peerReceivedBytes =
+      counter("etcd_network_peer_received_bytes_total", "Bytes received from peers.", "From");
+
+  /** Labels: To. */
+  public final Counter peerSentBytes =
+      counter("etcd_network_peer_sent_bytes_total", "Bytes sent to peers.", "To");
+
+  /** Labels: From. */
+  public final Counter peerReceivedFailures =
+      counter("etcd_network_peer_received_failures_total", "Failed receives from peers.", "From");
+
+  /** Labels: To. */
+  public final Counter peerSentFailures =
+      counter("etcd_network_peer_sent_failures_total", "Failed sends to peers.", "To");
+
+  /** Seconds. Labels: To. */
+  public final Histogram peerRoundTripSeconds =
+      histogram(
+          "etcd_network_peer_round_trip_time_seconds",
+          "Round trips between peers.",
+          doubling(0.0001, 16),
+          "To");
+
+  /** Labels: Local, Remote. */
+  public final Gauge activePeers =
+      gauge("etcd_network_active_peers", "Peers connected now.", "Local", "Remote");
+
+  /** Labels: Local, Remote. */
+  public final Gauge knownPeers =
+      gauge("etcd_network_known_peers", "Peers known.", "Local", "Remote");
+
+  /** Labels: Local, Remote. */
+  public final Counter disconnectedPeers =
+      counter("etcd_network_disconnected_peers_total", "Peers disconnected.", "Local", "Remote");
+
+  /** Labels: Type, API. */
+  public final Counter serverStreamFailures =
+      counter("etcd_network_server_stream_failures_total", "Streams that failed.", "Type", "API");
+
+  /** Labels: To. */
+  public final Counter snapshotSendSuccess =
+      counter("etcd_network_snapshot_send_success", "Snapshots sent.", "To");
+
+  /** Labels: To. */
+  public final Counter snapshotSendFailures =
+      counter("etcd_network_snapshot_send_failures", "Snapshots not sent.", "To");
+
+  /** Labels: To. */
+  public final Gauge snapshotSendInflights =
+      gauge("etcd_network_snapshot_send_inflights_total", "Snapshots on their way out.", "To");
+
+  /** Seconds. Labels: To. */
+  public final Histogram snapshotSendSeconds =
+      histogram(
+          "etcd_network_snapshot_send_total_duration_seconds",
+          "How long sending a snapshot took.",
+          doubling(0.1, 10),
+          "To");
+
+  /** Labels: From. */
+  public final Counter snapshotReceiveSuccess =
+      counter("etcd_network_snapshot_receive_success", "Snapshots received.", "From");
+
+  /** Labels: From. */
+  public final Counter snapshotReceiveFailures =
+      counter("etcd_network_snapshot_receive_failures", "Snapshots not received.", "From");
+
+  /** Labels: From. */
+  public final Gauge snapshotReceiveInflights =
+      gauge("etcd_network_snapshot_receive_inflights_total", "Snapshots on their way in.", "From");
+
+  /** Seconds. Labels: From. */
+  public final Histogram snapshotReceiveSeconds =
+      histogram(
+          "etcd_network_snapshot_receive_total_duration_seconds",
+          "How long receiving a snapshot took.",
+          doubling(0.1, 10),
+          "From");
+
+  NetworkMetrics(CollectorRegistry registry) {
+    super(registry);
+  }
+}

@@ -1,0 +1,2 @@
+/** What all other groups build on: time, randomness and threads ({@code env}), {@code logging}, {@code metrics}, {@code tracing}, {@code tls}, and etcd's {@code errors}. */
+package dev.balsa.server.platform;

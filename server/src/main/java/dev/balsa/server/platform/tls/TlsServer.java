@@ -1,0 +1,95 @@
+package dev.balsa.server.platform.tls;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** TLS for connections that are accepted. Thread-safe. */
+public final class TlsServer {
+
+  /** Timeout of a handshake, as in etcd. */
+  static final long HANDSHAKE_MILLIS = 10_000;
+
+  private final TlsPlan plan;
+  private final ReloadingValue<ServerContexts> contexts;
+  private final ClientLibraries libraries = new ClientLibraries();
+  private final RejectedConnections rejected;
+
+  private TlsServer(TlsPlan plan, ReloadingValue<ServerContexts> contexts) {
+    this.plan = plan;
+    this.contexts = contexts;
+    this.rejected = new RejectedConnections(plan.endpoint());
+  }
+
+  /**
+   * Reads the files for the first time.
+   *
+   * @throws IOException if they cannot be read or do not match; with a one-line message for the
+   *     operator
+   */
+  public static TlsServer open(TlsPlan plan) throws IOException {
+    List<Path> files =
+        Arrays.asList(
+            plan.server().certificate(),
+            plan.server().key(),
+            plan.authorities(),
+            plan.revocations());
+    return new TlsServer(
+        plan,
+        ReloadingValue.of(
+            "the " + plan.endpoint() + " port", files, () -> ServerContexts.read(plan)));
+  }
+
+  /** The settings of the operator. */
+  public TlsPlan plan() {
+    return plan;
+  }
+
+  /** The log of rejected connections. */
+  RejectedConnections rejected() {
+    return rejected;
+  }
+
+  /**
+   * Creates the TLS handler of a connection, with the current files.
+   *
+   * @param tasks runs certificate checks
+   * @param http2 whether HTTP/2 is offered, in addition to HTTP/1.1
+   */
+  SslHandler newHandler(
+      ByteBufAllocator allocator, Executor tasks, SocketAddress from, boolean http2) {
+    try {
+      SslHandler handler =
+          contexts.current().get(libraries.neededBy(from), http2).newHandler(allocator, tasks);
+      handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
+      return handler;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Records a successful handshake, to choose the TLS library for later connections.
+   *
+   * @param caller null if it presented no certificate
+   */
+  void met(SocketAddress from, X509Certificate caller) {
+    if (caller != null) {
+      libraries.met(from, caller);
+    }
+  }
+
+  /** Records a failed handshake, for the same purpose. */
+  void failed(SocketAddress from, Throwable failure) {
+    if (plan.asksForCertificates()) {
+      libraries.failed(from, failure);
+    }
+  }
+}

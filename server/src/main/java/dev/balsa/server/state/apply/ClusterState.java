@@ -1,0 +1,276 @@
+package dev.balsa.server.state.apply;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.api.AlarmMember;
+import dev.balsa.api.AlarmRequest;
+import dev.balsa.api.AlarmType;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.Space;
+import dev.balsa.raft.ConfChangeType;
+import dev.balsa.raft.Members;
+import dev.balsa.server.platform.errors.EtcdError;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The replicated state of the cluster itself: members, alarms, version.
+ *
+ * <p>Apply thread only; {@link #snapshot()} may be read from any thread. Every change is written in
+ * the store's open batch, so it becomes durable together with its applied index.
+ *
+ * <p>[INVARIANT] The members here are Raft's configuration, at every applied index. This list is
+ * authoritative: Raft starts from it, follows it with every applied entry (an entry that was
+ * refused here changes nothing there), and continues from the list in a received snapshot. The
+ * configuration is never derived from the log's entries again, because the log does not show which
+ * of them were refused. The node agent compares the two after every change.
+ */
+public final class ClusterState {
+
+  /**
+   * The record that marks a finished move from etcd. It is in {@code meta}, which is not imported
+   * from etcd: an etcd that was restored from a backup has it, too, and a new move begins there.
+   */
+  public static final String MOVE_FINISHED = "balsaMoveFinished";
+
+  private static final byte[] MOVE_FINISHED_KEY = MOVE_FINISHED.getBytes(StandardCharsets.UTF_8);
+  private static final byte[] CLUSTER_VERSION = "clusterVersion".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] DOWNGRADE = "downgrade".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] REMOVED = "removed".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] NOTHING = {};
+
+  private final Store store;
+  private final MemberRegistry registry = new MemberRegistry();
+  private final TreeSet<Alarm> alarms = new TreeSet<>(ClusterState::compare);
+  private String version;
+  private Downgrade downgrade = Downgrade.NONE;
+  private boolean moveFinished;
+
+  private volatile ClusterSnapshot snapshot;
+
+  private ClusterState(Store store) {
+    this.store = store;
+  }
+
+  private static int compare(Alarm left, Alarm right) {
+    int byMember = Long.compareUnsigned(left.memberId(), right.memberId());
+    return byMember != 0 ? byMember : Integer.compare(left.type(), right.type());
+  }
+
+  /**
+   * Reads the cluster's state from a store.
+   *
+   * @throws IllegalArgumentException if a record is not in this class's format
+   */
+  public static ClusterState load(Store store) {
+    ClusterState state = new ClusterState(store);
+    state.reload();
+    return state;
+  }
+
+  /**
+   * Reads the state again after the store was replaced by a snapshot of another member's store.
+   * Apply thread.
+   *
+   * @throws IllegalArgumentException if a record is not in this class's format
+   */
+  public void reload() {
+    registry.clear();
+    alarms.clear();
+    store.scanAux(
+        Space.MEMBERS,
+        (key, value) -> {
+          registry.put(MemberJson.decode(value).member());
+          return true;
+        });
+    store.scanAux(
+        Space.MEMBERS_REMOVED,
+        (key, value) -> {
+          registry.putRemoved(parseId(key));
+          return true;
+        });
+    store.scanAux(
+        Space.ALARM,
+        (key, value) -> {
+          alarms.add(parseAlarm(key));
+          return true;
+        });
+    byte[] stored = store.getAux(Space.CLUSTER, CLUSTER_VERSION);
+    version = stored == null ? null : new String(stored, StandardCharsets.UTF_8);
+    byte[] job = store.getAux(Space.CLUSTER, DOWNGRADE);
+    downgrade = job == null ? Downgrade.NONE : DowngradeJson.decode(job);
+    moveFinished = store.getAux(Space.META, MOVE_FINISHED_KEY) != null;
+    publish();
+  }
+
+  /** The voters and learners in a stored state: Raft's configuration at that point. */
+  public static Members membersIn(Backend stored) {
+    MemberRegistry roster = new MemberRegistry();
+    stored.scan(
+        Space.MEMBERS,
+        null,
+        null,
+        (key, value) -> {
+          roster.put(MemberJson.decode(value).member());
+          return true;
+        });
+    return roster.configuration();
+  }
+
+  /** Whether a stored state is of a cluster that has finished its move. */
+  public static boolean isMoveFinishedIn(Backend stored) {
+    return stored.get(Space.META, MOVE_FINISHED_KEY) != null;
+  }
+
+  /** The rules for the next entry of a log that began with the given ones. Apply thread. */
+  ApplyRules rulesInForce(ApplyRules initial) {
+    return moveFinished ? ApplyRules.OWN : initial;
+  }
+
+  /** Ends {@link EtcdMode} for good. */
+  void finishMove() {
+    moveFinished = true;
+    store.putAux(Space.META, MOVE_FINISHED_KEY, new byte[] {1});
+    publish();
+  }
+
+  /** The state as of the last applied command. Any thread. */
+  public ClusterSnapshot snapshot() {
+    return snapshot;
+  }
+
+  /**
+   * Checks a membership change by etcd's rules for applying it.
+   *
+   * @return the reason to refuse it; null if it is allowed
+   */
+  EtcdError check(ConfChangeCodec.Decoded change, MemberJson.Context context) {
+    return registry.check(change, context);
+  }
+
+  /** Applies a membership change that {@link #check} allowed. */
+  void apply(ConfChangeCodec.Decoded change, MemberJson.Context context) {
+    registry.apply(change, context);
+    long id = change.memberId();
+    if (change.type() == ConfChangeType.REMOVE_NODE) {
+      store.deleteAux(Space.MEMBERS, idKey(id));
+      store.putAux(Space.MEMBERS_REMOVED, idKey(id), REMOVED);
+    } else {
+      save(registry.get(id));
+    }
+    publish();
+  }
+
+  /** Raft's configuration as of the last applied entry. Apply thread. */
+  Members configuration() {
+    return registry.configuration();
+  }
+
+  /** Sets the name and client URLs that a member publishes after its start. */
+  void setAttributes(long id, String name, List<String> clientUrls) {
+    MemberInfo old = registry.get(id);
+    if (old == null) {
+      return; // removed in the meantime: a late entry does not bring it back
+    }
+    save(new MemberInfo(id, name, old.peerUrls(), clientUrls, old.learner()));
+    publish();
+  }
+
+  /** Starts or ends a downgrade of the cluster. */
+  void setDowngrade(Downgrade next) {
+    downgrade = next;
+    store.putAux(Space.CLUSTER, DOWNGRADE, DowngradeJson.encode(next));
+    publish();
+  }
+
+  /** Sets the cluster version, which all members support. */
+  void setVersion(String newVersion) {
+    version = newVersion;
+    store.putAux(Space.CLUSTER, CLUSTER_VERSION, newVersion.getBytes(StandardCharsets.UTF_8));
+    publish();
+  }
+
+  /** Lists, raises or disarms alarms; returns those that were found, raised or removed. */
+  List<Alarm> alarm(AlarmRequest request) {
+    return switch (request.getAction()) {
+      case ACTIVATE -> activate(request);
+      case DEACTIVATE -> deactivate(request);
+      default -> matching(request.getMemberID(), request.getAlarmValue());
+    };
+  }
+
+  private List<Alarm> activate(AlarmRequest request) {
+    if (request.getAlarm() == AlarmType.NONE) {
+      return List.of();
+    }
+    Alarm alarm = new Alarm(request.getMemberID(), request.getAlarmValue());
+    if (alarms.add(alarm)) {
+      store.putAux(Space.ALARM, alarmKey(alarm), NOTHING);
+      publish();
+    }
+    return List.of(alarm);
+  }
+
+  private List<Alarm> deactivate(AlarmRequest request) {
+    Alarm alarm = new Alarm(request.getMemberID(), request.getAlarmValue());
+    if (!alarms.remove(alarm)) {
+      return List.of();
+    }
+    store.deleteAux(Space.ALARM, alarmKey(alarm));
+    publish();
+    return List.of(alarm);
+  }
+
+  private List<Alarm> matching(long memberId, int type) {
+    List<Alarm> found = new ArrayList<>();
+    for (Alarm alarm : alarms) {
+      if ((memberId == 0 || alarm.memberId() == memberId) && (type == 0 || alarm.type() == type)) {
+        found.add(alarm);
+      }
+    }
+    return found;
+  }
+
+  private void save(MemberInfo member) {
+    registry.put(member);
+    store.putAux(Space.MEMBERS, idKey(member.id()), MemberJson.encode(member));
+  }
+
+  private void publish() {
+    snapshot =
+        new ClusterSnapshot(
+            registry.members(),
+            registry.removed(),
+            List.copyOf(alarms),
+            version,
+            downgrade,
+            moveFinished);
+  }
+
+  private static byte[] idKey(long id) {
+    return Long.toHexString(id).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static long parseId(byte[] key) {
+    return Long.parseUnsignedLong(new String(key, StandardCharsets.UTF_8), 16);
+  }
+
+  private static byte[] alarmKey(Alarm alarm) {
+    return AlarmMember.newBuilder()
+        .setMemberID(alarm.memberId())
+        .setAlarmValue(alarm.type())
+        .build()
+        .toByteArray();
+  }
+
+  private static Alarm parseAlarm(byte[] key) {
+    try {
+      AlarmMember alarm = AlarmMember.parseFrom(key);
+      return new Alarm(alarm.getMemberID(), alarm.getAlarmValue());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("an alarm record is damaged", e);
+    }
+  }
+}

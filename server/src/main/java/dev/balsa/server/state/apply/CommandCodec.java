@@ -1,0 +1,143 @@
+package dev.balsa.server.state.apply;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import dev.balsa.server.state.auth.Caller;
+import dev.balsa.server.state.command.InternalRaftRequest;
+import dev.balsa.server.state.command.RequestHeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * Encodes client requests as log entries, and decodes them.
+ *
+ * <pre>
+ *   InternalRaftRequest:   field kind.fieldNumber() | length | the request's own bytes
+ *                          field 100 (header)       | length | ID, username, auth_revision
+ * </pre>
+ *
+ * <p>The request's bytes are inserted unchanged; they are copied once and not decoded.
+ */
+public final class CommandCodec {
+
+  private static final int HEADER_FIELD = InternalRaftRequest.HEADER_FIELD_NUMBER;
+  private static final int HEADER_ID_FIELD = 1;
+  private static final int HEADER_USER_FIELD = 2;
+  private static final int HEADER_REVISION_FIELD = 3;
+
+  /**
+   * The nesting limit for messages: transactions nest two levels for each operation of their limit,
+   * which exceeds protobuf's default.
+   */
+  private static final int MAX_NESTING = 512;
+
+  private CommandCodec() {}
+
+  /**
+   * Encodes a command as the data of a log entry.
+   *
+   * @param requestId identifies the request for the member that waits for its outcome; unique in
+   *     the cluster
+   * @param body the request's own protobuf bytes
+   */
+  public static byte[] encode(long requestId, CommandKind kind, byte[] body) {
+    return encode(requestId, kind, body, Caller.ANONYMOUS);
+  }
+
+  /**
+   * Encodes a command of a caller as the data of a log entry.
+   *
+   * @param requestId identifies the request for the member that waits for its outcome; unique in
+   *     the cluster
+   * @param body the request's own protobuf bytes
+   * @param caller the user whose permissions are checked when it is applied
+   */
+  public static byte[] encode(long requestId, CommandKind kind, byte[] body, Caller caller) {
+    int headerSize = CodedOutputStream.computeUInt64Size(HEADER_ID_FIELD, requestId);
+    if (caller.revision() != 0) {
+      headerSize +=
+          CodedOutputStream.computeStringSize(HEADER_USER_FIELD, caller.user())
+              + CodedOutputStream.computeUInt64Size(HEADER_REVISION_FIELD, caller.revision());
+    }
+    int size =
+        CodedOutputStream.computeTagSize(kind.fieldNumber())
+            + CodedOutputStream.computeUInt32SizeNoTag(body.length)
+            + body.length
+            + CodedOutputStream.computeTagSize(HEADER_FIELD)
+            + CodedOutputStream.computeUInt32SizeNoTag(headerSize)
+            + headerSize;
+    byte[] data = new byte[size];
+    CodedOutputStream out = CodedOutputStream.newInstance(data);
+    try {
+      out.writeTag(kind.fieldNumber(), WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      out.writeUInt32NoTag(body.length);
+      out.writeRawBytes(body);
+      out.writeTag(HEADER_FIELD, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      out.writeUInt32NoTag(headerSize);
+      out.writeUInt64(HEADER_ID_FIELD, requestId);
+      if (caller.revision() != 0) {
+        out.writeString(HEADER_USER_FIELD, caller.user());
+        out.writeUInt64(HEADER_REVISION_FIELD, caller.revision());
+      }
+      out.checkNoSpaceLeft();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the computed size of a command was wrong", e);
+    }
+    return data;
+  }
+
+  /** The request's own bytes in an entry that {@link #encode} has made. */
+  public static byte[] bodyOf(byte[] data) {
+    CodedInputStream in = CodedInputStream.newInstance(data);
+    try {
+      in.readTag();
+      return in.readByteArray();
+    } catch (IOException e) {
+      throw new UncheckedIOException("not an encoded command", e);
+    }
+  }
+
+  /**
+   * The id of the request in a log entry.
+   *
+   * @throws InvalidProtocolBufferException if the bytes are not a command
+   */
+  public static long requestIdOf(byte[] data) throws InvalidProtocolBufferException {
+    EtcdV2Request old = EtcdV2Request.read(data);
+    return old == null ? requestIdOf(decode(data)) : old.requestId();
+  }
+
+  static Caller callerOf(InternalRaftRequest request) {
+    RequestHeader header = request.getHeader();
+    return header.getUsername().isEmpty() && header.getAuthRevision() == 0
+        ? Caller.ANONYMOUS
+        : new Caller(header.getUsername(), header.getAuthRevision());
+  }
+
+  static long requestIdOf(InternalRaftRequest request) {
+    return request.hasHeader() ? request.getHeader().getID() : request.getID();
+  }
+
+  /**
+   * Reads the data of a log entry.
+   *
+   * @throws InvalidProtocolBufferException if the bytes are not a command; as the log has
+   *     checksums, that means a bug or a foreign log
+   */
+  public static InternalRaftRequest decode(byte[] data) throws InvalidProtocolBufferException {
+    try {
+      byte[] plain = VarintNormalizer.ofEntry(data, InternalRaftRequest.getDefaultInstance());
+      CodedInputStream in = CodedInputStream.newInstance(plain);
+      in.setRecursionLimit(MAX_NESTING);
+      InternalRaftRequest request = InternalRaftRequest.parseFrom(in);
+      in.checkLastTagWas(0);
+      return request;
+    } catch (InvalidProtocolBufferException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new InvalidProtocolBufferException(e);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.balsa.server.state.apply;
+
+import java.util.Locale;
+
+/**
+ * The kind of command in a log entry.
+ *
+ * <p>A command is encoded as etcd's {@code InternalRaftRequest}: a header with the request's id,
+ * and one field with the client's unchanged request. The numbers are that message's field numbers;
+ * they are part of the stored format.
+ */
+public enum CommandKind {
+  RANGE(3),
+  PUT(4),
+  DELETE_RANGE(5),
+  TXN(6),
+  COMPACTION(7),
+  LEASE_GRANT(8),
+  LEASE_REVOKE(9),
+  ALARM(10),
+  LEASE_CHECKPOINT(11),
+  AUTH_ENABLE(1000),
+  AUTH_DISABLE(1011),
+  AUTHENTICATE(1012),
+  AUTH_STATUS(1013),
+  AUTH_USER_ADD(1100),
+  AUTH_USER_DELETE(1101),
+  AUTH_USER_GET(1102),
+  AUTH_USER_CHANGE_PASSWORD(1103),
+  AUTH_USER_GRANT_ROLE(1104),
+  AUTH_USER_REVOKE_ROLE(1105),
+  AUTH_USER_LIST(1106),
+  AUTH_ROLE_LIST(1107),
+  AUTH_ROLE_ADD(1200),
+  AUTH_ROLE_DELETE(1201),
+  AUTH_ROLE_GET(1202),
+  AUTH_ROLE_GRANT_PERMISSION(1203),
+  AUTH_ROLE_REVOKE_PERMISSION(1204),
+  CLUSTER_VERSION_SET(1300),
+  CLUSTER_MEMBER_ATTR_SET(1301),
+  DOWNGRADE_INFO_SET(1302),
+
+  /** Ends {@link EtcdMode}. The field is Balsa's own, and empty; etcd uses no number near it. */
+  FINISH_MOVE(2046);
+
+  private final int fieldNumber;
+
+  CommandKind(int fieldNumber) {
+    this.fieldNumber = fieldNumber;
+  }
+
+  /** The field of {@code InternalRaftRequest} that holds a request of this kind. */
+  public int fieldNumber() {
+    return fieldNumber;
+  }
+
+  /** etcd's name for it in metrics, such as {@code DeleteRange}. */
+  public String etcdName() {
+    StringBuilder text = new StringBuilder();
+    for (String word : name().split("_", -1)) {
+      text.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+    }
+    return text.toString();
+  }
+}

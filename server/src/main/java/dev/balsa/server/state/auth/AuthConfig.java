@@ -1,0 +1,57 @@
+package dev.balsa.server.state.auth;
+
+import dev.balsa.server.platform.env.Clock;
+import java.util.random.RandomGenerator;
+
+/**
+ * The settings of authentication: the type of tokens, and the cost of password hashes.
+ *
+ * @param tokens the type of tokens; should be the same on all members of a cluster
+ * @param bcryptCost the bcrypt cost of a password hash, as a power of two
+ */
+public record AuthConfig(TokenKind tokens, int bcryptCost) {
+
+  /** etcd's defaults: simple tokens with a TTL of five minutes. */
+  public static final AuthConfig DEFAULT = new AuthConfig(TokenKind.simple(300_000_000_000L), 10);
+
+  /** Creates the token provider of a member. */
+  @FunctionalInterface
+  public interface TokenKind {
+
+    /** Creates the token provider for the lifetime of a member. */
+    TokenProvider create(Clock clock, RandomGenerator secrets);
+
+    /**
+     * Simple tokens: random letters that every member keeps in memory.
+     *
+     * @param ttlNanos the TTL since their last use
+     */
+    static TokenKind simple(long ttlNanos) {
+      return (clock, secrets) -> new SimpleTokens(clock, secrets, ttlNanos);
+    }
+
+    /**
+     * JSON Web Tokens.
+     *
+     * @param signMethod such as {@code RS256}
+     * @param publicPem content of the public key file, used to verify tokens; empty for no file
+     * @param privatePem content of the private key file, used to sign tokens; empty for no file
+     * @param ttlSeconds the TTL of a token
+     * @throws IllegalArgumentException if the method is unknown or a key is invalid
+     */
+    static TokenKind jwt(String signMethod, byte[] publicPem, byte[] privatePem, long ttlSeconds) {
+      JwtAlgorithm algorithm = JwtAlgorithm.named(signMethod);
+      if (algorithm == null) {
+        throw new IllegalArgumentException(
+            "auth: invalid auth signature method: \"" + signMethod + "\"");
+      }
+      JwtKeys keys = JwtKeys.of(algorithm, publicPem, privatePem);
+      return (clock, secrets) -> new JwtTokens(algorithm, keys, ttlSeconds, clock);
+    }
+
+    /** No tokens. */
+    static TokenKind none() {
+      return (clock, secrets) -> TokenProvider.NONE;
+    }
+  }
+}

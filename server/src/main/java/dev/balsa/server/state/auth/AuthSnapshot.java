@@ -1,0 +1,199 @@
+package dev.balsa.server.state.auth;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.Permission;
+import dev.balsa.api.Role;
+import dev.balsa.api.User;
+import dev.balsa.server.platform.errors.EtcdError;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * Users, roles and whether authentication is enabled, at one auth revision. Immutable; any thread.
+ *
+ * <p>The merged permissions of a user are computed on first use and cached for this revision, so
+ * that a permission check takes two look-ups and a binary search.
+ *
+ * <p>Permission checks return null if the request is allowed, else etcd's error.
+ */
+public final class AuthSnapshot {
+
+  /** The order in which etcd sorts names. */
+  static final Comparator<String> BYTE_ORDER =
+      (a, b) ->
+          Arrays.compareUnsigned(
+              a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
+
+  private final boolean enabled;
+  private final long revision;
+  private final Map<String, User> users;
+  private final Map<String, Role> roles;
+
+  /** At most one entry for each user. */
+  private final Map<String, UserRights> rights = new ConcurrentHashMap<>();
+
+  AuthSnapshot(
+      boolean enabled,
+      long revision,
+      SortedMap<String, User> users,
+      SortedMap<String, Role> roles) {
+    this.enabled = enabled;
+    this.revision = revision;
+    this.users = new TreeMap<>(users);
+    this.roles = new TreeMap<>(roles);
+  }
+
+  /** Whether authentication is enabled. */
+  public boolean isEnabled() {
+    return enabled;
+  }
+
+  /** The auth revision, which rises by one with every change of users and roles. */
+  public long revision() {
+    return revision;
+  }
+
+  /** The user with that name, including the password hash; null if there is none. */
+  public User user(String name) {
+    return users.get(name);
+  }
+
+  /** The role with that name; null if there is none. */
+  public Role role(String name) {
+    return roles.get(name);
+  }
+
+  /** The names of all users, in byte order. */
+  public List<String> userNames() {
+    return users.keySet().stream().sorted(BYTE_ORDER).toList();
+  }
+
+  /** The names of all roles, in byte order. */
+  public List<String> roleNames() {
+    return roles.keySet().stream().sorted(BYTE_ORDER).toList();
+  }
+
+  /** Checks whether the caller may read all keys of a range. */
+  public EtcdError mayRead(Caller caller, ByteString key, ByteString rangeEnd) {
+    return may(caller, false, keys -> keys.covers(key, rangeEnd));
+  }
+
+  /** Checks whether the caller may write all keys of a range. */
+  public EtcdError mayWrite(Caller caller, ByteString key, ByteString rangeEnd) {
+    return may(caller, true, keys -> keys.covers(key, rangeEnd));
+  }
+
+  /** {@link #mayRead} by the rule of Balsa's own logs. */
+  EtcdError mayReadBounds(Caller caller, ByteString key, ByteString rangeEnd) {
+    return may(caller, false, keys -> keys.coversBounds(key, rangeEnd));
+  }
+
+  /** {@link #mayWrite} by the rule of Balsa's own logs. */
+  EtcdError mayWriteBounds(Caller caller, ByteString key, ByteString rangeEnd) {
+    return may(caller, true, keys -> keys.coversBounds(key, rangeEnd));
+  }
+
+  private EtcdError may(Caller caller, boolean write, Predicate<KeyIntervals> covered) {
+    if (!enabled) {
+      return null;
+    } else if (caller.revision() == 0) {
+      return EtcdError.USER_EMPTY;
+    } else if (Long.compareUnsigned(caller.revision(), revision) < 0) {
+      return EtcdError.AUTH_OLD_REVISION;
+    }
+    UserRights theirs = rightsOf(caller.user());
+    if (theirs == null) {
+      return EtcdError.PERMISSION_DENIED;
+    }
+    KeyIntervals keys = write ? theirs.writable() : theirs.readable();
+    return theirs.root() || covered.test(keys) ? null : EtcdError.PERMISSION_DENIED;
+  }
+
+  /** Checks whether the caller has the role root. */
+  public EtcdError mayAdminister(Caller caller) {
+    EtcdError nobody = mustBeKnown(caller);
+    if (nobody != null || !enabled) {
+      return nobody;
+    }
+    UserRights theirs = rightsOf(caller.user());
+    return theirs != null && theirs.root() ? null : EtcdError.PERMISSION_DENIED;
+  }
+
+  /** Checks whether the caller is authenticated, if authentication is enabled. */
+  public EtcdError mustBeKnown(Caller caller) {
+    return enabled && !caller.isKnown() ? EtcdError.USER_EMPTY : null;
+  }
+
+  /** Checks whether the caller may read a user: root may read all, other users only themselves. */
+  public EtcdError maySeeUser(Caller caller, String name) {
+    EtcdError refused = mayAdminister(caller);
+    return refused != null && caller.isKnown() && caller.user().equals(name) ? null : refused;
+  }
+
+  /** Checks whether the caller may read a role: root may read all, other users only their own. */
+  public EtcdError maySeeRole(Caller caller, String name) {
+    EtcdError refused = mayAdminister(caller);
+    User user = refused == null ? null : users.get(caller.user());
+    return user != null && user.getRolesList().contains(name) ? null : refused;
+  }
+
+  private UserRights rightsOf(String name) {
+    UserRights known = rights.get(name);
+    if (known != null) {
+      return known;
+    }
+    User user = users.get(name);
+    if (user == null) {
+      return null; // not cached, because the number of unknown names is unbounded
+    }
+    UserRights made = UserRights.of(user, roles);
+    rights.put(name, made);
+    return made;
+  }
+
+  /** Omits secrets. */
+  @Override
+  public String toString() {
+    return "AuthSnapshot[enabled=" + enabled + ", revision=" + revision + "]";
+  }
+
+  /**
+   * The effective permissions of a user, merged from all their roles.
+   *
+   * @param root whether the user may do everything
+   */
+  record UserRights(boolean root, KeyIntervals readable, KeyIntervals writable) {
+
+    static UserRights of(User user, Map<String, Role> roles) {
+      KeyIntervals.Builder readable = new KeyIntervals.Builder();
+      KeyIntervals.Builder writable = new KeyIntervals.Builder();
+      boolean root = false;
+      for (String name : user.getRolesList()) {
+        root |= name.equals(AuthState.ROOT);
+        Role role = roles.get(name);
+        if (role != null) {
+          role.getKeyPermissionList().forEach(permission -> add(permission, readable, writable));
+        }
+      }
+      return new UserRights(root, readable.build(), writable.build());
+    }
+
+    private static void add(
+        Permission permission, KeyIntervals.Builder readable, KeyIntervals.Builder writable) {
+      Permission.Type type = permission.getPermType();
+      if (type == Permission.Type.READ || type == Permission.Type.READWRITE) {
+        readable.add(permission.getKey(), permission.getRangeEnd());
+      }
+      if (type == Permission.Type.WRITE || type == Permission.Type.READWRITE) {
+        writable.add(permission.getKey(), permission.getRangeEnd());
+      }
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.balsa.server.state.auth;
+
+import dev.balsa.server.platform.errors.EtcdError;
+import java.util.random.RandomGenerator;
+
+/**
+ * Authenticates callers and checks their permissions, with the state that this member has applied.
+ * Any thread; never blocks.
+ *
+ * <pre>{@code
+ * AuthSnapshot now = authority.snapshot();
+ * if (now.isEnabled()) {
+ *   Caller caller = authority.identify(credentials, now);   // null: invalid token
+ *   EtcdError no = caller == null ? INVALID_AUTH_TOKEN : now.mayRead(caller, key, rangeEnd);
+ * }
+ * }</pre>
+ */
+public final class Authority {
+
+  private final AuthState state;
+  private final TokenProvider tokens;
+  private final int bcryptCost;
+  private final RandomGenerator secrets;
+
+  /**
+   * @param bcryptCost the bcrypt cost of a password hash, as a power of two
+   * @param secrets source of the salts for passwords
+   */
+  public Authority(AuthState state, TokenProvider tokens, int bcryptCost, RandomGenerator secrets) {
+    this.state = state;
+    this.tokens = tokens;
+    this.bcryptCost = bcryptCost;
+    this.secrets = secrets;
+  }
+
+  /** Hashes a password for the log. Takes tens of milliseconds. */
+  public String hash(String password) {
+    byte[] salt = new byte[Passwords.SALT_BYTES];
+    synchronized (secrets) {
+      secrets.nextBytes(salt);
+    }
+    return Passwords.hash(password, bcryptCost, salt);
+  }
+
+  /** The current users and roles. */
+  public AuthSnapshot snapshot() {
+    return state.snapshot();
+  }
+
+  /** Whether authentication is enabled. */
+  public boolean isEnabled() {
+    return state.snapshot().isEnabled();
+  }
+
+  /** The provider of tokens. */
+  public TokenProvider tokens() {
+    return tokens;
+  }
+
+  /**
+   * Authenticates a caller by their token, or else by their certificate.
+   *
+   * @param now tells whether authentication is enabled, and the auth revision of the result
+   * @return null if the token is invalid
+   */
+  public Caller identify(Credentials credentials, AuthSnapshot now) {
+    if (!now.isEnabled()) {
+      return Caller.ANONYMOUS;
+    } else if (credentials.token() != null) {
+      return tokens.callerOf(credentials.token(), now.revision());
+    } else if (credentials.commonName() != null) {
+      return new Caller(credentials.commonName(), now.revision());
+    }
+    return Caller.ANONYMOUS;
+  }
+
+  /**
+   * The log index that this member must apply before it can verify the caller's token; 0 if it
+   * already can.
+   */
+  public long knownFrom(Credentials credentials) {
+    return credentials.token() == null ? 0 : tokens.knownFrom(credentials.token());
+  }
+
+  /** A permission check. */
+  @FunctionalInterface
+  public interface AccessRule {
+    /** Returns null if the caller has the permission, else the error. */
+    EtcdError refusal(AuthSnapshot now, Caller caller);
+  }
+
+  /**
+   * Runs a permission check for a caller: null if it is allowed, else the error. Everything is
+   * allowed while authentication is disabled.
+   */
+  public EtcdError check(Credentials credentials, AccessRule question) {
+    AuthSnapshot now = snapshot();
+    return now.isEnabled() ? check(credentials, now, question) : null;
+  }
+
+  /**
+   * Runs a permission check for a caller with the given users and roles, even if authentication is
+   * disabled.
+   */
+  public EtcdError check(Credentials credentials, AuthSnapshot now, AccessRule question) {
+    Caller caller = identify(credentials, now);
+    return caller == null ? EtcdError.INVALID_AUTH_TOKEN : question.refusal(now, caller);
+  }
+}

@@ -1,0 +1,70 @@
+package dev.balsa.server.state.auth;
+
+import dev.balsa.server.platform.errors.EtcdError;
+
+/**
+ * Issues and verifies the tokens of logged-in users. Thread-safe.
+ *
+ * <p>Tokens are not replicated. State in memory still follows from the log: every member updates
+ * its tokens when it applies a log-in, a password change or the removal of a user. The default
+ * methods are right for stateless tokens.
+ */
+public interface TokenProvider {
+
+  /** No log-ins: callers can only be authenticated by certificates. */
+  TokenProvider NONE =
+      new TokenProvider() {
+        @Override
+        public String issue(String user, long authRevision, String kept) {
+          throw new TokenException(EtcdError.AUTH_FAILED);
+        }
+
+        @Override
+        public Caller callerOf(String token, long authRevision) {
+          return null;
+        }
+      };
+
+  /**
+   * The first part of a token, which the index of the log entry completes: random letters, or empty
+   * if tokens are not kept in memory.
+   *
+   * @return null if there are too many tokens
+   */
+  default String newPrefix() {
+    return "";
+  }
+
+  /**
+   * Issues the token for a client.
+   *
+   * @param kept the token passed to {@link #assign}; empty if there was none
+   * @throws TokenException if this member cannot issue tokens
+   */
+  String issue(String user, long authRevision, String kept);
+
+  /** Assigns a token to a user, when a log-in is applied. */
+  default void assign(String user, String token) {}
+
+  /** Revokes all tokens of a user. */
+  default void revoke(String user) {}
+
+  /** Revokes all tokens. */
+  default void clear() {}
+
+  /**
+   * The caller that a token belongs to.
+   *
+   * @param authRevision the current auth revision
+   * @return null if the token is invalid
+   */
+  Caller callerOf(String token, long authRevision);
+
+  /**
+   * The log index that this member must apply before it can know a token; 0 if it already knows it
+   * or never will.
+   */
+  default long knownFrom(String token) {
+    return 0;
+  }
+}

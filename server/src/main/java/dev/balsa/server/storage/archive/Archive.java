@@ -1,0 +1,258 @@
+package dev.balsa.server.storage.archive;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the points in time that can be restored from a directory of backups and log segments: each
+ * backup, and the archived log that follows it without a gap.
+ */
+public final class Archive {
+
+  /**
+   * A readable segment of the archived log.
+   *
+   * @param chunks the headers of its chunks
+   */
+  public record LogSegment(LogSegmentName name, List<ChunkHeader> chunks) {
+
+    private boolean mentions(Set<String> backups) {
+      return chunks.stream()
+          .flatMap(chunk -> chunk.backups().stream())
+          .anyMatch(backup -> backups.contains(backup.name()));
+    }
+
+    /** When the last of its entries was applied. */
+    public long lastMillis() {
+      List<ChunkHeader.Mark> marks = chunks.get(chunks.size() - 1).marks();
+      return marks.get(marks.size() - 1).wallMillis();
+    }
+  }
+
+  /**
+   * A restore path: a backup, and the log that follows it without a gap.
+   *
+   * @param lastIndex of the newest entry; that of the backup if nothing follows it; 0 if the log
+   *     was not archived
+   * @param lastMillis when it was applied
+   * @param obstacle why the path ends although there are later segments; empty if there are none
+   */
+  public record RestorePath(
+      BackupName backup,
+      long firstIndex,
+      long lastIndex,
+      long lastMillis,
+      List<LogSegment> pieces,
+      String obstacle) {
+
+    /** The last entry that had been applied at a time, as far as the members recorded it. */
+    public long indexAt(long wallMillis) {
+      long index = firstIndex;
+      for (LogSegment piece : pieces) {
+        for (ChunkHeader chunk : piece.chunks()) {
+          for (ChunkHeader.Mark mark : chunk.marks()) {
+            if (mark.wallMillis() <= wallMillis) {
+              index = Math.max(index, mark.index());
+            }
+          }
+        }
+      }
+      return index;
+    }
+
+    /** When the last entry of its last segment was applied; there must be a segment. */
+    long lastPieceMillis() {
+      return pieces.get(pieces.size() - 1).lastMillis();
+    }
+
+    RestorePath endingAt(long millis) {
+      return new RestorePath(backup, firstIndex, lastIndex, millis, pieces, obstacle);
+    }
+
+    /** The lineage of its log; 0 if there is none. */
+    public long line() {
+      return pieces.isEmpty() ? 0 : pieces.get(0).name().line();
+    }
+
+    /** The origin of its log; null if there is none. */
+    public ChunkHeader.Origin origin() {
+      return pieces.isEmpty() ? null : pieces.get(0).chunks().get(0).origin();
+    }
+  }
+
+  /** Finds the members that a cluster had when a backup was taken. */
+  @FunctionalInterface
+  public interface MemberLookup {
+    /** For callers that only need the file names. */
+    MemberLookup NONE = backup -> Set.of();
+
+    /** The member IDs; empty if the file cannot be read. */
+    Set<Long> membersIn(BackupName backup) throws IOException;
+  }
+
+  private record LogPosition(long line, long index) {}
+
+  private static final int MAX_ATTEMPTS = 5;
+
+  private final ArchiveDirectory directory;
+  private final Map<Long, List<LogSegment>> lines = new TreeMap<>();
+  private final Map<String, LogPosition> places = new HashMap<>();
+
+  /** Why a segment cannot be read, by its lineage and first entry. */
+  private final Map<LogPosition, String> damage = new HashMap<>();
+
+  private Archive(ArchiveDirectory directory) {
+    this.directory = directory;
+  }
+
+  /** Reads the names and headers in a directory, but no entries. */
+  public static Archive of(ArchiveDirectory directory) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return read(directory);
+      } catch (NoSuchFileException joined) { // merged by a running member
+        if (attempt == MAX_ATTEMPTS) {
+          throw joined;
+        }
+      }
+    }
+  }
+
+  private static Archive read(ArchiveDirectory directory) throws IOException {
+    Archive archive = new Archive(directory);
+    for (LogSegmentName name : directory.segments()) {
+      archive.add(name);
+    }
+    archive
+        .lines
+        .values()
+        .forEach(
+            pieces ->
+                pieces.sort(
+                    Comparator.comparingLong((LogSegment piece) -> piece.name().firstIndex())));
+    return archive;
+  }
+
+  private void add(LogSegmentName name) throws IOException {
+    try {
+      List<ChunkHeader> chunks = directory.headers(name);
+      lines
+          .computeIfAbsent(name.line(), line -> new ArrayList<>())
+          .add(new LogSegment(name, chunks));
+      for (ChunkHeader chunk : chunks) {
+        for (ChunkHeader.Backup backup : chunk.backups()) {
+          places.put(backup.name(), new LogPosition(name.line(), backup.index()));
+        }
+      }
+    } catch (Chunk.DamagedException e) {
+      damage.put(new LogPosition(name.line(), name.firstIndex()), e.getMessage());
+    }
+  }
+
+  /** All restore paths, that of the oldest backup first. */
+  public List<RestorePath> restorePaths() throws IOException {
+    List<RestorePath> ways = new ArrayList<>();
+    for (BackupName backup : directory.backups()) {
+      LogPosition place = places.get(backup.text());
+      ways.add(
+          place == null
+              ? new RestorePath(backup, 0, 0, backup.at().toEpochMilli(), List.of(), "")
+              : follow(backup, place));
+    }
+    return ways;
+  }
+
+  /**
+   * The same restore paths, grouped by cluster.
+   *
+   * @param lookup for backups that no log mentions
+   * @param now the wall-clock time
+   */
+  public List<ArchivedCluster> clusters(MemberLookup lookup, Instant now) throws IOException {
+    ClusterGrouping grouping = new ClusterGrouping(directory, lines);
+    List<RestorePath> unmentioned = new ArrayList<>();
+    for (RestorePath way : restorePaths()) {
+      LogPosition place = places.get(way.backup().text());
+      if (place == null) {
+        unmentioned.add(way);
+      } else {
+        grouping.add(way, place.line());
+      }
+    }
+    for (RestorePath way : unmentioned) {
+      grouping.add(way, lookup, now);
+    }
+    return grouping.clusters(now);
+  }
+
+  /**
+   * The segments of a cluster's log that precede all backups. A segment that mentions a needed
+   * backup is kept.
+   *
+   * @param backups the names of the backups to keep
+   * @param line the lineage being written; its last segment is kept, because members recognize
+   *     their log by it
+   * @param index of the last entry in the newest backup, which the log may not mention yet
+   */
+  public List<LogSegmentName> unneeded(
+      ArchivedCluster cluster, Set<String> backups, long line, long index) {
+    long oldest =
+        backups.stream()
+            .map(places::get)
+            .filter(Objects::nonNull)
+            .mapToLong(LogPosition::index)
+            .reduce(index, Math::min);
+    List<LogSegmentName> unneeded = new ArrayList<>();
+    for (long each : cluster.lines()) {
+      List<LogSegment> pieces = lines.get(each);
+      List<LogSegment> removable = each == line ? pieces.subList(0, pieces.size() - 1) : pieces;
+      removable.stream()
+          .filter(piece -> piece.name().lastIndex() <= oldest && !piece.mentions(backups))
+          .forEach(piece -> unneeded.add(piece.name()));
+    }
+    return unneeded;
+  }
+
+  private RestorePath follow(BackupName backup, LogPosition place) {
+    List<LogSegment> way = new ArrayList<>();
+    long index = place.index();
+    long millis = backup.at().toEpochMilli();
+    List<LogSegment> pieces = lines.get(place.line());
+    for (LogSegment piece : pieces) {
+      if (piece.name().firstIndex() > index + 1) {
+        break;
+      }
+      if (piece.name().lastIndex() > index) {
+        way.add(piece);
+        index = piece.name().lastIndex();
+        millis = Math.max(millis, piece.lastMillis());
+      }
+    }
+    return new RestorePath(
+        backup, place.index(), index, millis, way, obstacle(place.line(), index, pieces));
+  }
+
+  private String obstacle(long line, long index, List<LogSegment> pieces) {
+    String damaged = damage.get(new LogPosition(line, index + 1));
+    if (damaged != null) {
+      return damaged;
+    }
+    return pieces.stream()
+        .filter(piece -> piece.name().firstIndex() > index + 1)
+        .findFirst()
+        .map(
+            next ->
+                "the log from entry %d to %d is missing: %s is there, what precedes it is not"
+                    .formatted(index + 1, next.name().firstIndex() - 1, next.name().text()))
+        .orElse("");
+  }
+}

@@ -1,0 +1,415 @@
+package dev.balsa.server.storage.archive;
+
+import dev.balsa.raft.Entry;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.ArchiveMetrics;
+import dev.balsa.wal.WalMetadata;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Archives the log next to the backups, so that every point in time after a backup can be restored.
+ *
+ * <p>It reads applied entries from the member's own log files. So a slow archive disk neither
+ * delays the member nor fills its memory. After an outage the archive catches up from the files; if
+ * they are gone, it starts a new lineage with a new backup.
+ *
+ * <p>Members that share a directory write to the same lineage. Each checks periodically whether the
+ * entries that it has applied are archived, and writes them if not: the last writer checks first,
+ * then other followers, and the leader last. So a follower does the work as long as there is one,
+ * and another member takes over without any notification when it stops.
+ */
+public final class ArchiveAgent implements Agent {
+
+  private static final Log LOG = Log.of(ArchiveAgent.class);
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final long POLL_NANOS_MAX = 250 * NANOS_PER_MILLI;
+
+  /** How much longer each member waits than the one before it, before it starts a lineage. */
+  private static final long TURN_NANOS = 2_000 * NANOS_PER_MILLI;
+
+  /** How long to wait for another member to take the first backup of a lineage. */
+  private static final long UNBASED_NANOS = 300_000 * NANOS_PER_MILLI;
+
+  /** Interval of log messages about a failing archive. */
+  private static final long TELL_NANOS = 60_000 * NANOS_PER_MILLI;
+
+  /**
+   * When the last writer archives waiting entries, in eighths of the maximum lag; below, other
+   * followers and the leader.
+   */
+  private static final int LAST_WRITER = 4;
+
+  private static final int OTHER_FOLLOWER = 5;
+  private static final int LEADER = 6;
+
+  /**
+   * Number of earlier entries to include in a new lineage, so that other members recognize it as
+   * their own log.
+   */
+  private static final int TAKEN_ALONG = 64;
+
+  private final ArchivePlan plan;
+  private final Environment environment;
+  private final ArchiveMetrics metrics;
+  private final ArchiveSource member;
+  private final BackupCoordination line;
+  private final ArchiveDirectory directory;
+  private final MemberLogReader log;
+  private final RandomGenerator random;
+  private final LogSegmentMerger joiner;
+  private final TimeMarks marks = new TimeMarks();
+
+  /** The index up to which the log is archived. */
+  private long archived;
+
+  /** The link of the newest chunk in the lineage. */
+  private ChunkHeader.Link link;
+
+  private boolean based;
+  private long unbasedSinceNanos;
+  private boolean wroteLast;
+
+  private long nextLookNanos;
+  private long nextTryNanos;
+
+  /** Since when no lineage has been found; see {@link #TURN_NANOS}. */
+  private long unfoundSinceNanos;
+
+  private boolean unfound;
+  private boolean failing;
+  private long nextWordNanos;
+
+  /**
+   * @param line shared with the agent that takes backups
+   */
+  public ArchiveAgent(
+      ArchivePlan plan,
+      Environment environment,
+      ArchiveMetrics metrics,
+      ArchiveSource member,
+      BackupCoordination line) {
+    this.plan = plan;
+    this.environment = environment;
+    this.metrics = metrics;
+    this.member = member;
+    this.line = line;
+    line.expect();
+    this.directory = new ArchiveDirectory(ArchiveDirectory.disk(environment), plan.directory());
+    this.log = new MemberLogReader(environment.disk(), plan.log());
+    this.random = environment.random("archive");
+    this.joiner = new LogSegmentMerger(directory, member.memberId());
+    this.nextLookNanos = environment.clock().nanoTime();
+    this.nextTryNanos = nextLookNanos;
+  }
+
+  @Override
+  public String name() {
+    return "balsa-archive";
+  }
+
+  @Override
+  public int doWork(long nowNanos) {
+    if (nowNanos - nextLookNanos < 0) {
+      return 0;
+    }
+    nextLookNanos = nowNanos + Math.min(POLL_NANOS_MAX, plan.lagNanos() / 20);
+    long applied = member.index();
+    marks.note(applied, nowNanos, environment.clock().wallMillis());
+    if (nowNanos - nextTryNanos < 0) {
+      tellLag(nowNanos);
+      return 0;
+    }
+    try {
+      if (line.id() == 0) {
+        find(nowNanos, applied);
+      } else if (isDue(nowNanos) || !line.fresh().isEmpty()) {
+        readArchivedIndex();
+        if (isDue(nowNanos) || !line.fresh().isEmpty()) {
+          write(applied);
+        }
+        if (!based && nowNanos - unbasedSinceNanos >= UNBASED_NANOS) {
+          line.wantBackup();
+        }
+      }
+      recovered();
+    } catch (IOException | RuntimeException e) {
+      failed(nowNanos, e);
+    }
+    tellLag(nowNanos);
+    return 0;
+  }
+
+  private boolean isDue(long nowNanos) {
+    int eighths = member.leadsOthers() ? LEADER : wroteLast ? LAST_WRITER : OTHER_FOLLOWER;
+    return marks.waitedNanos(archived, nowNanos) >= plan.lagNanos() / 8 * eighths;
+  }
+
+  /**
+   * Looks for a lineage that continues with this member's log; starts a new one if there is none.
+   */
+  private void find(long nowNanos, long applied) throws IOException {
+    plan.mount().check();
+    LineageSearch search = new LineageSearch(directory, log);
+    LineageSearch.Found found = search.find(applied);
+    if (found != null) {
+      archived = found.lastIndex();
+      link = found.link();
+      based = found.based();
+      wroteLast = false;
+      // The member that started a lineage takes its first backup, unless it has stopped since.
+      line.follows(found.line(), !based && found.writer() == member.memberId());
+      unbasedSinceNanos = nowNanos;
+      LOG.info("the archive of the log goes on", "directory", plan.directory(), "index", archived);
+    } else if (isTurn(nowNanos, search.isAhead())) {
+      begin(applied);
+    }
+  }
+
+  private boolean isTurn(long nowNanos, boolean othersAreAhead) {
+    if (!unfound) {
+      unfound = true;
+      unfoundSinceNanos = nowNanos;
+    }
+    long patience = member.place() * TURN_NANOS + (othersAreAhead ? plan.lagNanos() / 2 : 0);
+    return nowNanos - unfoundSinceNanos >= patience;
+  }
+
+  /** Starts a new lineage. It needs a backup, because the log before it may not be archived. */
+  private void begin(long applied) throws IOException {
+    archived = Math.max(0, applied - TAKEN_ALONG);
+    while (archived < applied && !log.startAfter(archived)) {
+      archived++;
+    }
+    long id = random.nextLong();
+    link = null;
+    based = false;
+    line.follows(id == 0 ? 1 : id, true);
+    metrics.begun.inc();
+    LOG.info("an archive of the log begins", "directory", plan.directory(), "index", archived);
+    write(applied);
+  }
+
+  /** Archives all missing entries. */
+  private void write(long applied) throws IOException {
+    plan.mount().check();
+    while (applied > archived || !line.fresh().isEmpty()) {
+      List<Entry> entries;
+      try {
+        if (!log.startAfter(archived)) {
+          throw new MemberLogReader.GapException(archived);
+        }
+        entries = log.take(applied);
+      } catch (MemberLogReader.GapException e) {
+        startOver(e);
+        return;
+      }
+      if (entries.isEmpty() && line.fresh().isEmpty()) {
+        return;
+      }
+      write(entries);
+    }
+    removeOld();
+    joiner.join(line, Instant.ofEpochMilli(environment.clock().wallMillis()));
+  }
+
+  /** Updates the archived index with what other members have written. */
+  private void readArchivedIndex() throws IOException {
+    LogSegmentName newest = null;
+    for (LogSegmentName each : directory.segments()) {
+      if (each.line() == line.id() && each.lastIndex() > archived) {
+        archived = each.lastIndex();
+        newest = each;
+      }
+    }
+    if (newest != null) {
+      List<ChunkHeader> chunks = directory.headers(newest);
+      ChunkHeader end = chunks.get(chunks.size() - 1);
+      link = end.link();
+      based |= end.based();
+      wroteLast = false;
+      marks.forget(archived);
+    }
+  }
+
+  private void write(List<Entry> entries) throws IOException {
+    List<ChunkHeader.Backup> backups = line.fresh();
+    long last = archived + entries.size();
+    for (Entry entry : entries) {
+      ChunkHeader.Link next = MemberLogReader.linkOf(entry);
+      link = next == null ? link : next;
+    }
+    WalMetadata owner = log.metadata();
+    long nowMillis = environment.clock().wallMillis();
+    List<ChunkHeader.Mark> times = marks.until(archived, last, nowMillis);
+    ChunkHeader header =
+        new ChunkHeader(
+            new ChunkHeader.Origin(
+                owner.clusterId(),
+                member.memberId(),
+                owner.etcdRelease(),
+                member.minLeaseSeconds()),
+            archived + 1,
+            last,
+            times,
+            link,
+            based || !backups.isEmpty(),
+            backups,
+            !plan.recipients().isEmpty());
+    Instant newest = Instant.ofEpochMilli(times.get(times.size() - 1).wallMillis());
+    // A segment that mentions a backup is dated by the present time, because it is kept as long as
+    // the backup.
+    Instant at = backups.isEmpty() ? newest : Instant.ofEpochMilli(nowMillis);
+    LogSegmentName name = new LogSegmentName(line.id(), at, archived + 1, last);
+    byte[] body = Chunk.pack(entries);
+    if (header.sealed()) {
+      body = plan.recipients().seal(body);
+    }
+    long size = directory.write(name, member.memberId(), List.of(new Chunk(header, body)));
+    archived = last;
+    based = header.based();
+    wroteLast = true;
+    marks.forget(last);
+    line.known(backups);
+    metrics.segments.inc();
+    metrics.bytes.inc((double) size);
+    metrics.newestTimestampSeconds.set((double) newest.getEpochSecond());
+  }
+
+  private void startOver(MemberLogReader.GapException why) throws IOException {
+    LOG.warn(
+        "the archive of the log has a gap and begins anew, with a fresh backup",
+        "reason",
+        why.getMessage(),
+        "directory",
+        plan.directory());
+    log.close();
+    line.follows(0, false);
+    unfound = false;
+  }
+
+  /** Removes the log that precedes the oldest backup. */
+  private void removeOld() throws IOException {
+    for (LogSegmentName each : line.unneeded()) {
+      directory.delete(each);
+    }
+    line.unneeded(List.of());
+  }
+
+  private void tellLag(long nowNanos) {
+    metrics.lagSeconds.set(marks.waitedNanos(archived, nowNanos) / NANOS_PER_SECOND);
+  }
+
+  private void recovered() {
+    if (failing) {
+      failing = false;
+      metrics.failing.set(0);
+      LOG.info("the log is archived again", "directory", plan.directory());
+    }
+  }
+
+  private void failed(long nowNanos, Exception why) {
+    metrics.failed.inc();
+    metrics.failing.set(1);
+    nextTryNanos = nowNanos + plan.lagNanos() / 2;
+    if (!failing || nowNanos - nextWordNanos >= 0) {
+      failing = true;
+      nextWordNanos = nowNanos + TELL_NANOS;
+      LOG.error(
+          "the log cannot be archived; the member goes on, and tries again",
+          why,
+          "directory",
+          plan.directory());
+    }
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return nextLookNanos;
+  }
+
+  @Override
+  public void onFailure(Throwable cause) {
+    LOG.error("the log is archived no longer, the member goes on", cause);
+  }
+
+  /** Archives the remaining entries when the member shuts down. */
+  @Override
+  public void onClose() {
+    try (log) {
+      long applied = member.index();
+      if (line.id() != 0 && !failing && (applied > archived || !line.fresh().isEmpty())) {
+        marks.note(applied, environment.clock().nanoTime(), environment.clock().wallMillis());
+        readArchivedIndex();
+        write(applied);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("the end of the log is archived after the next start", e);
+    }
+  }
+
+  /**
+   * Records when the member had applied which index, for entries that are not archived yet.
+   * Bounded.
+   */
+  static final class TimeMarks {
+
+    private static final int MAX_MARKS = 4_096;
+
+    /** An applied index, with its time by the monotonic clock and the wall clock. */
+    private record Seen(long index, long nanos, long wallMillis) {}
+
+    private final List<Seen> marks = new ArrayList<>();
+
+    /** Records the index that the member has applied now. */
+    void note(long index, long nowNanos, long wallMillis) {
+      if (!marks.isEmpty() && marks.get(marks.size() - 1).index() >= index) {
+        return;
+      }
+      if (marks.size() == MAX_MARKS) {
+        // Removes every second mark, which makes the times coarser.
+        for (int i = MAX_MARKS - 2; i >= 0; i -= 2) {
+          marks.remove(i);
+        }
+      }
+      marks.add(new Seen(index, nowNanos, wallMillis));
+    }
+
+    /** How long the oldest entry after an index has been waiting; 0 if there is none. */
+    long waitedNanos(long index, long nowNanos) {
+      for (Seen mark : marks) {
+        if (mark.index() > index) {
+          return nowNanos - mark.nanos();
+        }
+      }
+      return 0;
+    }
+
+    /** The marks after one index and up to another one; the last mark is for the latter. */
+    List<ChunkHeader.Mark> until(long from, long last, long nowMillis) {
+      List<ChunkHeader.Mark> some = new ArrayList<>();
+      for (Seen mark : marks) {
+        if (mark.index() >= last) {
+          some.add(new ChunkHeader.Mark(last, mark.wallMillis()));
+          return some;
+        }
+        if (mark.index() > from) {
+          some.add(new ChunkHeader.Mark(mark.index(), mark.wallMillis()));
+        }
+      }
+      some.add(new ChunkHeader.Mark(last, nowMillis));
+      return some;
+    }
+
+    /** Removes the marks up to an archived index. */
+    void forget(long index) {
+      marks.removeIf(mark -> mark.index() <= index);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package dev.balsa.server.storage.archive;
+
+import dev.balsa.raft.Entry;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.wal.disk.BackupDisk;
+import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.DiskFile;
+import dev.balsa.wal.disk.DiskInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Reads and writes log segments in a directory that may contain other files. A segment gets its
+ * name only when it is complete and durable.
+ */
+public final class ArchiveDirectory {
+
+  private static final Log LOG = Log.of(ArchiveDirectory.class);
+
+  private final Disk disk;
+  private final Path directory;
+  private final Identities identities;
+
+  /** The disk for backups, which need not support everything that a member's own disk must. */
+  public static Disk disk(Environment environment) {
+    return new BackupDisk(
+        environment.disk(),
+        (directory, why) ->
+            LOG.warn(
+                "the file system of the backup directory cannot sync directories; after a power"
+                    + " failure the newest files may be missing there",
+                "directory",
+                directory,
+                "error",
+                why.getMessage()));
+  }
+
+  /** For writing, and for reading unencrypted headers. */
+  public ArchiveDirectory(Disk disk, Path directory) {
+    this(disk, directory, Identities.NONE);
+  }
+
+  /**
+   * For reading entries.
+   *
+   * @param identities the private keys for encrypted entries
+   */
+  public ArchiveDirectory(Disk disk, Path directory, Identities identities) {
+    this.disk = disk;
+    this.directory = directory;
+    this.identities = identities;
+  }
+
+  /** All segments in chronological order, those of a lineage in log order. */
+  public List<LogSegmentName> segments() throws IOException {
+    List<LogSegmentName> found = new ArrayList<>();
+    if (disk.exists(directory)) {
+      for (String name : disk.list(directory)) {
+        LogSegmentName.parse(name).ifPresent(found::add);
+      }
+    }
+    found.sort(
+        Comparator.comparing(LogSegmentName::at)
+            .thenComparing(LogSegmentName::lastIndex)
+            .thenComparing(LogSegmentName::firstIndex));
+    return found;
+  }
+
+  /** All complete backups, oldest first. */
+  public List<BackupName> backups() throws IOException {
+    List<BackupName> found = new ArrayList<>();
+    if (disk.exists(directory)) {
+      for (String name : disk.list(directory)) {
+        BackupName.parse(name).ifPresent(found::add);
+      }
+    }
+    found.sort(Comparator.comparing(BackupName::at).thenComparing(BackupName::revision));
+    return found;
+  }
+
+  /** The path of a backup. */
+  public Path file(BackupName name) {
+    return directory.resolve(name.text());
+  }
+
+  /** The path of a segment. */
+  public Path file(LogSegmentName name) {
+    return directory.resolve(name.text());
+  }
+
+  /**
+   * Writes a segment.
+   *
+   * @param writer the id of this member; another one may write the same segment at the same time
+   * @return its size in bytes
+   */
+  long write(LogSegmentName name, long writer, List<Chunk> chunks) throws IOException {
+    disk.createDirectories(directory);
+    Path target = file(name);
+    Path unfinished = directory.resolve(unfinished(writer));
+    if (disk.exists(unfinished)) {
+      disk.delete(unfinished); // left by an interrupted attempt
+    }
+    long size = 0;
+    try (DiskFile file = disk.open(unfinished, Disk.Access.CREATE)) {
+      for (Chunk chunk : chunks) {
+        ByteBuffer bytes = chunk.encode();
+        int length = bytes.remaining();
+        file.write(bytes, size);
+        size += length;
+      }
+      file.sync();
+    }
+    disk.rename(unfinished, target);
+    disk.syncDirectory(directory);
+    return size;
+  }
+
+  private static String unfinished(long writer) {
+    return "balsa-log-" + Long.toHexString(writer) + BackupName.UNFINISHED;
+  }
+
+  /** The size of a segment in bytes. */
+  long size(LogSegmentName name) throws IOException {
+    try (DiskFile file = disk.open(file(name), Disk.Access.READ)) {
+      return file.sizeBytes();
+    }
+  }
+
+  /** Removes a segment, unless another member has already done so. */
+  void delete(LogSegmentName name) throws IOException {
+    if (disk.exists(file(name))) {
+      disk.delete(file(name));
+    }
+  }
+
+  /**
+   * Reads the chunks of a segment.
+   *
+   * @throws Chunk.DamagedException if it is damaged
+   */
+  public List<Chunk> read(LogSegmentName name) throws IOException {
+    return read(name, false);
+  }
+
+  /**
+   * Reads the headers of the chunks in a segment, but not their entries.
+   *
+   * @throws Chunk.DamagedException if the part that is read is damaged
+   */
+  public List<ChunkHeader> headers(LogSegmentName name) throws IOException {
+    return read(name, true).stream().map(Chunk::header).toList();
+  }
+
+  private List<Chunk> read(LogSegmentName name, boolean skipBodies) throws IOException {
+    List<Chunk> chunks = new ArrayList<>();
+    try (InputStream in = new DiskInputStream(disk.open(file(name), Disk.Access.READ))) {
+      Chunk chunk = Chunk.read(in, skipBodies);
+      while (chunk != null) {
+        chunks.add(chunk);
+        chunk = Chunk.read(in, skipBodies);
+      }
+      if (chunks.isEmpty()) {
+        throw new Chunk.DamagedException("the file is empty");
+      }
+    } catch (Chunk.DamagedException e) {
+      throw new Chunk.DamagedException(file(name) + " is damaged: " + e.getMessage());
+    }
+    return chunks;
+  }
+
+  /**
+   * Decodes the entries of a chunk.
+   *
+   * @throws Chunk.DamagedException if they do not match its header
+   * @throws IOException if they are encrypted and no key fits
+   */
+  public List<Entry> entries(Chunk chunk) throws IOException {
+    ChunkHeader header = chunk.header();
+    return Chunk.unpack(header, header.sealed() ? identities.open(chunk.body()) : chunk.body());
+  }
+
+  /**
+   * Whether the entries of a chunk can be read: they are not encrypted, or there is a private key.
+   */
+  boolean canOpen(ChunkHeader chunk) {
+    return !chunk.sealed() || !identities.isEmpty();
+  }
+}

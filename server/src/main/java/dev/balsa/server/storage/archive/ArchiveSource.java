@@ -1,0 +1,22 @@
+package dev.balsa.server.storage.archive;
+
+/** The member whose log is archived, as seen by the archive. Any thread. */
+public interface ArchiveSource {
+
+  long memberId();
+
+  /** The minimum TTL of a lease in seconds. */
+  long minLeaseSeconds();
+
+  /** The applied index. */
+  long index();
+
+  /** Whether this member is the leader of other members, and should archive only if they do not. */
+  boolean leadsOthers();
+
+  /**
+   * The position of this member in the order in which members may start a lineage, from 0; the
+   * leader is last.
+   */
+  int place();
+}

@@ -1,0 +1,35 @@
+package dev.balsa.server.storage.archive;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The backups and logs of one cluster in a backup directory, which several clusters may share.
+ *
+ * @param id the cluster's ID; 0 if it has no archived log
+ * @param memberIds its members, as far as they are named in the files
+ * @param lines the IDs of its archived logs
+ * @param ways its backups, each with the log that follows it, oldest first; may be empty if there
+ *     is a log
+ */
+public record ArchivedCluster(
+    long id, Set<Long> memberIds, Set<Long> lines, List<Archive.RestorePath> ways) {
+
+  public ArchivedCluster {
+    memberIds = Collections.unmodifiableSet(new TreeSet<>(memberIds));
+    lines = Collections.unmodifiableSet(new TreeSet<>(lines));
+    ways = List.copyOf(ways);
+  }
+
+  /**
+   * Whether a text identifies this cluster: by its ID, that of a member, or the name of one of its
+   * backups.
+   */
+  public boolean isNamed(String text) {
+    return (id != 0 && Long.toHexString(id).equalsIgnoreCase(text))
+        || memberIds.stream().anyMatch(member -> Long.toHexString(member).equalsIgnoreCase(text))
+        || ways.stream().anyMatch(way -> way.backup().text().equalsIgnoreCase(text));
+  }
+}

@@ -1,0 +1,112 @@
+package dev.balsa.server.storage.archive;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Coordinates the agents that take backups and archive the log, because an archived log is only
+ * useful after a backup. Thread-safe.
+ */
+public final class BackupCoordination {
+
+  private final List<ChunkHeader.Backup> fresh = new ArrayList<>();
+  private long id;
+  private boolean expected;
+  private boolean backupWanted;
+  private List<LogSegmentName> unneeded = List.of();
+  private boolean delivers;
+  private List<LogSegmentName> delivered = List.of();
+  private Runnable whenWanted = () -> {};
+
+  /**
+   * Sets the action that wakes the backup agent when a backup is wanted. It is also called at once.
+   */
+  public synchronized void onBackupWanted(Runnable whoTakesThem) {
+    whenWanted = whoTakesThem;
+    whenWanted.run();
+  }
+
+  /** Announces that the log will be archived. */
+  synchronized void expect() {
+    expected = true;
+  }
+
+  /** Whether a lineage will exist soon, so that backups should wait for it. */
+  public synchronized boolean isExpected() {
+    return expected && id == 0;
+  }
+
+  /** The lineage that is currently archived; 0 for none. */
+  public synchronized long id() {
+    return id;
+  }
+
+  /**
+   * Switches to a new lineage, or to an existing one that is continued.
+   *
+   * @param needsBackup whether the lineage has no backup yet
+   */
+  synchronized void follows(long line, boolean needsBackup) {
+    id = line;
+    backupWanted = needsBackup;
+    fresh.clear();
+    whenWanted.run();
+  }
+
+  /** Requests the first backup of the lineage, because no other member has taken it. */
+  synchronized void wantBackup() {
+    backupWanted = true;
+    whenWanted.run();
+  }
+
+  /** Whether a backup is wanted now, regardless of the schedule. */
+  public synchronized boolean wantsBackup() {
+    return backupWanted;
+  }
+
+  /**
+   * Reports a finished backup.
+   *
+   * @param line the lineage that was archived when the state of the backup was pinned
+   */
+  public synchronized void taken(long line, ChunkHeader.Backup backup) {
+    if (line != 0 && line == id) {
+      fresh.add(backup);
+      backupWanted = false;
+    }
+  }
+
+  /** The backups that are not mentioned in the archive yet. */
+  synchronized List<ChunkHeader.Backup> fresh() {
+    return List.copyOf(fresh);
+  }
+
+  synchronized void known(List<ChunkHeader.Backup> told) {
+    fresh.removeAll(told);
+  }
+
+  /**
+   * Announces that segments are uploaded, and must not be merged before that.
+   *
+   * @param last the last uploaded segment of each lineage
+   */
+  synchronized void requireUpload(Collection<LogSegmentName> last) {
+    delivers = true;
+    delivered = List.copyOf(last);
+  }
+
+  /** Whether a segment may be merged: it has been uploaded, or uploads are off. */
+  synchronized boolean mayMerge(LogSegmentName piece) {
+    return !delivers || delivered.stream().anyMatch(last -> !piece.isBehind(last));
+  }
+
+  /** Sets the segments that can be removed, because they precede all backups. */
+  public synchronized void unneeded(List<LogSegmentName> pieces) {
+    unneeded = List.copyOf(pieces);
+  }
+
+  synchronized List<LogSegmentName> unneeded() {
+    return unneeded;
+  }
+}

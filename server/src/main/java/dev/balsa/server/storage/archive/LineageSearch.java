@@ -1,0 +1,83 @@
+package dev.balsa.server.storage.archive;
+
+import dev.balsa.server.platform.logging.Log;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Finds the lineage in the archive that a member can continue: the newest one whose end is in the
+ * member's own log. Names and ids are not enough: a restored cluster has those of the old one, but
+ * a different log.
+ */
+final class LineageSearch {
+
+  private static final Log LOG = Log.of(LineageSearch.class);
+
+  /** Maximum number of lineages to check; older ones end before any log that still exists. */
+  private static final int MAX_LINES = 16;
+
+  /**
+   * A lineage that this member's log continues.
+   *
+   * @param lastIndex of its newest entry
+   * @param writer the member that wrote it
+   */
+  record Found(long line, long lastIndex, ChunkHeader.Link link, boolean based, long writer) {}
+
+  private final ArchiveDirectory directory;
+  private final MemberLogReader log;
+  private boolean isAhead;
+
+  LineageSearch(ArchiveDirectory directory, MemberLogReader log) {
+    this.directory = directory;
+    this.log = log;
+  }
+
+  /**
+   * Searches the archive.
+   *
+   * @param applied the applied index of the member
+   * @return null if there is none, or the member has to apply more entries first
+   */
+  Found find(long applied) throws IOException {
+    List<LogSegmentName> all = directory.segments();
+    Set<Long> seen = new HashSet<>();
+    for (int i = all.size() - 1; i >= 0 && seen.size() < MAX_LINES; i--) {
+      LogSegmentName newest = all.get(i);
+      if (seen.add(newest.line())) {
+        Found found = look(newest, applied);
+        if (found != null) {
+          return found;
+        }
+      }
+    }
+    return null;
+  }
+
+  private Found look(LogSegmentName newest, long applied) throws IOException {
+    List<ChunkHeader> chunks;
+    try {
+      chunks = directory.headers(newest);
+    } catch (Chunk.DamagedException e) {
+      LOG.warn("a piece of the archived log cannot be continued", "reason", e.getMessage());
+      return null;
+    }
+    ChunkHeader end = chunks.get(chunks.size() - 1);
+    ChunkHeader.Link link = end.link();
+    boolean known = link != null && log.has(link);
+    if (end.lastIndex() > applied) {
+      isAhead |= known || (link != null && link.index() > applied);
+      return null;
+    } else if (!known) {
+      return null;
+    }
+    return new Found(newest.line(), end.lastIndex(), link, end.based(), end.origin().memberId());
+  }
+
+  /** Whether there may be a lineage to continue once this member has applied more entries. */
+  boolean isAhead() {
+    return isAhead;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.balsa.server.storage.archive;
+
+import dev.balsa.server.platform.logging.Log;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Merges the log segments of each past hour into one file, because a segment every few seconds
+ * would make thousands of files a day.
+ *
+ * <p>The merged file is complete before the others are removed, so that nothing is missing at any
+ * time. Files left by a crash are removed when that hour is checked again.
+ */
+final class LogSegmentMerger {
+
+  /** Maximum size of a merged file, which is held in memory while it is written. */
+  static final long MAX_BYTES = 16L << 20;
+
+  private static final Log LOG = Log.of(LogSegmentMerger.class);
+
+  private final ArchiveDirectory directory;
+  private final long memberId;
+
+  /** Segments from before this hour are already merged. */
+  private Instant done = Instant.EPOCH;
+
+  LogSegmentMerger(ArchiveDirectory directory, long memberId) {
+    this.directory = directory;
+    this.memberId = memberId;
+  }
+
+  /**
+   * Merges the segments of one past hour, if there is one that was not checked yet.
+   *
+   * @param line the lineage of the segments
+   * @param now the wall-clock time
+   */
+  void join(BackupCoordination line, Instant now) throws IOException {
+    Instant present = now.truncatedTo(ChronoUnit.HOURS);
+    if (!done.isBefore(present)) {
+      return;
+    }
+    List<LogSegmentName> past =
+        directory.segments().stream()
+            .filter(piece -> piece.line() == line.id())
+            .filter(piece -> !piece.at().isBefore(done) && piece.at().isBefore(present))
+            .toList();
+    if (past.isEmpty()) {
+      done = present;
+      return;
+    }
+    Instant hour = past.get(0).at().truncatedTo(ChronoUnit.HOURS);
+    Instant next = hour.plus(1, ChronoUnit.HOURS);
+    List<LogSegmentName> pieces =
+        past.stream()
+            .filter(piece -> piece.at().isBefore(next))
+            .sorted(
+                Comparator.comparingLong(LogSegmentName::firstIndex)
+                    .thenComparing(LogSegmentName::lastIndex, Comparator.reverseOrder()))
+            .toList();
+    if (!pieces.stream().allMatch(line::mayMerge)) {
+      return;
+    }
+    try {
+      join(pieces);
+    } catch (Chunk.DamagedException e) {
+      LOG.warn("pieces of the archived log stay as they are", "reason", e.getMessage());
+    }
+    done = next;
+  }
+
+  private void join(List<LogSegmentName> pieces) throws IOException {
+    List<LogSegmentName> group = new ArrayList<>();
+    long bytes = 0;
+    for (LogSegmentName piece : pieces) {
+      long last = group.isEmpty() ? 0 : group.get(group.size() - 1).lastIndex();
+      boolean follows = group.isEmpty() || piece.firstIndex() <= last + 1;
+      long size = directory.size(piece);
+      if (!follows || bytes + size > MAX_BYTES) {
+        write(group);
+        group.clear();
+        bytes = 0;
+      }
+      group.add(piece);
+      bytes += size;
+    }
+    write(group);
+  }
+
+  private void write(List<LogSegmentName> group) throws IOException {
+    if (group.size() < 2) {
+      return;
+    }
+    List<Chunk> chunks = new ArrayList<>();
+    LogSegmentName first = group.get(0);
+    LogSegmentName newest = first;
+    long last = 0;
+    for (LogSegmentName piece : group) {
+      boolean adds = piece.lastIndex() > last;
+      for (Chunk chunk : directory.read(piece)) {
+        if (adds || !chunk.header().backups().isEmpty()) {
+          chunks.add(chunk);
+        }
+      }
+      last = Math.max(last, piece.lastIndex());
+      newest = piece.at().isAfter(newest.at()) ? piece : newest;
+    }
+    LogSegmentName joined = new LogSegmentName(first.line(), newest.at(), first.firstIndex(), last);
+    directory.write(joined, memberId, chunks);
+    for (LogSegmentName piece : group) {
+      if (!piece.equals(joined)) {
+        directory.delete(piece);
+      }
+    }
+  }
+}

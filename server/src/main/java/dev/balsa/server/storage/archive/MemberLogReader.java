@@ -1,0 +1,172 @@
+package dev.balsa.server.storage.archive;
+
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
+import dev.balsa.wal.WalMetadata;
+import dev.balsa.wal.WalTail;
+import dev.balsa.wal.disk.Disk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Reads the member's own log for the archive. It reads from the log files, so that a lagging
+ * archive does not affect the member or its memory. Used by one thread only.
+ */
+final class MemberLogReader implements Closeable {
+
+  /** Maximum size of entries read ahead; may be exceeded by one entry. */
+  static final int MAX_BYTES = 8 << 20;
+
+  private final Disk disk;
+  private final Path directory;
+
+  /** Null before the first read and after an error. */
+  private WalTail tail;
+
+  /** Entries that were read but not taken yet, without a gap. */
+  private final ArrayDeque<Entry> ahead = new ArrayDeque<>();
+
+  private long aheadBytes;
+
+  /** The index of the last entry that was taken. */
+  private long taken;
+
+  /** The index up to which entries in {@link #ahead} are final. */
+  private long decided;
+
+  MemberLogReader(Disk disk, Path directory) {
+    this.disk = disk;
+    this.directory = directory;
+  }
+
+  /**
+   * Continues after an index.
+   *
+   * @return false if the log starts later
+   */
+  boolean startAfter(long index) throws IOException {
+    while (!ahead.isEmpty() && ahead.peek().index() <= index) {
+      aheadBytes -= ahead.poll().sizeBytes();
+    }
+    if (tail == null || index < taken) {
+      close();
+      tail = WalTail.after(disk, directory, index);
+    }
+    taken = index;
+    return tail != null;
+  }
+
+  /**
+   * Takes the next entries, as many as fit into a chunk.
+   *
+   * @param applied the applied index of the member; entries up to it are committed and in the files
+   * @return empty if there are none up to that index
+   * @throws GapException if the log no longer contains them
+   */
+  List<Entry> take(long applied) throws IOException {
+    try {
+      readAhead(applied);
+    } catch (NoSuchFileException e) {
+      close();
+      throw new GapException(taken);
+    }
+    List<Entry> entries = new ArrayList<>();
+    while (!ahead.isEmpty() && ahead.peek().index() <= Math.min(applied, decided)) {
+      Entry next = ahead.poll();
+      aheadBytes -= next.sizeBytes();
+      entries.add(next);
+      taken = next.index();
+    }
+    return entries;
+  }
+
+  private void readAhead(long applied) throws IOException {
+    while (aheadBytes < MAX_BYTES || decided <= taken) {
+      Entry next = tail.next();
+      if (next == null) {
+        decided = applied;
+        return;
+      }
+      add(next);
+      decided = Math.max(decided, tail.committedIndex());
+    }
+  }
+
+  private void add(Entry next) throws GapException {
+    if (next.index() <= taken) {
+      return; // already read, or rewritten after a leader change
+    }
+    while (!ahead.isEmpty() && ahead.peekLast().index() >= next.index()) {
+      aheadBytes -= ahead.pollLast().sizeBytes();
+    }
+    long last = ahead.isEmpty() ? taken : ahead.peekLast().index();
+    if (next.index() != last + 1) {
+      throw new GapException(last);
+    }
+    ahead.add(next);
+    aheadBytes += next.sizeBytes();
+  }
+
+  /** The metadata of the log; known after the first {@link #take}. */
+  WalMetadata metadata() {
+    return tail.metadata();
+  }
+
+  /** Whether an entry is in this log, or was before another leader's entry replaced it. */
+  boolean has(ChunkHeader.Link link) throws IOException {
+    try (WalTail search = WalTail.after(disk, directory, link.index() - 1)) {
+      if (search == null) {
+        return false;
+      }
+      for (Entry next = search.next(); next != null; next = search.next()) {
+        if (link.equals(linkOf(next))) {
+          return true;
+        } else if (next.index() > link.index() && search.committedIndex() >= link.index()) {
+          return false;
+        }
+      }
+    } catch (NoSuchFileException e) {
+      return false; // the log was truncated in the meantime
+    }
+    return false;
+  }
+
+  /** A link that identifies an entry among all logs; null if the entry is not unique. */
+  static ChunkHeader.Link linkOf(Entry entry) {
+    if (entry.type() != EntryType.NORMAL || entry.sizeBytes() == 0) {
+      return null;
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(entry.data());
+    return new ChunkHeader.Link(entry.index(), entry.term(), (int) crc.getValue());
+  }
+
+  @Override
+  public void close() throws IOException {
+    ahead.clear();
+    aheadBytes = 0;
+    decided = 0;
+    if (tail != null) {
+      tail.close();
+      tail = null;
+    }
+  }
+
+  /**
+   * Thrown if the log does not contain the next entries, because a snapshot from another member has
+   * replaced them.
+   */
+  static final class GapException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    GapException(long index) {
+      super("the member's log has nothing that follows entry " + index + " any more");
+    }
+  }
+}

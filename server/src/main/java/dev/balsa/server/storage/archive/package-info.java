@@ -1,0 +1,20 @@
+/**
+ * The archived log next to the backups, for point-in-time recovery: every moment after a backup can
+ * be restored.
+ *
+ * <pre>
+ *   backup      balsa-8e9e05c52164694d-20300102T030405Z-r42.db         contains the log up to entry 51
+ *   lineage     balsa-log-1f0c3a5e9b7d2468-20300102T030405Z-1-51.seg
+ *               balsa-log-1f0c3a5e9b7d2468-20300102T030410Z-52-7012.seg       notes that the backup ends at 51
+ *               balsa-log-1f0c3a5e9b7d2468-20300102T030415Z-7013-13998.seg
+ * </pre>
+ *
+ * <p>A lineage is one continuous log, stored as segment files that all members of a cluster may
+ * write. A restore loads a backup and applies the entries that follow it, as a member does.
+ * Segments may overlap: entries written by two members are applied once.
+ *
+ * <p>{@link dev.balsa.server.storage.archive.ArchiveAgent} writes the log, {@link
+ * dev.balsa.server.storage.archive.ArchiveDirectory} manages the files, and {@link
+ * dev.balsa.server.storage.archive.Chunk} describes their format.
+ */
+package dev.balsa.server.storage.archive;

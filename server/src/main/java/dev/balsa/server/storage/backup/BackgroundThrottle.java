@@ -1,0 +1,41 @@
+package dev.balsa.server.storage.backup;
+
+/**
+ * Limits the CPU time of background work, so that it does not delay client requests.
+ *
+ * <pre>
+ *  |work|work|work|------ rest ------|work|work|work|------ rest ------|
+ * </pre>
+ *
+ * <p>A thread that reads the whole state occupies a CPU for that time, and on a small machine all
+ * calls would wait behind it. The rest is proportional to the time that the work really took: where
+ * CPUs are busy, steps take longer, and so do the pauses. Used by one thread at a time.
+ */
+public final class BackgroundThrottle {
+
+  /** The length of a rest as a multiple of the work before it. */
+  static final int REST_PER_WORK = 2;
+
+  /** Shorter rests are accumulated, because waking a thread has a cost too. */
+  static final long MIN_REST_NANOS = 1_000_000L;
+
+  /** Maximum length of a rest. */
+  static final long MAX_REST_NANOS = 100_000_000L;
+
+  private long owedNanos;
+
+  /**
+   * Records a step of work.
+   *
+   * @return how long to rest before the next step; 0 to continue at once
+   */
+  public long worked(long nanos) {
+    owedNanos += REST_PER_WORK * nanos;
+    if (owedNanos < MIN_REST_NANOS) {
+      return 0;
+    }
+    long rest = Math.min(owedNanos, MAX_REST_NANOS);
+    owedNanos = 0;
+    return rest;
+  }
+}

@@ -1,0 +1,279 @@
+package dev.balsa.server.storage.backup;
+
+import dev.balsa.mvcc.backend.BackendSnapshot;
+import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.BackupMetrics;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.BackupCoordination;
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.ChunkHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Takes periodic backups of this member's own state, without involving the leader or delaying
+ * clients. A failed backup is logged, counted, and retried.
+ *
+ * <p>After a start, the next backup is scheduled by the age of the newest one. Otherwise repeated
+ * restarts would create many backups and displace the older ones.
+ */
+public final class BackupAgent implements Agent {
+
+  private static final Log LOG = Log.of(BackupAgent.class);
+  private static final long RETRY_NANOS = 60_000_000_000L;
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  /** How long the first backup waits for the log archive, which requests it. */
+  private static final long ARCHIVE_NANOS = 10_000_000_000L;
+
+  private static final double MILLIS_PER_SECOND = 1_000;
+
+  private final BackupPlan plan;
+  private final Environment environment;
+  private final BackupMetrics metrics;
+  private final long memberId;
+  private final Supplier<BackendSnapshot> pin;
+  private final LongSupplier revision;
+  private final BackupCoordination line;
+  private final BackupDirectory directory;
+
+  private long dueNanos;
+  private boolean planned;
+
+  /** Null between two backups. */
+  private BackupWriter writing;
+
+  private BackupName name;
+
+  /**
+   * The lineage that was archived when {@link #writing} started; below, index and term of the
+   * backup.
+   */
+  private long lineOfWriting;
+
+  private long indexOfWriting;
+
+  private long termOfWriting;
+
+  /** The members that had been removed from the cluster when {@link #writing} started. */
+  private Set<Long> removedMembers = Set.of();
+
+  /** The earliest time of the next attempt after a failure. */
+  private long notBeforeNanos;
+
+  /** Backups are never urgent, so they are always throttled. */
+  private final BackgroundThrottle pace = new BackgroundThrottle();
+
+  /** When the running backup continues after a rest. */
+  private long restedNanos;
+
+  /**
+   * @param pin pins the current state; the caller closes it
+   * @param revision the current revision of the key space
+   * @param line shared with the agent that archives the log
+   */
+  public BackupAgent(
+      BackupPlan plan,
+      Environment environment,
+      BackupMetrics metrics,
+      long memberId,
+      Supplier<BackendSnapshot> pin,
+      LongSupplier revision,
+      BackupCoordination line) {
+    this.line = line;
+    this.plan = plan;
+    this.environment = environment;
+    this.metrics = metrics;
+    this.memberId = memberId;
+    this.pin = pin;
+    this.revision = revision;
+    this.directory =
+        new BackupDirectory(ArchiveDirectory.disk(environment), plan.directory(), memberId);
+  }
+
+  @Override
+  public String name() {
+    return "balsa-backup";
+  }
+
+  @Override
+  public int doWork(long nowNanos) {
+    try {
+      if (!planned) {
+        notBeforeNanos = nowNanos;
+        dueNanos = nowNanos + Math.max(untilFirst(), line.isExpected() ? ARCHIVE_NANOS : 0);
+        planned = true;
+      }
+      if (nowNanos - deadlineNanos() < 0) {
+        return 0;
+      }
+      work(nowNanos);
+      long endNanos = environment.clock().nanoTime();
+      restedNanos = endNanos + pace.worked(endNanos - nowNanos);
+    } catch (IOException | RuntimeException e) {
+      failed(nowNanos, e);
+    }
+    return 1;
+  }
+
+  /**
+   * The time until the first backup, from the age of the newest one by the wall clock. At most one
+   * interval, in case the clock has jumped.
+   */
+  private long untilFirst() throws IOException {
+    long now = environment.clock().wallMillis();
+    long left =
+        directory
+            .newest(Instant.ofEpochMilli(now))
+            .map(at -> at.toEpochMilli() + plan.intervalNanos() / NANOS_PER_MILLI - now)
+            .orElse(0L);
+    return Math.min(plan.intervalNanos(), Math.max(0, left) * NANOS_PER_MILLI);
+  }
+
+  private void work(long nowNanos) throws IOException {
+    if (writing == null) {
+      dueNanos = nowNanos + plan.intervalNanos();
+      // The pinned state may be newer than the revision in the name, but never older.
+      Instant at = Instant.ofEpochMilli(environment.clock().wallMillis());
+      name =
+          directory.unusedName(
+              at.truncatedTo(ChronoUnit.SECONDS),
+              revision.getAsLong(),
+              !plan.recipients().isEmpty());
+      begin();
+    } else if (!writing.step()) {
+      finished();
+    }
+  }
+
+  private void begin() throws IOException {
+    plan.mount().check();
+    lineOfWriting = line.id();
+    BackendSnapshot moment = pin.get();
+    indexOfWriting = number(moment, "consistent_index");
+    termOfWriting = number(moment, "term");
+    removedMembers = removedMembers(moment);
+    StateFile state = new StateFile(moment, plan.version());
+    try {
+      writing = directory.begin(name, state, plan.recipients());
+    } finally {
+      if (writing == null) {
+        state.close();
+      }
+    }
+  }
+
+  private static Set<Long> removedMembers(BackendSnapshot moment) {
+    Set<Long> ids = new TreeSet<>();
+    try (BackendSnapshot.Cursor cursor = moment.cursor(Space.MEMBERS_REMOVED)) {
+      while (cursor.next()) {
+        ids.add(Long.parseUnsignedLong(new String(cursor.key(), StandardCharsets.US_ASCII), 16));
+      }
+    }
+    return ids;
+  }
+
+  private static long number(BackendSnapshot moment, String record) {
+    byte[] value = moment.get(Space.META, record.getBytes(StandardCharsets.US_ASCII));
+    return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+  }
+
+  private void finished() throws IOException {
+    long size = writing.sizeBytes();
+    line.taken(
+        lineOfWriting,
+        new ChunkHeader.Backup(name.text(), indexOfWriting, termOfWriting, writing.sealedSha256()));
+    writing.close();
+    writing = null;
+    metrics.taken.inc();
+    metrics.failing.set(0);
+    metrics.newestSizeBytes.set((double) size);
+    metrics.newestTimestampSeconds.set(name.at().toEpochMilli() / MILLIS_PER_SECOND);
+    List<String> removed = removeOld();
+    LOG.info(
+        "took a backup",
+        "file",
+        plan.directory().resolve(name.text()),
+        "size-bytes",
+        size,
+        "removed",
+        String.join(" ", removed));
+  }
+
+  /** Removes old backups. A failure does not affect the new backup or the schedule. */
+  private List<String> removeOld() {
+    try {
+      BackupRetention.Result result =
+          new BackupRetention(
+                  environment.disk(), plan.directory(), memberId, plan.retention(), removedMembers)
+              .run(
+                  new BackupRetention.Taken(name, lineOfWriting, indexOfWriting),
+                  name.at().minusNanos(2 * plan.intervalNanos()));
+      line.unneeded(result.unneeded());
+      return result.removed();
+    } catch (IOException e) {
+      LOG.warn("old backups cannot be looked for", e, "directory", plan.directory());
+      return List.of();
+    }
+  }
+
+  private void failed(long nowNanos, Exception why) {
+    long retry = Math.min(RETRY_NANOS, plan.intervalNanos());
+    dueNanos = nowNanos + retry;
+    notBeforeNanos = dueNanos;
+    planned = true;
+    metrics.failed.inc();
+    metrics.failing.set(1);
+    LOG.error(
+        "no backup could be taken; the member goes on",
+        why,
+        "directory",
+        plan.directory(),
+        "next-attempt-in",
+        retry / NANOS_PER_MILLI + "ms");
+    abandon();
+  }
+
+  private void abandon() {
+    if (writing == null) {
+      return;
+    }
+    try {
+      writing.abandon();
+    } catch (IOException e) {
+      LOG.warn("an unfinished backup stays until the next one", e, "directory", plan.directory());
+    } finally {
+      writing.close();
+      writing = null;
+    }
+  }
+
+  @Override
+  public long deadlineNanos() {
+    if (writing != null) {
+      return restedNanos;
+    }
+    return planned && line.wantsBackup() ? Math.min(notBeforeNanos, dueNanos) : dueNanos;
+  }
+
+  @Override
+  public void onFailure(Throwable cause) {
+    LOG.error("backups have ended, the member goes on", cause);
+  }
+
+  @Override
+  public void onClose() {
+    abandon();
+  }
+}

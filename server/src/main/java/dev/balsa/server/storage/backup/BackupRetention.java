@@ -1,0 +1,171 @@
+package dev.balsa.server.storage.backup;
+
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.archive.Archive;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.ArchivedCluster;
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.LogSegmentName;
+import dev.balsa.wal.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Removes a member's old backups. Their age is determined by revision, so that a wrong clock does
+ * no harm. Backups of other members are kept, and so are those of another cluster's member with the
+ * same ID. Those of a member that was removed from the cluster go once this member has a full set
+ * of newer ones.
+ *
+ * @param count the number of backups to keep; 0 for all
+ * @param removedMembers the IDs of the members that were removed from the cluster
+ */
+record BackupRetention(
+    Disk disk, Path directory, long memberId, long count, Set<Long> removedMembers) {
+
+  private static final Log LOG = Log.of(BackupRetention.class);
+
+  /**
+   * A backup that was just taken.
+   *
+   * @param line the lineage that it belongs to; 0 for none
+   * @param index of the last entry that is in it
+   */
+  record Taken(BackupName name, long line, long index) {}
+
+  /**
+   * The result of a run.
+   *
+   * @param removed the names of removed backups
+   * @param unneeded log segments that precede all backups
+   */
+  record Result(List<String> removed, List<LogSegmentName> unneeded) {}
+
+  /**
+   * Removes all but the newest backups, and never the one just taken. If a backup cannot be
+   * removed, this is logged and retried after the next backup.
+   *
+   * @param alive members without a backup since this time count as gone: their backups are kept,
+   *     but not the log for them
+   */
+  Result run(Taken taken, Instant alive) throws IOException {
+    Archive archive = Archive.of(new ArchiveDirectory(disk, directory));
+    Instant now = taken.name().at();
+    List<ArchivedCluster> clusters = archive.clusters(Archive.MemberLookup.NONE, now);
+    List<ArchivedCluster> own = clustersOf(memberId, clusters);
+    ArchivedCluster cluster =
+        own.stream()
+            .filter(each -> each.lines().contains(taken.line()))
+            .findFirst()
+            .orElse(own.size() == 1 ? own.get(0) : null);
+    if (cluster == null) {
+      tellThatAllStay(own);
+      return new Result(List.of(), List.of());
+    }
+    List<BackupName> backups = new ArrayList<>();
+    cluster.ways().forEach(way -> backups.add(way.backup()));
+    backups.remove(taken.name());
+    List<BackupName> old = count == 0 ? List.of() : old(backups, now);
+    backups.removeAll(old);
+    List<BackupName> kept = new ArrayList<>(List.of(taken.name()));
+    backups.stream().filter(backup -> backup.memberId() == memberId).forEach(kept::add);
+    List<BackupName> orphans = orphans(clusters, cluster, kept);
+    backups.removeAll(orphans);
+    List<String> removed = remove(old);
+    removed.addAll(remove(orphans));
+    Set<String> needed = new TreeSet<>();
+    for (BackupName backup : backups) {
+      if (backup.memberId() == memberId || isAlive(backup.memberId(), backups, alive)) {
+        needed.add(backup.text());
+      }
+    }
+    return new Result(removed, archive.unneeded(cluster, needed, taken.line(), taken.index()));
+  }
+
+  private static List<ArchivedCluster> clustersOf(long member, List<ArchivedCluster> clusters) {
+    return clusters.stream().filter(cluster -> cluster.memberIds().contains(member)).toList();
+  }
+
+  /** The backups of removed members that are older than all that this member keeps. */
+  private List<BackupName> orphans(
+      List<ArchivedCluster> clusters, ArchivedCluster own, List<BackupName> kept) {
+    if (count == 0 || kept.size() < count) {
+      return List.of();
+    }
+    List<BackupName> orphans = new ArrayList<>();
+    for (long member : removedMembers) {
+      // Once the log after them is gone, they form a group without a cluster ID. If another
+      // cluster has a member with this ID, they may be that member's.
+      List<ArchivedCluster> groups = clustersOf(member, clusters);
+      if (member != memberId
+          && groups.size() == 1
+          && (groups.get(0).equals(own) || groups.get(0).id() == 0)) {
+        groups.get(0).ways().stream()
+            .map(Archive.RestorePath::backup)
+            .filter(backup -> backup.memberId() == member)
+            .filter(backup -> kept.stream().allMatch(each -> isOlder(backup, each)))
+            .forEach(orphans::add);
+      }
+    }
+    return orphans;
+  }
+
+  private static boolean isOlder(BackupName backup, BackupName other) {
+    return backup.revision() <= other.revision() && backup.at().isBefore(other.at());
+  }
+
+  /** Logs why no backup is removed, if there are more than this member should keep. */
+  private void tellThatAllStay(List<ArchivedCluster> clusters) {
+    long present =
+        clusters.stream()
+            .flatMap(cluster -> cluster.ways().stream())
+            .filter(way -> way.backup().memberId() == memberId)
+            .count();
+    if (count > 0 && present > count) {
+      LOG.warn(
+          "no old backup is removed: the directory has backups of several clusters with a member of"
+              + " this ID, and the archived log does not show yet which ones are this member's",
+          "directory",
+          directory,
+          "local-member-id",
+          Long.toHexString(memberId),
+          "backups",
+          present);
+    }
+  }
+
+  private static boolean isAlive(long member, List<BackupName> backups, Instant alive) {
+    return backups.stream()
+        .anyMatch(backup -> backup.memberId() == member && !backup.at().isBefore(alive));
+  }
+
+  private List<BackupName> old(List<BackupName> backups, Instant now) {
+    List<BackupName> own =
+        backups.stream()
+            .filter(backup -> backup.memberId() == memberId)
+            .sorted(
+                Comparator.comparingLong(BackupName::revision)
+                    .thenComparing(each -> each.at().isAfter(now) ? Instant.MIN : each.at()))
+            .toList();
+    return own.subList(0, (int) Math.max(0, own.size() - (count - 1)));
+  }
+
+  private List<String> remove(List<BackupName> old) {
+    List<String> removed = new ArrayList<>();
+    for (BackupName each : old) {
+      Path file = directory.resolve(each.text());
+      try {
+        disk.delete(file);
+        removed.add(each.text());
+      } catch (IOException e) {
+        LOG.warn("an old backup cannot be removed", e, "file", file);
+      }
+    }
+    return removed;
+  }
+}

@@ -1,0 +1,116 @@
+package dev.balsa.server.storage.backup;
+
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.Recipients;
+import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.DiskFile;
+import dev.balsa.wal.disk.DiskOutputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * Writes one backup in bounded steps: the bbolt file, its SHA-256, a sync, and then the rename. So
+ * a file with the final name is always complete.
+ */
+final class BackupWriter implements AutoCloseable {
+
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final int RECORDS_A_STEP = 2_000;
+
+  private final Disk disk;
+  private final Path target;
+  private final Path unfinished;
+  private final StateFile state;
+  private final MessageDigest sha256;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private final Recipients recipients;
+
+  /** The hash of the stored file, if it is encrypted. */
+  private final MessageDigest sealedSha256;
+
+  private DiskFile file;
+
+  private DiskOutputStream stored;
+
+  /** Writes to the file, through encryption if configured. */
+  private OutputStream out;
+
+  private boolean measured;
+
+  BackupWriter(Disk disk, Path target, StateFile state, Recipients recipients) {
+    this.disk = disk;
+    this.target = target;
+    this.unfinished = target.resolveSibling(target.getFileName() + BackupName.UNFINISHED);
+    this.state = state;
+    this.recipients = recipients;
+    try {
+      this.sha256 = MessageDigest.getInstance("SHA-256");
+      this.sealedSha256 = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+    }
+  }
+
+  /** Does the next step; false when the backup is complete and durable. */
+  boolean step() throws IOException {
+    if (!measured) {
+      measured = !state.measure(RECORDS_A_STEP);
+      return true;
+    }
+    if (file == null) {
+      file = disk.open(unfinished, Disk.Access.CREATE);
+      stored = new DiskOutputStream(file);
+      out = recipients.isEmpty() ? stored : sealed();
+    }
+    int count = state.read(buffer);
+    if (count > 0) {
+      sha256.update(buffer, 0, count);
+      out.write(buffer, 0, count);
+      return true;
+    }
+    out.write(sha256.digest());
+    out.close(); // writes the end of the encrypted data
+    file.sync();
+    file.close();
+    disk.rename(unfinished, target);
+    disk.syncDirectory(target.getParent());
+    return false;
+  }
+
+  private OutputStream sealed() throws IOException {
+    OutputStream hashed = new DigestOutputStream(stored, sealedSha256);
+    OutputStream buffered = new BufferedOutputStream(hashed, BUFFER_BYTES);
+    return Channels.newOutputStream(recipients.seal(Channels.newChannel(buffered)));
+  }
+
+  /** The SHA-256 of the stored file if it is encrypted; else empty. */
+  String sealedSha256() {
+    return recipients.isEmpty() ? "" : HexFormat.of().formatHex(sealedSha256.digest());
+  }
+
+  /** The number of bytes written. */
+  long sizeBytes() {
+    return stored.position();
+  }
+
+  /** Aborts the backup and removes the unfinished file, if possible. */
+  void abandon() throws IOException {
+    if (file != null) {
+      file.close();
+      disk.delete(unfinished);
+    }
+  }
+
+  /** Releases the pinned state. */
+  @Override
+  public void close() {
+    state.close();
+  }
+}

@@ -1,0 +1,68 @@
+package dev.balsa.server.storage.encryption;
+
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.wal.disk.DamagedBlockException;
+import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.EncryptedDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Rewrites the files of a stopped member that are not stored as new ones would be: those of the
+ * log, and saved key indexes. Each file is replaced by one rename, so a later start continues after
+ * a crash.
+ */
+record FileRewriter(Disk plainDisk, EncryptedDisk disk, Path memberDir, Path walDir) {
+
+  private static final Log LOG = Log.of(FileRewriter.class);
+  private static final String TEMPORARY = "rewriting.tmp";
+  private static final String KEY_INDEX = "key-index";
+
+  private List<String> names(Path directory) throws IOException {
+    return plainDisk.exists(directory) ? plainDisk.list(directory) : List.of();
+  }
+
+  /** Rewrites what is due. */
+  void run() throws IOException {
+    List<Path> due = new ArrayList<>();
+    for (String name : names(walDir)) {
+      Path file = walDir.resolve(name);
+      if (name.equals(TEMPORARY)) {
+        plainDisk.delete(file);
+      } else if (name.contains(".wal") && !disk.isCurrent(file)) {
+        due.add(file);
+      }
+    }
+    for (String name : names(memberDir)) {
+      Path file = memberDir.resolve(name).resolve(KEY_INDEX);
+      if (name.startsWith("store") && plainDisk.exists(file) && !disk.isCurrent(file)) {
+        due.add(file);
+      }
+    }
+    if (!due.isEmpty()) {
+      LOG.info("rewrites the log", "files", due.size());
+    }
+    for (Path file : due) {
+      rewrite(file);
+    }
+  }
+
+  private void rewrite(Path file) throws IOException {
+    Path temporary = file.resolveSibling(TEMPORARY);
+    try {
+      disk.rewrite(file, temporary);
+    } catch (DamagedBlockException e) {
+      if (!file.endsWith(KEY_INDEX)) {
+        throw e;
+      }
+      LOG.warn(
+          "deletes a damaged key index; the history is read instead", "reason", e.getMessage());
+      plainDisk.delete(file);
+      if (plainDisk.exists(temporary)) {
+        plainDisk.delete(temporary);
+      }
+    }
+  }
+}

@@ -1,0 +1,16 @@
+/**
+ * Encryption at rest: keys, and what they encrypt.
+ *
+ * <pre>
+ *   operator's key       a file or a command; wraps data keys, encrypts nothing else
+ *    └─ data key         random, made when encryption is enabled or the operator's key is replaced
+ *        ├─ file keys    derived from the data key and a random salt: one for each file
+ *        └─ record keys  derived likewise: one for each thread that writes to the store, and start
+ * </pre>
+ *
+ * <p>No salt repeats, so no nonce does, even if the process is killed or a copy of the directory is
+ * started; only a clone of a running process repeats them. {@link
+ * dev.balsa.server.storage.encryption.KeyRing} describes the file with the wrapped data keys,
+ * {@link dev.balsa.server.storage.encryption.DataEncryption} when they are made and forgotten.
+ */
+package dev.balsa.server.storage.encryption;

@@ -1,0 +1,113 @@
+package dev.balsa.server.storage.store;
+
+import dev.balsa.server.config.BackupSettings;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.LoggingSettings;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.wal.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Checks the content of a data directory. All of a member's files are in {@link #MEMBER}; other
+ * files, such as crash files of the JVM, logs, backups and those of the file system, are left
+ * alone.
+ */
+public final class DataDirectories {
+
+  /** The directory with a member's store, and with its log unless that is configured elsewhere. */
+  public static final String MEMBER = "member";
+
+  /** The directory of a tool that has not finished. */
+  public static final String UNFINISHED = "member.unfinished";
+
+  /** A file in directories that tools of earlier versions have not finished. */
+  private static final String UNFINISHED_MARK = "THIS-DIRECTORY-IS-INCOMPLETE";
+
+  /** Names that need no warning: certificates made by a member, and the file system's own. */
+  private static final Set<String> USUAL = Set.of(MEMBER, "fixtures", "lost+found");
+
+  private static final Log LOG = Log.of(DataDirectories.class);
+
+  private DataDirectories() {}
+
+  /** The paths that a member's configuration may place in its data directory. */
+  static Set<Path> expected(BalsaConfig config) {
+    Set<Path> paths = new HashSet<>();
+    paths.add(config.walDir());
+    paths.add(Path.of(config.get(BackupSettings.DIRECTORY)));
+    for (String output : config.get(LoggingSettings.LOG_OUTPUTS).split(",", -1)) {
+      paths.add(Path.of(output));
+    }
+    return paths;
+  }
+
+  /**
+   * Checks the directory before a start, and logs a warning with the names of unknown files.
+   *
+   * @throws StartException if the path is not a directory, belongs to etcd or is incomplete
+   */
+  static void check(Path dataDir, Set<Path> expected) throws IOException {
+    if (!Files.exists(dataDir)) {
+      return;
+    }
+    requireComplete(dataDir);
+    if (EtcdStub.isEtcds(new FileDisk(), dataDir.resolve(MEMBER))) {
+      throw new StartException(
+          "the data directory "
+              + dataDir
+              + " belongs to an etcd, whose store has another format: balsautl migrate makes a data"
+              + " directory of Balsa from it, with all that it holds");
+    }
+    List<String> others = new ArrayList<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(dataDir)) {
+      for (Path entry : entries) {
+        String name = entry.getFileName().toString();
+        if (!USUAL.contains(name) && !name.startsWith(".") && !leadsToOneOf(expected, entry)) {
+          others.add(name);
+        }
+      }
+    }
+    if (!others.isEmpty()) {
+      others.sort(null);
+      LOG.warn(
+          "the data directory also holds what no member put there; it is left alone",
+          "data-dir",
+          dataDir,
+          "names",
+          String.join(", ", others));
+    }
+  }
+
+  /**
+   * Checks that a member may be created in the directory, or started there.
+   *
+   * @throws StartException if the path is not a directory, or is incomplete
+   */
+  public static void requireComplete(Path dataDir) throws StartException {
+    if (Files.exists(dataDir) && !Files.isDirectory(dataDir)) {
+      throw new StartException("the data directory " + dataDir + " is a file");
+    }
+    if (Files.exists(dataDir.resolve(UNFINISHED))
+        || Files.exists(dataDir.resolve(UNFINISHED_MARK))) {
+      throw new StartException(
+          "the data directory "
+              + dataDir
+              + " is unfinished: balsautl is still creating it, or was interrupted; if so, run that"
+              + " command again");
+    }
+  }
+
+  private static boolean leadsToOneOf(Set<Path> expected, Path entry) {
+    Path absolute = entry.toAbsolutePath().normalize();
+    return expected.stream()
+        .anyMatch(path -> path.toAbsolutePath().normalize().startsWith(absolute));
+  }
+}

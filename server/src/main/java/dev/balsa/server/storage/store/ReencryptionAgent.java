@@ -1,0 +1,113 @@
+package dev.balsa.server.storage.store;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.backend.Reencryption;
+import dev.balsa.mvcc.backend.Reencryption.Progress;
+import dev.balsa.server.platform.env.Agent;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.logging.Log;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+
+/**
+ * Rewrites the store in small steps after encryption was enabled, re-keyed or disabled. Rests four
+ * times as long as it works, so that clients hardly notice it.
+ */
+public final class ReencryptionAgent implements Agent {
+
+  private static final Log LOG = Log.of(ReencryptionAgent.class);
+  private static final int REST = 4;
+  private static final long LOG_NANOS = 10_000_000_000L;
+  private static final long WAIT_NANOS = 1_000_000_000L;
+
+  /** After an error, such as a full disk. */
+  private static final long RETRY_NANOS = 30_000_000_000L;
+
+  private final StoreDirectory home;
+  private final BooleanSupplier mayRewrite;
+  private final LongConsumer remaining;
+  private final Clock clock;
+  private long nextNanos;
+  private long logNanos;
+  private boolean isOver;
+
+  /**
+   * @param mayRewrite see {@link StoreDirectory#hasRoomToRewrite}
+   * @param remaining receives how many revisions have not been rewritten; at least 1 until the old
+   *     keys are forgotten
+   */
+  public ReencryptionAgent(
+      StoreDirectory home, BooleanSupplier mayRewrite, LongConsumer remaining, Clock clock) {
+    this.home = home;
+    this.mayRewrite = mayRewrite;
+    this.remaining = remaining;
+    this.clock = clock;
+    this.nextNanos = clock.nanoTime();
+    this.logNanos = nextNanos + LOG_NANOS;
+  }
+
+  @Override
+  public String name() {
+    return "reencryption";
+  }
+
+  @Override
+  public int doWork(long nowNanos) {
+    if (isOver || nowNanos - nextNanos < 0) {
+      return 0;
+    }
+    Reencryption work = home.reencryption().orElseThrow();
+    try {
+      if (!mayRewrite.getAsBoolean()) {
+        nextNanos = nowNanos + WAIT_NANOS;
+        report(
+            nowNanos,
+            "rewriting the store waits for free disk space, or for the end of a snapshot to a member",
+            work);
+        return 1;
+      }
+      Progress progress = work.step();
+      isOver = progress == Progress.DONE;
+      remaining.accept(isOver ? 0 : Math.max(1, home.revision() - work.revision()));
+      long took = clock.nanoTime() - nowNanos;
+      nextNanos = nowNanos + took + (progress == Progress.WAITING ? WAIT_NANOS : REST * took);
+      if (!isOver) {
+        report(
+            nowNanos,
+            progress == Progress.WAITING
+                ? "all records are rewritten; their old files are removed when no read needs them"
+                : "rewrites the store with the current encryption settings",
+            work);
+      }
+    } catch (MvccException e) {
+      isOver = e.kind() == MvccException.Kind.CLOSED || e.kind() == MvccException.Kind.CORRUPT;
+      nextNanos = nowNanos + RETRY_NANOS;
+      if (e.kind() != MvccException.Kind.CLOSED) {
+        LOG.warn("cannot rewrite the store with the current encryption settings", e);
+      }
+    }
+    return 1;
+  }
+
+  private void report(long nowNanos, String message, Reencryption work) {
+    if (nowNanos - logNanos >= 0) {
+      logNanos = nowNanos + LOG_NANOS;
+      LOG.info(message, "revision", work.revision(), "of", home.revision());
+    }
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return isOver ? Long.MAX_VALUE : nextNanos;
+  }
+
+  @Override
+  public void onFailure(Throwable cause) {
+    LOG.error("rewriting the store has ended; the next start continues it", cause);
+  }
+
+  @Override
+  public void onClose() {
+    // owns nothing
+  }
+}

@@ -1,0 +1,132 @@
+package dev.balsa.server.storage.store;
+
+import dev.balsa.mvcc.StoredPosition;
+import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.ContentLog;
+import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.ClusterState;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Sends the records of a store in the format of {@link SnapshotFileStream}: the files of an empty
+ * store, and a log with all records, which RocksDB replays. Nothing is written in plain text.
+ */
+final class SnapshotRecordStream implements StoreLocation.Outgoing {
+
+  private static final Log LOG = Log.of(SnapshotRecordStream.class);
+  private static final String EMPTY = "empty";
+  private static final List<String> NOT_SENT = List.of("LOCK", "LOG");
+
+  private final Backend stored;
+  private final SnapshotMetadata mark;
+  private final ContentLog content;
+  private final long sizeBytes;
+  private final Closeable cleanup;
+
+  /** What precedes the records, and later the end mark. */
+  private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
+
+  private ByteBuffer part = ByteBuffer.allocate(0);
+  private boolean ended;
+  private boolean closed;
+
+  /**
+   * @param stored the records, closed with this snapshot
+   * @param scratch a directory that this constructor writes to
+   * @param cleanup called when the snapshot is closed
+   */
+  SnapshotRecordStream(Backend stored, Path scratch, Closeable cleanup) throws IOException {
+    this.stored = stored;
+    this.mark = markOf(stored);
+    this.cleanup = cleanup;
+    this.content = new ContentLog(stored.snapshot());
+    addEmptyStore(scratch.resolve(EMPTY));
+    this.sizeBytes =
+        waiting.stream().mapToLong(bytes -> bytes.length).sum() + content.sizeBytes() + 1;
+  }
+
+  /** The mark comes from the snapshot itself, because the store went on while it was made. */
+  static SnapshotMetadata markOf(Backend stored) {
+    StoredPosition at = StoredPosition.of(stored);
+    return new SnapshotMetadata(
+        at.appliedIndex(), at.appliedTerm(), ClusterState.membersIn(stored));
+  }
+
+  private void addEmptyStore(Path empty) throws IOException {
+    RocksBackend.open(empty).close();
+    List<Path> files;
+    try (Stream<Path> all = Files.list(empty)) {
+      files = all.sorted().toList();
+    }
+    Path log = null;
+    for (Path file : files) {
+      String name = file.getFileName().toString();
+      if (name.endsWith(".log")) {
+        log = file; // the last one is the newest
+      } else if (NOT_SENT.stream().noneMatch(name::startsWith)) {
+        byte[] bytes = Files.readAllBytes(file);
+        waiting.add(SnapshotFileStream.header(name, bytes.length).array());
+        waiting.add(bytes);
+      }
+    }
+    if (log == null) {
+      throw new IOException("an empty store has no log in " + empty);
+    }
+    String name = log.getFileName().toString();
+    waiting.add(SnapshotFileStream.header(name, content.sizeBytes()).array());
+  }
+
+  @Override
+  public SnapshotMetadata mark() {
+    return mark;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public byte[] next(int maxBytes) {
+    while (!part.hasRemaining()) {
+      if (ended) {
+        return null;
+      }
+      byte[] next = waiting.isEmpty() ? content.next() : waiting.poll();
+      if (next == null) {
+        next = new byte[] {SnapshotFileStream.END};
+        ended = true;
+      }
+      part = ByteBuffer.wrap(next);
+    }
+    int from = part.position();
+    int to = from + Math.min(maxBytes, part.remaining());
+    part.position(to);
+    return Arrays.copyOfRange(part.array(), from, to);
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    content.close();
+    stored.close();
+    try {
+      cleanup.close();
+    } catch (IOException e) {
+      LOG.warn("a snapshot of the store that was sent is removed at the next start only", e);
+    }
+  }
+}

@@ -1,0 +1,488 @@
+package dev.balsa.server.storage.store;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.PreparedStore;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.View;
+import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.EncryptedBackend;
+import dev.balsa.mvcc.backend.Reencryption;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.wal.disk.Directories;
+import dev.balsa.wal.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/**
+ * Keeps a member's store in RocksDB on a real disk; the package documentation describes the
+ * directories.
+ */
+public final class StoreDirectory implements StoreLocation {
+
+  /** The name of the saved key index in a store's directory. */
+  public static final String KEY_INDEX = IndexFile.NAME;
+
+  private static final Log LOG = Log.of(StoreDirectory.class);
+
+  /**
+   * Free space that rewriting a store needs beside its size. A large store needs less than its
+   * size, because it is compacted in parts.
+   */
+  private static final long REWRITING_BYTES_MIN = 16L << 20;
+
+  private static final long REWRITING_BYTES_MAX = 4L << 30;
+
+  private final Path dataDir;
+  private final Path memberDir;
+  private final Set<Path> expected;
+  private final Disk disk;
+  private final DataEncryption encryption;
+  private final StoreBackends backends;
+  private final StoreGenerations generations;
+  private final long minIndexRecords;
+  private final StoreConfig storeConfig =
+      StoreConfig.forHeap(Runtime.getRuntime().maxMemory())
+          .withRebuildProgress(records -> LOG.info("rebuilding the key index", "records", records));
+
+  /** Held while the key index is saved. Acquired before {@code this}. */
+  private final Object saving = new Object();
+
+  // ---- Guarded by this; never held during long operations.
+
+  private Store store;
+
+  /** The store's backend. */
+  private Backend backend;
+
+  /** The name of the directory that the store uses. */
+  private String inUse = StoreGenerations.STORE;
+
+  /** The saved key index in that directory. */
+  private IndexFile index;
+
+  /** A complete snapshot that is neither installed nor discarded; null if there is none. */
+  private PreparedStore received;
+
+  private Backend receivedBackend;
+  private String receivedName;
+  private long copies;
+  private boolean closed;
+
+  /**
+   * The store of a member with this configuration; does not access the disk before {@link #open}.
+   */
+  public StoreDirectory(BalsaConfig config, Disk disk) {
+    this(config, new DataEncryption(config, disk));
+  }
+
+  /**
+   * As the other constructor, on a disk that may encrypt.
+   *
+   * @param encryption is ready when {@link #open} is called
+   */
+  public StoreDirectory(BalsaConfig config, DataEncryption encryption) {
+    this(config, encryption, Runnable::run);
+  }
+
+  /**
+   * As the other constructors, for a store that serves clients.
+   *
+   * @param background runs tasks that no request waits for
+   */
+  public StoreDirectory(
+      BalsaConfig config, DataEncryption encryption, Consumer<Runnable> background) {
+    this(
+        config.dataDir(),
+        config.memberDir(),
+        DataDirectories.expected(config),
+        encryption,
+        background,
+        IndexFile.MIN_RECORDS);
+  }
+
+  /**
+   * Like the constructor, but saves the key index from this many records on, for tests with few
+   * keys.
+   */
+  public static StoreDirectory withSmallIndex(
+      BalsaConfig config, DataEncryption encryption, long minIndexRecords) {
+    return new StoreDirectory(
+        config.dataDir(),
+        config.memberDir(),
+        DataDirectories.expected(config),
+        encryption,
+        Runnable::run,
+        minIndexRecords);
+  }
+
+  /**
+   * Saves the key index of a store that no member has used yet, if that speeds up the first start.
+   *
+   * @param directory the store's directory
+   */
+  public static void saveIndex(Disk disk, Path directory, Store store) throws IOException {
+    IndexFile file = new IndexFile(disk, directory, IndexFile.MIN_RECORDS);
+    if (file.isDueAtStop(store.view())) {
+      file.save(store);
+    }
+  }
+
+  /**
+   * @param expected paths that may be in the data directory without a warning to the operator
+   */
+  StoreDirectory(
+      Path dataDir,
+      Path memberDir,
+      Set<Path> expected,
+      DataEncryption encryption,
+      Consumer<Runnable> background,
+      long minIndexRecords) {
+    this.minIndexRecords = minIndexRecords;
+    this.dataDir = dataDir;
+    this.memberDir = memberDir;
+    this.expected = expected;
+    this.encryption = encryption;
+    this.disk = encryption.disk();
+    this.backends = new StoreBackends(encryption::records, background);
+    this.generations = new StoreGenerations(disk, memberDir, backends);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Creates missing directories.
+   *
+   * @throws StartException if the directory belongs to etcd, is incomplete, or is in use
+   */
+  @Override
+  public Store open(long logMarkIndex) throws IOException {
+    DataDirectories.check(dataDir, expected);
+    disk.createDirectories(memberDir);
+    generations.settle(logMarkIndex);
+    Path directory = generations.path(StoreGenerations.STORE);
+    if (!disk.exists(directory.resolve("CURRENT"))) {
+      Directories.createDurably(disk, directory);
+    }
+    Backend raw = backends.open(directory);
+    IndexFile saved = indexIn(StoreGenerations.STORE);
+    Store opened;
+    try {
+      if (raw instanceof EncryptedBackend encrypted) {
+        encrypted.markNew();
+      }
+      opened = Store.open(raw, storeConfig, saved);
+      saved.opened(opened.view());
+    } catch (RuntimeException e) {
+      raw.close();
+      throw e;
+    }
+    synchronized (this) {
+      store = opened;
+      backend = raw;
+      index = saved;
+    }
+    return opened;
+  }
+
+  /**
+   * Rewrites the store in use after encryption was enabled, re-keyed or disabled; empty if it is
+   * neither encrypted nor was.
+   */
+  public synchronized Optional<Reencryption> reencryption() {
+    return backend instanceof EncryptedBackend encrypted
+        ? Optional.of(encrypted.reencryption())
+        : Optional.empty();
+  }
+
+  /** The revision of the store in use. */
+  public synchronized long revision() {
+    return store.view().revision();
+  }
+
+  /**
+   * Whether the disk has space for rewritten records beside the old ones, and no snapshot is being
+   * sent, which would keep old files.
+   */
+  public boolean hasRoomToRewrite() {
+    long stored;
+    synchronized (this) {
+      stored =
+          backend instanceof EncryptedBackend encrypted
+              ? encrypted.storedBytes()
+              : backend.sizeBytes();
+    }
+    try {
+      long usable = disk.usableBytes(memberDir);
+      return usable >= REWRITING_BYTES_MIN + Math.min(stored, REWRITING_BYTES_MAX)
+          && !generations.hasCopies();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Ends a running {@link #reencryption} soon, shortly before this store is closed. */
+  public synchronized void stopReencryption() {
+    backend.stopMerging();
+  }
+
+  /** The encryption of this member's data, which is off unless the settings ask for it. */
+  public DataEncryption encryption() {
+    return encryption;
+  }
+
+  private IndexFile indexIn(String directoryName) {
+    return new IndexFile(disk, generations.path(directoryName), minIndexRecords);
+  }
+
+  @Override
+  public StoreLocation.Outgoing copy() throws IOException {
+    return copy(backends.areEncrypted());
+  }
+
+  @Override
+  public StoreLocation.Outgoing copyRecords() throws IOException {
+    return copy(true);
+  }
+
+  private StoreLocation.Outgoing copy(boolean asRecords) throws IOException {
+    Store source;
+    String name;
+    synchronized (this) {
+      requireOpen();
+      source = store;
+      name = StoreGenerations.copy(++copies);
+    }
+    generations.remove(name);
+    Path directory = generations.path(name);
+    try {
+      source.checkpoint(directory);
+      if (asRecords) {
+        return recordsOf(name);
+      }
+      List<String> names = disk.list(directory);
+      return new SnapshotFileStream(disk, generations, name, names, markOf(directory));
+    } catch (IOException | RuntimeException e) {
+      generations.remove(name);
+      throw e;
+    }
+  }
+
+  private StoreLocation.Outgoing recordsOf(String name) throws IOException {
+    Backend stored = backends.openReadOnly(generations.path(name));
+    try {
+      return new SnapshotRecordStream(
+          stored, generations.path(name), () -> generations.remove(name));
+    } catch (IOException | RuntimeException e) {
+      stored.close();
+      throw e;
+    }
+  }
+
+  private SnapshotMetadata markOf(Path directory) {
+    try (Backend stored = backends.openReadOnly(directory)) {
+      return SnapshotRecordStream.markOf(stored);
+    }
+  }
+
+  @Override
+  public StoreLocation.Incoming receive(SnapshotMetadata mark, long sizeBytes) throws IOException {
+    synchronized (this) {
+      requireOpen();
+    }
+    long usable = disk.usableBytes(memberDir);
+    if (usable < sizeBytes) {
+      throw new IOException(
+          "no space left in "
+              + memberDir
+              + " for a snapshot of "
+              + sizeBytes
+              + " bytes: "
+              + usable
+              + " are usable");
+    }
+    String name = StoreGenerations.incoming(mark.index());
+    Path directory = generations.makeEmpty(name);
+    ReceivedFiles files =
+        backends.areEncrypted()
+            ? ReceivedFiles.intoStore(backends.open(directory))
+            : ReceivedFiles.onDisk(disk, directory);
+    return new SnapshotFileReceiver(
+        disk, generations, name, files, sizeBytes, () -> prepare(name, mark.index()));
+  }
+
+  @Override
+  public StoreLocation.Incoming receiveEtcdFile(SnapshotMetadata mark) throws IOException {
+    synchronized (this) {
+      requireOpen();
+    }
+    String name = StoreGenerations.incoming(mark.index());
+    Path unused = generations.makeEmpty(name);
+    return new ReceivedEtcdFile(disk, generations, name, mark, () -> prepare(name, mark.index()));
+  }
+
+  /**
+   * Renames the directory of a received snapshot, whose files are durable, to that of a store, and
+   * opens it.
+   */
+  private PreparedStore prepare(String incoming, long index) throws IOException {
+    String name = StoreGenerations.received(index);
+    generations.remove(name);
+    generations.rename(incoming, name);
+    PreparedStore copy = null;
+    try {
+      Backend raw = backends.open(generations.path(name));
+      try {
+        copy = PreparedStore.open(raw, storeConfig);
+      } finally {
+        if (copy == null) {
+          raw.close();
+        }
+      }
+      synchronized (this) {
+        requireOpen();
+        received = copy;
+        receivedBackend = raw;
+        receivedName = name;
+      }
+      return copy;
+    } catch (MvccException | IOException e) {
+      if (copy != null) {
+        copy.close();
+      }
+      generations.remove(name);
+      throw new IOException("a snapshot cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  private void requireOpen() throws IOException {
+    if (closed || store == null) {
+      throw new IOException("the store is not open");
+    }
+  }
+
+  @Override
+  public void installed() throws IOException {
+    Store now;
+    String replaced;
+    synchronized (this) {
+      if (closed) {
+        return; // the next start cleans up
+      }
+      now = store;
+      replaced = inUse;
+      inUse = receivedName;
+      backend = receivedBackend;
+      index = indexIn(inUse);
+      received = null;
+      receivedName = null;
+    }
+    now.closeRetired();
+    generations.remove(replaced);
+  }
+
+  @Override
+  public void discard(PreparedStore copy) throws IOException {
+    String name;
+    synchronized (this) {
+      if (closed || copy != received) {
+        return;
+      }
+      name = receivedName;
+      received = null;
+      receivedName = null;
+    }
+    copy.close();
+    generations.remove(name);
+  }
+
+  @Override
+  public void flushed() {
+    synchronized (saving) {
+      saveIndexIf(IndexFile::isDue);
+    }
+  }
+
+  @Override
+  public synchronized boolean wantsSaving(long compactRevision) {
+    return !closed && index.isDueBefore(compactRevision, store.view());
+  }
+
+  @Override
+  public void saveBefore(long compactRevision) {
+    synchronized (saving) {
+      saveIndexIf((file, view) -> file.isDueBefore(compactRevision, view));
+    }
+  }
+
+  /**
+   * Saves the key index if it is due. A failure to write the file only makes the next start slower.
+   * Must be called holding {@code saving}.
+   */
+  private void saveIndexIf(BiPredicate<IndexFile, View> due) {
+    IndexFile file;
+    Store source;
+    synchronized (this) {
+      file = index;
+      source = store;
+    }
+    // The store read here is the one in the file's directory, or newer than any state that a
+    // start can find there.
+    if (file == null || !due.test(file, source.view())) {
+      return;
+    }
+    try {
+      file.save(source);
+    } catch (IOException e) {
+      LOG.warn("the key index could not be saved; the next start reads the history instead", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    synchronized (saving) {
+      try {
+        saveIndexIf(IndexFile::isDueAtStop);
+      } catch (MvccException e) {
+        warnOfMissingFlush(e);
+      }
+      closeAll();
+    }
+  }
+
+  private void closeAll() {
+    Store last;
+    PreparedStore unused;
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      last = store;
+      unused = received;
+    }
+    if (unused != null) {
+      unused.close(); // does nothing if the store uses it
+    }
+    if (last != null) {
+      try {
+        last.close();
+      } catch (MvccException e) {
+        warnOfMissingFlush(e);
+      }
+    }
+  }
+
+  private static void warnOfMissingFlush(MvccException cause) {
+    LOG.warn("the store cannot be flushed; the log has what it lacks", cause);
+  }
+}

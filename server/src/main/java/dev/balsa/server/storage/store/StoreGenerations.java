@@ -1,0 +1,175 @@
+package dev.balsa.server.storage.store;
+
+import dev.balsa.mvcc.StoredPosition;
+import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.wal.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The directories of the current store, of replaced ones and of received snapshots; see the package
+ * documentation. A directory's name shows its state, and every change of state is one rename.
+ */
+record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
+
+  /** For stores in plain text. */
+  StoreGenerations(Disk disk, Path parent) {
+    this(disk, parent, StoreBackends.PLAIN);
+  }
+
+  static final String STORE = "store";
+  private static final String RECEIVED = "store-";
+  private static final String INCOMING = "incoming-";
+  private static final String COPY = "copy-";
+  private static final String REMOVED = "removed-";
+
+  private static final String A_STORE = "store(-[0-9a-f]{16})?";
+  private static final String A_COPY = "incoming-[0-9a-f]{16}|copy-[0-9]+";
+
+  /**
+   * Only these names are ours; other files in the directory belong to the operator and are never
+   * touched.
+   */
+  private static final Pattern STORES = Pattern.compile(A_STORE);
+
+  private static final Pattern LEFT_OVERS =
+      Pattern.compile(A_COPY + "|removed-(" + A_STORE + "|" + A_COPY + ")");
+
+  Path path(String name) {
+    return parent.resolve(name);
+  }
+
+  static String received(long index) {
+    return RECEIVED + "%016x".formatted(index);
+  }
+
+  static String incoming(long index) {
+    return INCOMING + "%016x".formatted(index);
+  }
+
+  static String copy(long number) {
+    return COPY + number;
+  }
+
+  /**
+   * Cleans up after the last run: removes unfinished directories, and of several stores keeps the
+   * first that has reached the log's mark, renaming it to {@code store}.
+   *
+   * <p>The store in use has reached every mark of its own, because it is flushed before the log is
+   * marked. A mark that it has not reached belongs to a received snapshot.
+   */
+  void settle(long logMarkIndex) throws IOException {
+    List<String> stores = new ArrayList<>();
+    for (String name : disk.list(parent)) {
+      if (LEFT_OVERS.matcher(name).matches()) {
+        removeTree(disk, path(name));
+      } else if (STORES.matcher(name).matches()) {
+        stores.add(name); // sorted: the plain name first, then by index
+      }
+    }
+    if (stores.isEmpty()) {
+      return;
+    }
+    String chosen = stores.size() == 1 ? stores.get(0) : choose(stores, logMarkIndex);
+    for (String name : stores) {
+      if (!name.equals(chosen)) {
+        remove(name);
+      }
+    }
+    if (!chosen.equals(STORE)) {
+      rename(chosen, STORE);
+    }
+  }
+
+  private String choose(List<String> stores, long logMarkIndex) throws IOException {
+    for (String name : stores) {
+      if (appliedIndexIn(path(name)) >= logMarkIndex) {
+        return name;
+      }
+    }
+    throw new StartException(
+        "the log starts at index "
+            + logMarkIndex
+            + ", and none of "
+            + String.join(", ", stores)
+            + " in "
+            + parent
+            + " has been applied that far: log and store do not belong together");
+  }
+
+  private long appliedIndexIn(Path directory) throws IOException {
+    if (!disk.exists(directory.resolve("CURRENT"))) {
+      return 0; // created, but never opened
+    }
+    try (Backend stored = backends.openReadOnly(directory)) {
+      return StoredPosition.of(stored).appliedIndex();
+    }
+  }
+
+  boolean hasStore() throws IOException {
+    return disk.list(parent).stream().anyMatch(name -> STORES.matcher(name).matches());
+  }
+
+  /** Whether a snapshot of the store is being sent. */
+  boolean hasCopies() throws IOException {
+    return disk.list(parent).stream().anyMatch(name -> name.startsWith(COPY));
+  }
+
+  /** Removes all stores and all unfinished directories. */
+  void removeAll() throws IOException {
+    for (String name : disk.list(parent)) {
+      if (LEFT_OVERS.matcher(name).matches() || STORES.matcher(name).matches()) {
+        remove(name);
+      }
+    }
+  }
+
+  /** Creates an empty directory; removes an existing one of that name. */
+  Path makeEmpty(String name) throws IOException {
+    Path directory = path(name);
+    if (disk.exists(directory)) {
+      removeTree(disk, directory);
+    }
+    disk.createDirectories(directory);
+    return directory;
+  }
+
+  /** Renames a directory durably, which changes its state. */
+  void rename(String from, String to) throws IOException {
+    disk.rename(path(from), path(to));
+    disk.syncDirectory(parent);
+  }
+
+  /** Removes a directory: renames it first, then deletes its files. */
+  void remove(String name) throws IOException {
+    if (!disk.exists(path(name))) {
+      return;
+    }
+    String gone = name.startsWith(REMOVED) ? name : REMOVED + name;
+    if (disk.exists(path(gone)) && !gone.equals(name)) {
+      removeTree(disk, path(gone));
+    }
+    if (!gone.equals(name)) {
+      rename(name, gone);
+    }
+    removeTree(disk, path(gone));
+  }
+
+  /** Deletes a directory with everything in it. */
+  static void removeTree(Disk disk, Path directory) throws IOException {
+    for (String name : disk.list(directory)) {
+      Path entry = directory.resolve(name);
+      if (Files.isDirectory(entry)) {
+        removeTree(disk, entry);
+      } else {
+        disk.delete(entry);
+      }
+    }
+    disk.delete(directory);
+  }
+}

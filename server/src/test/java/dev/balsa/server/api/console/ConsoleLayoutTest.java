@@ -1,0 +1,65 @@
+package dev.balsa.server.api.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Long names leave room for figures and buttons, in narrow and in wide windows. */
+class ConsoleLayoutTest extends ConsoleFixture {
+
+  private static final String LONG_NAME =
+      "/service-discovery/the-long-name-of-a-team/europe-west-1/cluster-17/registrations/a";
+
+  @AfterEach
+  void restoreWindow() throws IOException {
+    browser.tell("Emulation.clearDeviceMetricsOverride", Map.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {360, 800, 1300})
+  void theLoadPageShowsAllFigures(int width) throws Exception {
+    resize(width);
+    balsa.client().kv().put(LONG_NAME, "1").await();
+    open("load");
+    browser.see(".card td", LONG_NAME);
+    assertNothingIsCutOff();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {360, 800, 1300})
+  void theAccessPageShowsAllButtons(int width) throws Exception {
+    resize(width);
+    open("access");
+    browser.click("button", "New role");
+    browser.answer("Add", "input", "the-role-of-an-operations-team");
+    browser.click(".member button", "Grant access");
+    browser.answer("Grant", "input[name=key]", LONG_NAME);
+    browser.see(".member li", LONG_NAME);
+    browser.click("button", "New user");
+    browser.answer("Add", "input[name=name]", "pipeline@example.com", "input[type=password]", "pw");
+    browser.see("td", "pipeline@example.com");
+    assertNothingIsCutOff();
+  }
+
+  private void resize(int width) throws IOException {
+    browser.tell(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+  }
+
+  private void assertNothingIsCutOff() throws IOException {
+    assertEquals(
+        "",
+        browser
+            .run(
+                "return [...document.querySelectorAll('.card')].flatMap(card =>"
+                    + " [...card.querySelectorAll('*')].filter(e => e.checkVisibility() &&"
+                    + " e.getBoundingClientRect().right > card.getBoundingClientRect().right))"
+                    + ".map(e => e.outerHTML).join('\\n')")
+            .getAsString());
+  }
+}

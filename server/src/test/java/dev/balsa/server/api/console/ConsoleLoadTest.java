@@ -1,0 +1,66 @@
+package dev.balsa.server.api.console;
+
+import dev.balsa.client.Watch;
+import org.junit.jupiter.api.Test;
+
+/** The page that shows who causes the load, in a real browser. */
+class ConsoleLoadTest extends ConsoleFixture {
+
+  @Test
+  void theKeyThatIsReadMostIsFoundAndShown() throws Exception {
+    balsa.client().kv().put("app/limit", "5").await();
+    for (int i = 0; i < 50; i++) {
+      balsa.client().kv().get("app/limit").await();
+    }
+    open("load");
+    browser.see("td", "Range");
+    browser.click("button", "CPU");
+    browser.click("td a", "app/limit");
+    browser.see("pre.value", "5");
+  }
+
+  @Test
+  void theRateOfAKeyLeadsToItsClientsAndAClientToItsRequests() throws Exception {
+    open("load");
+    sendRequests();
+    browser.see("td", "Put");
+    browser.click("tr:has(a[href$=hot]) a[title='Who sends them']", "");
+    browser.see("code", "<b>hot");
+    sendRequests();
+    browser.see("td", "Range");
+    browser.miss("other");
+    browser.click("a[title^='Requests and watchers']", "");
+    browser.see("Only requests and watchers of ");
+    sendRequests();
+    browser.see("td", "other");
+    browser.click("a", "Show all");
+    browser.miss("Only requests");
+  }
+
+  /** A report forgets requests after seconds, so each step needs new ones. */
+  private void sendRequests() {
+    balsa.client().kv().get("<b>hot").await();
+    balsa.client().kv().put("other", "1").await();
+  }
+
+  @Test
+  void theNumberOfWatchersLeadsToTheirClients() throws Exception {
+    for (String prefix : new String[] {"app/", "app/", "jobs/"}) {
+      balsa.client().watches().listen(Watch.prefix(prefix), batch -> {}).started().await();
+    }
+    open("load");
+    browser.see("td", "jobs/");
+    browser.click("a[title='Who watches']", "2");
+    browser.see("code", "app/");
+    browser.see("td a[title^='Requests and watchers']", "");
+    browser.miss("jobs/");
+  }
+
+  @Test
+  void figuresOfAMemberThatNoLongerAnswersAreMarkedAsOld() throws Exception {
+    open("load");
+    browser.see("This member in the last");
+    balsa.close();
+    browser.see("These figures are out of date");
+  }
+}

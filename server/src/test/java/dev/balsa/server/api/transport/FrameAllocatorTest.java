@@ -1,0 +1,50 @@
+package dev.balsa.server.api.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
+import org.junit.jupiter.api.Test;
+
+class FrameAllocatorTest {
+
+  private final PooledByteBufAllocator pool = new PooledByteBufAllocator(true);
+  private final FrameAllocator frames = new FrameAllocator(pool);
+
+  private long pooled() {
+    return pool.metric().directArenas().stream().mapToLong(arena -> arena.numAllocations()).sum();
+  }
+
+  @Test
+  void theBuffersOfSmallFramesTakeNothingFromThePool() {
+    for (ByteBuf small : new ByteBuf[] {frames.buffer(), frames.buffer(9), frames.buffer(9, 9)}) {
+      assertTrue(small.hasArray());
+      assertTrue(small.release());
+    }
+    assertEquals(0, pooled());
+  }
+
+  @Test
+  void largeBuffersAndThoseForTheSocketComeFromThePool() {
+    ByteBuf large = frames.buffer(FrameAllocator.MAX_HEAP_BYTES + 1);
+    ByteBuf socket = frames.ioBuffer(16);
+    assertTrue(large.isDirect() && socket.isDirect());
+    assertEquals(2, pooled());
+    assertTrue(large.release() && socket.release());
+  }
+
+  @Test
+  void aHeaderBlockMayOutgrowItsFirstBuffer() {
+    ByteBuf block = frames.buffer();
+    for (int i = 0; i < 5_000; i++) {
+      block.writeInt(i);
+    }
+    for (int i = 0; i < 5_000; i++) {
+      assertEquals(i, block.readInt());
+    }
+    assertFalse(block.isReadable());
+    assertTrue(block.release());
+  }
+}

@@ -1,0 +1,247 @@
+package dev.balsa.server.api.transport;
+
+import static dev.balsa.server.api.services.Calls.bytes;
+import static dev.balsa.server.api.services.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.rangeOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.DeleteRangeResponse;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.RangeResponse;
+import dev.balsa.api.RequestOp;
+import dev.balsa.api.TxnRequest;
+import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.pages.HttpPages;
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.services.DirectReplica;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.metrics.Metrics;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients that read their responses late or never. */
+class UnreadAnswersTest {
+
+  private static final long LIMIT_BYTES = 17 << 20; // eight responses, and eight more
+  private static final int VALUE_BYTES = 1 << 20;
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  private final DirectReplica replica = new DirectReplica();
+  private final UnreadResponseLimit.Total unread = new UnreadResponseLimit.Total(LIMIT_BYTES);
+  private ClientPort port;
+  private ManagedChannel reader;
+  private ManagedChannel sleeper;
+
+  @BeforeEach
+  void start() throws IOException {
+    Metrics metrics = new Metrics();
+    port =
+        ClientPort.open(
+            ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+            new ApiServices(replica, ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK),
+            new HttpPages(replica, ApiSettings.DEFAULT, metrics),
+            Optional.empty(),
+            unread);
+    reader = channel();
+    sleeper = channel();
+    KVGrpc.newBlockingStub(reader).put(put(false));
+  }
+
+  private ManagedChannel channel() {
+    return NettyChannelBuilder.forAddress(port.addresses().get(0))
+        .usePlaintext()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .flowControlWindow(65_535) // and no more, however fast the connection
+        .build();
+  }
+
+  @AfterEach
+  void stop() {
+    sleeper.shutdownNow();
+    reader.shutdownNow();
+    port.close();
+    replica.close();
+  }
+
+  private static PutRequest put(boolean prevKv) {
+    return putOf("a", "x".repeat(VALUE_BYTES)).setPrevKv(prevKv).build();
+  }
+
+  private static RangeRequest get() {
+    return rangeOf("a").setSerializable(true).build();
+  }
+
+  /**
+   * Starts a call without reading its response; a status that arrives nevertheless goes to {@code
+   * ends}.
+   */
+  private <Q, A> ClientCall<Q, A> ask(
+      MethodDescriptor<Q, A> method, Q request, BlockingQueue<Status> ends) {
+    ClientCall<Q, A> call = sleeper.newCall(method, CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            ends.add(status);
+          }
+        },
+        new Metadata());
+    call.sendMessage(request);
+    call.halfClose();
+    return call;
+  }
+
+  private static void until(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - deadline < 0);
+      Thread.onSpinWait();
+    }
+  }
+
+  private void putLargeValues(int count) {
+    for (int i = 0; i < count; i++) {
+      KVGrpc.newBlockingStub(reader).put(putOf("list/" + i, "x".repeat(VALUE_BYTES)).build());
+    }
+  }
+
+  private static RangeRequest list() {
+    return rangeOf("list/").setRangeEnd(bytes("list0")).build();
+  }
+
+  private static List<Status> take(int count, BlockingQueue<Status> ends) throws Exception {
+    List<Status> taken = new ArrayList<>();
+    while (taken.size() < count) {
+      Status end = ends.poll(60, TimeUnit.SECONDS);
+      assertNotNull(end, () -> "only " + taken);
+      taken.add(end);
+    }
+    return taken;
+  }
+
+  @Test
+  void readsWaitUntilTheirClientHasReadAndOtherClientsAreServed() throws Exception {
+    BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    List<ClientCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      calls.add(ask(KVGrpc.getRangeMethod(), get(), ends));
+    }
+    until(() -> unread.bytes() > 8 * VALUE_BYTES); // half of the limit is this connection's
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(reader);
+    kv.put(putOf("b", "").build());
+    assertEquals(1, kv.range(get()).getCount(), "a response of 1 MiB, too");
+    until(() -> unread.bytes() <= LIMIT_BYTES / 2);
+
+    calls.forEach(call -> call.request(2));
+    take(40, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
+    until(() -> unread.bytes() == 0);
+  }
+
+  @Test
+  void aClientThatReadsGetsListsAndADeleteThatEachExceedItsLimit() throws Exception {
+    putLargeValues(10);
+    KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(reader);
+    RangeRequest list = list().toBuilder().setRevision(replica.view().revision()).build();
+    List<Future<RangeResponse>> lists = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      lists.add(kv.range(list));
+    }
+    Future<DeleteRangeResponse> delete =
+        kv.deleteRange(
+            DeleteRangeRequest.newBuilder()
+                .setKey(list.getKey())
+                .setRangeEnd(list.getRangeEnd())
+                .setPrevKv(true)
+                .build());
+    assertEquals(10, delete.get(60, TimeUnit.SECONDS).getPrevKvsCount());
+    for (Future<RangeResponse> each : lists) {
+      assertEquals(10, each.get(60, TimeUnit.SECONDS).getKvsCount());
+    }
+  }
+
+  @Test
+  void writesOfAClientThatReadsLateAreAllAnswered() throws Exception {
+    BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    List<ClientCall<?, ?>> calls = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      calls.add(
+          ask(
+              KVGrpc.getPutMethod(),
+              putOf("a", "").setIgnoreValue(true).setPrevKv(true).build(),
+              ends));
+    }
+    until(() -> unread.bytes() > 8 * VALUE_BYTES);
+    calls.forEach(call -> call.request(2));
+    take(20, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
+  }
+
+  @Test
+  void writesOfAClientThatNeverReadsAreRefusedBeforeTheyAreApplied() throws Exception {
+    putLargeValues(10);
+    BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    ask(KVGrpc.getRangeMethod(), list(), ends);
+    until(() -> unread.bytes() > 10 * VALUE_BYTES);
+    long revision = replica.view().revision();
+    for (int i = 0; i < 20; i++) {
+      ask(KVGrpc.getPutMethod(), put(true), ends);
+    }
+    for (Status end : take(20 - 8, ends)) { // eight wait
+      assertEquals(EtcdError.REQUEST_TOO_MANY_REQUESTS.text(), end.getDescription());
+    }
+    assertTrue(unread.waitingBytes() <= LIMIT_BYTES / 2, "" + unread.waitingBytes());
+    assertEquals(revision, replica.view().revision());
+    KVGrpc.newBlockingStub(reader).put(putOf("b", "").build());
+    sleeper.shutdownNow();
+    until(() -> unread.bytes() == 0 && unread.waitingBytes() == 0);
+  }
+
+  @Test
+  void responsesOfAppliedWritesAreDroppedBeyondTwiceTheLimitButNotAsRefusals() throws Exception {
+    putLargeValues(10);
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestPut(putOf("b", "")))
+            .addSuccess(RequestOp.newBuilder().setRequestRange(list()))
+            .build();
+    BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    replica.paused(
+        () -> {
+          for (int i = 0; i < 8; i++) {
+            ask(KVGrpc.getTxnMethod(), txn, ends);
+          }
+          KVGrpc.newBlockingStub(sleeper).range(rangeOf("none").build()); // the others have arrived
+        });
+    for (Status end : take(8 - 4, ends)) {
+      assertEquals(Status.Code.UNKNOWN, end.getCode(), end.toString());
+      assertTrue(end.getDescription().contains("the request was executed"), end.toString());
+    }
+    assertTrue(unread.bytes() < 2 * LIMIT_BYTES + 11 * VALUE_BYTES, "" + unread.bytes());
+    assertEquals(2, KVGrpc.newBlockingStub(reader).txn(txn).getResponsesCount());
+  }
+}

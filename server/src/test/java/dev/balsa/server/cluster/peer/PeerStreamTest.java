@@ -1,0 +1,211 @@
+package dev.balsa.server.cluster.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.raft.Message;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.CallStreamObserver;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.Test;
+
+class PeerStreamTest {
+
+  /** Ends each call as soon as it starts, or after it was accepted. */
+  private static final class Refusing extends ManagedChannel {
+    private final Status status;
+    private final boolean accepts;
+    private int calls;
+
+    private Refusing(Status status, boolean accepts) {
+      this.status = status;
+      this.accepts = accepts;
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+      calls++;
+      return new NoOpCall<>() {
+        @Override
+        public void start(Listener<A> listener, Metadata headers) {
+          if (accepts) {
+            listener.onHeaders(new Metadata());
+          }
+          listener.onClose(status, new Metadata());
+        }
+
+        @Override
+        public void sendMessage(Q message) {
+          throw new AssertionError("nothing may be sent on a call that has ended");
+        }
+      };
+    }
+
+    @Override
+    public String authority() {
+      return "nobody";
+    }
+
+    @Override
+    public ManagedChannel shutdown() {
+      return this;
+    }
+
+    @Override
+    public ManagedChannel shutdownNow() {
+      return this;
+    }
+
+    @Override
+    public boolean isShutdown() {
+      return false;
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return false;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+      return false;
+    }
+  }
+
+  private static final PeerStream.Listener NOBODY =
+      new PeerStream.Listener() {
+        @Override
+        public void connected() {
+          // It ends at once.
+        }
+
+        @Override
+        public void answered(long nanos) {
+          throw new AssertionError("nobody answers");
+        }
+
+        @Override
+        public void broken(Status status, Metadata trailers, List<Message> unsent) {
+          assertEquals(List.of(), unsent);
+        }
+      };
+
+  private static PeerStream stream(ManagedChannel channel, ReverseConnections reverse) {
+    return new PeerStream(
+        List.of(channel),
+        reverse,
+        PeerMethods.MESSAGES,
+        () -> new PeerHandshake(PeerHandshake.PROTOCOL, 1, 2, 3, List.of()),
+        10,
+        () -> 0,
+        NOBODY);
+  }
+
+  /** The number of ticks between one attempt and the next. */
+  private static List<Integer> pauses(Status status, boolean accepts, int ticks) {
+    Refusing channel = new Refusing(status, accepts);
+    PeerStream stream =
+        stream(channel, new ReverseConnections(null, 0)); // no reverse connection is available
+    List<Integer> pauses = new ArrayList<>();
+    int last = 0;
+    for (int tick = 0; tick < ticks; tick++) {
+      int before = channel.calls;
+      stream.tick();
+      if (channel.calls > before) {
+        pauses.add(tick - last);
+        last = tick;
+      }
+    }
+    return pauses;
+  }
+
+  @Test
+  void aMemberThatIsAwayIsTriedAgainSoonAndOneThatRefusesThisOneNowAndThen() {
+    Status away = Status.UNAVAILABLE.withCause(new IOException("Connection refused"));
+    Status stranger =
+        Status.UNAVAILABLE.withCause(new IOException(new SSLHandshakeException("no TLS there")));
+    Status refused = Status.FAILED_PRECONDITION.withDescription("another process runs");
+    assertEquals(List.of(0, 1, 2, 4, 5, 5, 5), pauses(away, false, 25));
+    assertEquals(List.of(0, 1, 2, 4, 8, 16, 32, 50, 50), pauses(refused, false, 170));
+    assertEquals(List.of(0, 1, 2, 4, 8, 16, 32, 50, 50), pauses(stranger, false, 170));
+  }
+
+  @Test
+  void connectionsThatSucceedAndEndAtOnceAreOpenedEverMoreRarely() {
+    Status taken = Status.ABORTED.withDescription("a newer stream is open");
+    assertEquals(List.of(0, 1, 2, 4, 8, 16, 32, 50, 50), pauses(taken, true, 170));
+  }
+
+  /** Takes what is sent over a reverse connection, and never answers. */
+  private static final class Silent extends CallStreamObserver<byte[]> {
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void setOnReadyHandler(Runnable handler) {
+      // It is always ready.
+    }
+
+    @Override
+    public void disableAutoInboundFlowControl() {
+      // Nothing arrives.
+    }
+
+    @Override
+    public void request(int count) {
+      // Nothing arrives.
+    }
+
+    @Override
+    public void setMessageCompression(boolean enable) {
+      // Nothing is sent on.
+    }
+
+    @Override
+    public void onNext(byte[] bytes) {
+      // The other member is too busy.
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+      // It ends.
+    }
+
+    @Override
+    public void onCompleted() {
+      // It ends.
+    }
+  }
+
+  @Test
+  void aMemberThatAnswersOnNoConnectionThatItOpenedIsDialledAgain() throws Exception {
+    Refusing channel =
+        new Refusing(Status.UNAVAILABLE.withCause(new IOException("Connection refused")), false);
+    try (PeerEventLoops loops = new PeerEventLoops(PeerTls.NONE);
+        ReverseConnections reverse = new ReverseConnections(loops, 100)) {
+      PeerStream stream = stream(channel, reverse);
+      while (!reverse.isAvailable()) {
+        reverse.offered(new ByteRelay(new Silent()));
+      }
+      for (int tick = 0; tick < 1_000; tick++) {
+        reverse.offered(new ByteRelay(new Silent()));
+        if (stream.tick()) {
+          stream.giveUp();
+        }
+      }
+      stream.close();
+    }
+    assertTrue(channel.calls > 2, "dialled " + channel.calls + " times");
+  }
+}

@@ -1,0 +1,112 @@
+package dev.balsa.server.cluster.peer;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.balsa.mvcc.HashKv;
+import dev.balsa.raft.Message;
+import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.HashReply;
+import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.store.StoreLocation;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/** A member for tests of the transport: it only records what it receives. */
+public class StubHost implements PeerHost {
+  private final long id;
+  private final long cluster;
+  public final BlockingQueue<Message> received = new LinkedBlockingQueue<>();
+  public final BlockingQueue<Long> unreachable = new LinkedBlockingQueue<>();
+  public final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
+  public final BlockingQueue<Message> undelivered = new LinkedBlockingQueue<>();
+  public volatile List<MemberInfo> members = List.of();
+  public volatile boolean removed;
+
+  /** A member of the given cluster. */
+  public StubHost(long id, long cluster) {
+    this.id = id;
+    this.cluster = cluster;
+  }
+
+  @Override
+  public long memberId() {
+    return id;
+  }
+
+  @Override
+  public long clusterId() {
+    return cluster;
+  }
+
+  @Override
+  public ClusterSnapshot cluster() {
+    return new ClusterSnapshot(members, List.of(), List.of(), null);
+  }
+
+  @Override
+  public boolean receive(Message message) {
+    return received.add(message);
+  }
+
+  @Override
+  public void unreachable(long memberId) {
+    unreachable.add(memberId);
+  }
+
+  @Override
+  public void gone(long memberId) {
+    gone.add(memberId);
+  }
+
+  @Override
+  public void undelivered(Message message) {
+    undelivered.add(message);
+  }
+
+  @Override
+  public StoreLocation.Incoming receiveSnapshot(Message message, long sizeBytes)
+      throws IOException {
+    throw new IOException("nothing was to be sent");
+  }
+
+  @Override
+  public void hashKv(long revision, HashReply reply) {
+    if (revision > 100) {
+      reply.failed(EtcdError.FUTURE_REV);
+    } else {
+      reply.hash(new HashKv(-7, -1, revision, 100));
+    }
+  }
+
+  @Override
+  public void snapshotEnded(long memberId, boolean ok) {
+    assertFalse(ok);
+  }
+
+  @Override
+  public void removed() {
+    removed = true;
+  }
+
+  @Override
+  public void promote(long learnerId, CommandReply reply) {
+    reply.done(new CommandOutcome.MembersChanged(learnerId, cluster().members()));
+  }
+
+  @Override
+  public void keepAlive(long leaseId, LeaseReply reply) {
+    reply.lease(5, 60, 60, List.of());
+  }
+
+  @Override
+  public void timeToLive(long leaseId, boolean withKeys, LeaseReply reply) {
+    reply.failed(EtcdError.NO_LEADER);
+  }
+}

@@ -1,0 +1,77 @@
+package dev.balsa.server.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The last resort when a majority is lost: one member continues alone with its data. */
+class ForceNewClusterTest {
+
+  static List<Long> seeds() {
+    return new SplittableRandom(20261122).longs(20).boxed().toList();
+  }
+
+  private static List<CommandOutcome> put(SimulatedCluster cluster, int at, String key) {
+    List<CommandOutcome> outcomes = new ArrayList<>();
+    cluster.put(at, key, outcomes::add);
+    return outcomes;
+  }
+
+  private static boolean isDone(List<CommandOutcome> outcomes) {
+    return !outcomes.isEmpty() && outcomes.get(0) instanceof CommandOutcome.Executed;
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void oneMemberOfThreeGoesOnAloneWithEverythingThatItHad(long seed) throws Exception {
+    SimulatedCluster cluster = new SimulatedCluster(seed, 3).start();
+    cluster.turnUntil(cluster::isUnited, "one leader");
+    int survivor = cluster.random.nextInt(3);
+    long lastRevision = 0;
+    int writes = 1 + cluster.random.nextInt(40);
+    for (int i = 0; i < writes; i++) {
+      List<CommandOutcome> outcomes = put(cluster, survivor, "key-" + i);
+      cluster.turnUntil(() -> !outcomes.isEmpty(), "an answer");
+      if (outcomes.get(0) instanceof CommandOutcome.Executed executed) {
+        lastRevision = executed.result().revision();
+      }
+    }
+    put(cluster, survivor, "in flight");
+    cluster.turns(cluster.random.nextInt(60));
+    for (int i = 0; i < 3; i++) {
+      cluster.crash(i);
+    }
+    SimulatedMember machine = cluster.machine(survivor);
+    machine.membership =
+        new MemberConfig.Membership(true, 1, true, List.of("http://localhost:2380"));
+    cluster.boot(survivor);
+    cluster.turnUntil(() -> cluster.replica(survivor).status().leader(), "the survivor leads");
+    List<CommandOutcome> again = put(cluster, survivor, "again");
+    cluster.turnUntil(() -> isDone(again), "a write succeeds");
+    assertAlone(cluster, survivor);
+    long revision = machine.store.view().revision();
+    assertTrue(revision > lastRevision, "an acknowledged write is lost");
+    // Starting without the flag, or with it again, changes nothing.
+    for (MemberConfig.Membership next :
+        List.of(MemberConfig.Membership.DEFAULT, machine.membership)) {
+      cluster.crash(survivor);
+      machine.membership = next;
+      cluster.boot(survivor);
+      List<CommandOutcome> more = put(cluster, survivor, "more");
+      cluster.turnUntil(() -> isDone(more), "it still serves");
+      assertAlone(cluster, survivor);
+    }
+  }
+
+  private static void assertAlone(SimulatedCluster cluster, int survivor) {
+    List<MemberInfo> members = cluster.replica(survivor).members();
+    assertEquals(List.of(cluster.ids.get(survivor)), members.stream().map(MemberInfo::id).toList());
+  }
+}

@@ -1,0 +1,181 @@
+package dev.balsa.server.member.maintenance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.balsa.api.CompactionRequest;
+import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.View;
+import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.NodeConfig;
+import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.env.StandIn;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When automatic compaction runs, and at which revision; the expected values are etcd's. */
+class AutoCompactionTest {
+
+  private static final long SECOND = 1_000_000_000L;
+  private static final long MINUTE = 60 * SECOND;
+  private static final long HOUR = 60 * MINUTE;
+
+  /** A requested compaction: the time in minutes, and the revision. */
+  record Asked(long minute, long revision) {}
+
+  /** One revision a minute; the rule is called every 10 seconds; every compaction succeeds. */
+  private static List<Asked> run(CompactionRule rule, long minutes) {
+    List<Asked> asked = new ArrayList<>();
+    for (long now = 0; now <= minutes * MINUTE; now += 10 * SECOND) {
+      long revision = rule.sample(now, 1 + now / MINUTE);
+      if (revision > 0) {
+        asked.add(new Asked(now / MINUTE, revision));
+        rule.compacted(now, revision);
+      }
+    }
+    return asked;
+  }
+
+  private static CompactionRule byAge(Duration retention) {
+    return CompactionRule.of(new AutoCompaction.Periodic(retention), 0, ago -> 0);
+  }
+
+  @Test
+  void byAgeOfAnHourKeepsTheLastHourAndCompactsEveryHour() {
+    assertEquals(
+        List.of(new Asked(60, 1), new Asked(120, 61), new Asked(180, 121)),
+        run(byAge(Duration.ofHours(1)), 200));
+  }
+
+  @Test
+  void byAgeOfADayStartsAfterADayAndCompactsEveryHour() {
+    List<Asked> asked = run(byAge(Duration.ofHours(24)), 26 * 60);
+    assertEquals(
+        List.of(new Asked(24 * 60, 1), new Asked(25 * 60, 61), new Asked(26 * 60, 121)), asked);
+  }
+
+  @Test
+  void byAgeOfFiveMinutesCompactsEveryFiveMinutes() {
+    assertEquals(
+        List.of(new Asked(5, 1), new Asked(10, 6), new Asked(15, 11)),
+        run(byAge(Duration.ofMinutes(5)), 15));
+  }
+
+  @Test
+  void aMemberThatRestartsEveryDayKeepsThreeDaysAllTheSame() {
+    Duration retention = Duration.ofDays(3);
+    List<Long> kept = new ArrayList<>();
+    long compacted = 0;
+    for (long day = 0; day < 10; day++) { // a revision a minute
+      long start = day * 24 * HOUR;
+      long[] now = {0};
+      CompactionRule rule =
+          CompactionRule.of(
+              new AutoCompaction.Periodic(retention),
+              0,
+              ago -> Math.max(0, 1 + (start + now[0] - ago) / MINUTE));
+      for (; now[0] < 24 * HOUR; now[0] += MINUTE) {
+        long revision = rule.sample(now[0], 1 + (start + now[0]) / MINUTE);
+        if (revision > 0) {
+          assertEquals(
+              72 * 60, (start + now[0]) / MINUTE + 1 - revision, "never less than asked for");
+          rule.compacted(now[0], revision);
+          compacted = revision;
+        }
+      }
+      kept.add((start / MINUTE + 24 * 60 - compacted) / 60);
+    }
+    assertEquals(List.of(24L, 48L, 72L, 72L, 72L, 72L, 72L, 72L, 72L, 72L), kept);
+  }
+
+  @Test
+  void aCompactionThatFailedIsAskedForAgainWithTheNextNote() {
+    CompactionRule rule = byAge(Duration.ofHours(1));
+    List<Long> minutes = new ArrayList<>();
+    for (long now = 0; now <= 80 * MINUTE; now += MINUTE) {
+      if (rule.sample(now, 5 + now / MINUTE) > 0) {
+        minutes.add(now / MINUTE);
+      }
+    }
+    assertEquals(List.of(60L, 66L, 72L, 78L), minutes);
+  }
+
+  @Test
+  void nothingIsAskedForWhileTheRevisionStandsStill() {
+    CompactionRule rule = byAge(Duration.ofMinutes(10));
+    int asked = 0;
+    for (long now = 0; now <= 2 * HOUR; now += MINUTE) {
+      long revision = rule.sample(now, 7);
+      if (revision > 0) {
+        asked++;
+        rule.compacted(now, revision);
+      }
+    }
+    assertEquals(1, asked);
+  }
+
+  @Test
+  void byCountKeepsThatManyAndLooksEveryFiveMinutes() {
+    CompactionRule rule = CompactionRule.of(new AutoCompaction.Revisions(3), 0, ago -> 0);
+    assertEquals(List.of(new Asked(5, 3), new Asked(10, 8), new Asked(15, 13)), run(rule, 16));
+  }
+
+  @Test
+  void byCountAsksForNothingBeforeThereIsMoreThanIsKept() {
+    assertEquals(
+        List.of(), run(CompactionRule.of(new AutoCompaction.Revisions(100), 0, ago -> 0), 60));
+  }
+
+  @Test
+  void byDefaultNothingIsForgotten() {
+    NodeConfig config = NodeConfig.of(100, 1_000, 50, 20, 1 << 20, 0);
+    assertEquals(
+        List.of(), Upkeep.tasks(null, null, "3.7.0", config, SystemEnvironment.SYSTEM_CLOCK));
+  }
+
+  @Test
+  void onlyALeaderAsksAndANewOneGoesOnWhereTheOldOneStopped() {
+    List<Long> asked = new ArrayList<>();
+    long[] revision = {0};
+    Replica replica =
+        StandIn.of(
+            Replica.class,
+            (method, arguments) -> {
+              if (method.equals("view")) {
+                return viewAt(revision[0]);
+              }
+              assertEquals("propose", method);
+              asked.add(CompactionRequest.parseFrom((byte[]) arguments[1]).getRevision());
+              ((CommandReply) arguments[3]).done(new CommandOutcome.Failed(EtcdError.COMPACTED));
+              return null;
+            });
+    AutoCompactor follower = new AutoCompactor(replica, byAge(Duration.ofHours(1)));
+    for (long minute = 0; minute <= 150; minute++) {
+      revision[0] = 1 + minute;
+      follower.tick(minute * MINUTE, minute > 130);
+    }
+    assertEquals(
+        List.of(73L),
+        asked,
+        "nothing for two hours; leading, what is an hour old at the next note");
+  }
+
+  /** A view of a store with the given number of revisions. */
+  private static View viewAt(long revision) {
+    Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT);
+    store.beginBatch();
+    for (long i = 1; i < revision; i++) {
+      store.apply(Op.Put.of(new byte[] {1}, new byte[0]));
+    }
+    store.commitBatch(1, 1);
+    return store.view();
+  }
+}

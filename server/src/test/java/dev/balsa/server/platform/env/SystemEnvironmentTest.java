@@ -1,0 +1,104 @@
+package dev.balsa.server.platform.env;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.wal.disk.FileDisk;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SystemEnvironmentTest {
+
+  private static final long PATIENCE_SECONDS = 60;
+
+  private final CountDownLatch release = new CountDownLatch(1);
+
+  private void untilReleased() {
+    try {
+      assertTrue(release.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void neitherACrowdOfClientsNorOtherChoresKeepAMemberFromFlushing() throws Exception {
+    CountDownLatch flushed = new CountDownLatch(1);
+    try (SystemEnvironment environment = new SystemEnvironment("test")) {
+      while (environment.execute(this::untilReleased)) {
+        assertTrue(release.getCount() > 0);
+      }
+      int merges = 0;
+      while (environment.maintain(BackgroundTask.MERGING, this::untilReleased)) {
+        merges++;
+      }
+      assertTrue(
+          merges >= SystemEnvironment.MAX_WAITING_MAINTENANCE, "they have places of their own");
+      assertTrue(environment.maintain(BackgroundTask.SAVING, this::untilReleased));
+      assertTrue(environment.maintain(BackgroundTask.FLUSHING, flushed::countDown));
+      boolean inTime = flushed.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      assertFalse(environment.execute(() -> {}), "the crowd is still there");
+      release.countDown();
+      assertTrue(inTime);
+    }
+  }
+
+  @Test
+  void longReadsGiveWayToEverythingElseAndThoseOfBusyClientsToOtherLongReads() throws Exception {
+    CompletableFuture<Integer> bulk = new CompletableFuture<>();
+    CompletableFuture<Integer> read = new CompletableFuture<>();
+    CompletableFuture<Integer> other = new CompletableFuture<>();
+    try (SystemEnvironment environment = new SystemEnvironment("test")) {
+      assertTrue(environment.executeBulkRead(() -> bulk.complete(priority())));
+      while (environment.executeBulkRead(this::untilReleased)) {
+        assertTrue(release.getCount() > 0);
+      }
+      assertTrue(environment.executeLongRead(() -> read.complete(priority())));
+      while (environment.executeLongRead(this::untilReleased)) {
+        assertTrue(release.getCount() > 0);
+      }
+      assertTrue(environment.execute(() -> other.complete(priority())));
+      assertEquals(Thread.NORM_PRIORITY, other.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      release.countDown();
+      assertTrue(bulk.get(PATIENCE_SECONDS, TimeUnit.SECONDS) < read.get(1, TimeUnit.SECONDS));
+      assertTrue(read.join() < Thread.NORM_PRIORITY);
+    }
+  }
+
+  private static int priority() {
+    return Thread.currentThread().getPriority();
+  }
+
+  /** Linux passes niceness on to new threads, and only root can lower it again. */
+  @Test
+  void aReaderOfLowPriorityNeitherCreatesOtherThreadsNorPassesItsPriorityOn() throws Exception {
+    int usual = Thread.currentThread().getPriority();
+    List<Integer> creators = new CopyOnWriteArrayList<>();
+    ThreadFactory threads =
+        task -> {
+          creators.add(Thread.currentThread().getPriority());
+          return new Thread(task);
+        };
+    CompletableFuture<Integer> task = new CompletableFuture<>();
+    CompletableFuture<Integer> flush = new CompletableFuture<>();
+    try (SystemEnvironment environment =
+        new SystemEnvironment("test", SystemEnvironment.SYSTEM_CLOCK, new FileDisk(), threads)) {
+      environment.executeBulkRead(
+          () -> {
+            environment.execute(() -> task.complete(Thread.currentThread().getPriority()));
+            environment.maintain(
+                BackgroundTask.FLUSHING,
+                () -> flush.complete(Thread.currentThread().getPriority()));
+          });
+      assertEquals(usual, task.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals(usual, flush.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals(List.of(usual), creators.stream().distinct().toList());
+    }
+  }
+}

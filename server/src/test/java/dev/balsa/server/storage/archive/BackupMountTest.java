@@ -1,0 +1,59 @@
+package dev.balsa.server.storage.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A drive for backups that is not mounted. */
+class BackupMountTest {
+
+  @TempDir private Path data;
+  @TempDir private Path drive;
+
+  private Path note;
+
+  @BeforeEach
+  void needsUnix() throws IOException {
+    assumeTrue(FileSystems.getDefault().supportedFileAttributeViews().contains("unix"));
+    drive = drive.toRealPath();
+    note = data.resolve(BackupMount.Remembered.FILE);
+  }
+
+  @Test
+  void backupsDoNotFillTheDiskBelowADriveThatIsNotMounted() throws IOException {
+    Path backups = drive.resolve("backups");
+    Files.writeString(note, backups + "\n" + drive + "\n");
+    BackupMount mount = BackupMount.of(backups, data);
+    String why = assertThrows(IOException.class, mount::check).getMessage();
+    assertTrue(why.startsWith("no drive is mounted at " + drive), why);
+    Files.delete(note);
+    mount.check();
+  }
+
+  @Test
+  void anotherDirectoryMayBeAnywhere() throws IOException {
+    Files.writeString(note, drive.resolve("old") + "\n" + drive + "\n");
+    BackupMount.of(drive.resolve("new"), data).check();
+  }
+
+  @Test
+  void aDriveThatIsMountedIsRemembered() throws IOException {
+    Path elsewhere = Path.of("/proc");
+    assumeTrue(Files.isDirectory(elsewhere));
+    BackupMount.of(elsewhere, data).check();
+    assertEquals("/proc\n/proc\n", Files.readString(note));
+    Files.delete(note);
+    BackupMount.of(data.resolve("backups"), data).check();
+    assertFalse(Files.exists(note));
+  }
+}

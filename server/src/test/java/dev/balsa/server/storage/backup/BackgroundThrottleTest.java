@@ -1,0 +1,31 @@
+package dev.balsa.server.storage.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+/** How much CPU time background work leaves for requests. */
+class BackgroundThrottleTest {
+  private static final long MILLI = 1_000_000;
+
+  private final BackgroundThrottle pace = new BackgroundThrottle();
+
+  @Test
+  void itRestsTwiceAsLongAsItWorked() {
+    assertEquals(10 * MILLI, pace.worked(5 * MILLI));
+    assertEquals(6 * MILLI, pace.worked(3 * MILLI));
+  }
+
+  @Test
+  void shortRestsAreSavedUp() {
+    assertEquals(0, pace.worked(MILLI / 4));
+    assertEquals(MILLI, pace.worked(MILLI / 4));
+    assertEquals(0, pace.worked(MILLI / 4));
+  }
+
+  @Test
+  void aStepThatWasHeldUpDoesNotStopTheWorkForLong() {
+    assertEquals(BackgroundThrottle.MAX_REST_NANOS, pace.worked(60_000 * MILLI));
+    assertEquals(0, pace.worked(0));
+  }
+}

@@ -1,0 +1,387 @@
+package dev.balsa.server.storage.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.platform.env.ManualEnvironment;
+import dev.balsa.server.platform.env.StandIn;
+import dev.balsa.server.platform.logging.LogTap;
+import dev.balsa.server.platform.metrics.BackupMetrics;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.storage.archive.BackupCoordination;
+import dev.balsa.server.storage.archive.BackupMount;
+import dev.balsa.server.storage.archive.Recipients;
+import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.DiskFile;
+import dev.balsa.wal.disk.SimulatedCrash;
+import dev.balsa.wal.disk.SimulatedDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Scheduled backups on a disk with failures. */
+class BackupAgentTest {
+
+  private static final Path DIRECTORY = Path.of("/backups");
+  private static final long INTERVAL_NANOS = 3_600_000_000_000L;
+  private static final long MEMBER = 0xabcdL;
+  private static final int SHA_BYTES = 32;
+
+  private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
+  private final ManualEnvironment environment = new ManualEnvironment(guarded(disk), 1);
+  private final BackupMetrics metrics = new Metrics().backup;
+  private final Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT);
+  private int entries;
+
+  private BackupMount mount = BackupMount.NONE;
+
+  /** Whether removing complete backups fails. */
+  private boolean undeletable;
+
+  /**
+   * Whether the file system cannot sync directories, as with shared folders of virtual machines.
+   */
+  private boolean unsyncable;
+
+  /** The duration of a write. */
+  private long writeNanos;
+
+  /** A disk that can be slow, and can refuse to remove backups. */
+  private Disk guarded(Disk real) {
+    return StandIn.of(
+        Disk.class,
+        real,
+        (method, arguments) -> {
+          if (unsyncable && method.equals("syncDirectory")) {
+            throw new IOException("Invalid argument");
+          }
+          if (undeletable && method.equals("delete") && arguments[0].toString().endsWith(".db")) {
+            throw new IOException("operation not permitted");
+          }
+          return method.equals("open")
+              ? slow(real.open((Path) arguments[0], (Disk.Access) arguments[1]))
+              : null;
+        });
+  }
+
+  private DiskFile slow(DiskFile file) {
+    return StandIn.of(
+        DiskFile.class,
+        file,
+        (method, arguments) -> {
+          if (method.equals("write")) {
+            environment.advance(writeNanos);
+          }
+          return null;
+        });
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private BackupAgent agent(long retention) {
+    put();
+    return new BackupAgent(
+        new BackupPlan(
+            DIRECTORY, INTERVAL_NANOS, retention, "3.7.0", Recipients.NONE, () -> mount.check()),
+        environment,
+        metrics,
+        MEMBER,
+        store::snapshot,
+        () -> store.view().revision(),
+        new BackupCoordination());
+  }
+
+  private void put() {
+    store.beginBatch();
+    store.apply(Op.Put.of(("key" + entries).getBytes(UTF_8), new byte[2_000]));
+    store.commitBatch(++entries, 1);
+  }
+
+  /** Calls the agent until it has nothing to do. */
+  private void run(BackupAgent agent) {
+    while (agent.doWork(environment.clock().nanoTime()) > 0) {
+      // the next step
+    }
+  }
+
+  private List<String> backups() throws IOException {
+    return disk.list(DIRECTORY).stream().filter(name -> name.startsWith("balsa-abcd-")).toList();
+  }
+
+  private byte[] content(String name) throws IOException {
+    try (DiskFile file = disk.open(DIRECTORY.resolve(name), Disk.Access.READ)) {
+      ByteBuffer bytes = ByteBuffer.allocate((int) file.sizeBytes());
+      file.read(bytes, 0);
+      return bytes.array();
+    }
+  }
+
+  private static void assertWhole(byte[] bytes) throws NoSuchAlgorithmException {
+    byte[] state = Arrays.copyOf(bytes, bytes.length - SHA_BYTES);
+    byte[] sum = Arrays.copyOfRange(bytes, state.length, bytes.length);
+    assertEquals(0, state.length % 512);
+    assertTrue(Arrays.equals(MessageDigest.getInstance("SHA-256").digest(state), sum));
+  }
+
+  private void strange(String name) throws IOException {
+    disk.createDirectories(DIRECTORY);
+    disk.open(DIRECTORY.resolve(name), Disk.Access.CREATE).close();
+  }
+
+  @Test
+  void theNewestBackupsStayAndSoDoesWhateverElseIsThere() throws Exception {
+    List<String> strangers =
+        List.of(
+            "balsa-abcd-20200101T000000Z-r1.db.old",
+            "balsa-beef-20200101T000000Z-r1.db",
+            "balsa-beef-20200101T000000Z-r1.db.tmp",
+            "notes.db");
+    for (String stranger : strangers) {
+      strange(stranger);
+    }
+    BackupAgent agent = agent(2);
+    run(agent);
+    for (int i = 0; i < 3; i++) {
+      environment.advance(INTERVAL_NANOS - 1);
+      run(agent);
+      environment.advance(1);
+      put();
+      run(agent);
+    }
+    assertEquals(
+        List.of("balsa-abcd-19700101T020001Z-r4.db", "balsa-abcd-19700101T030001Z-r5.db"),
+        backups().stream().filter(name -> !strangers.contains(name)).toList());
+    assertTrue(disk.list(DIRECTORY).containsAll(strangers));
+    assertWhole(content("balsa-abcd-19700101T030001Z-r5.db"));
+    assertEquals(4, metrics.taken.get());
+    assertEquals(10_801, metrics.newestTimestampSeconds.get());
+  }
+
+  private void removeMember(String id) {
+    store.beginBatch();
+    store.putAux(Space.MEMBERS_REMOVED, id.getBytes(UTF_8), "removed".getBytes(UTF_8));
+    store.commitBatch(++entries, 1);
+  }
+
+  private void takeBackups(BackupAgent agent, int count) {
+    for (int i = 0; i < count; i++) {
+      environment.advance(INTERVAL_NANOS);
+      put();
+      run(agent);
+    }
+  }
+
+  @Test
+  void backupsOfARemovedMemberGoOnceThisMemberHasAFullSetOfNewerOnes() throws Exception {
+    String removed = "balsa-dead-19700101T000000Z-r1.db";
+    List<String> kept =
+        List.of(
+            "balsa-beef-19700101T000000Z-r1.db", // of a member that was not removed
+            "balsa-dead-19700101T000001Z-r99.db", // has changes that this member's backups lack
+            "balsa-f00d-19700101T000000Z-r2.db", // two clusters had a member with this ID
+            "balsa-f00d-19700101T000001Z-r1.db");
+    strange(removed);
+    for (String each : kept) {
+      strange(each);
+    }
+    removeMember("dead");
+    removeMember("f00d");
+    BackupAgent agent = agent(3);
+    takeBackups(agent, 2);
+    assertTrue(disk.exists(DIRECTORY.resolve(removed)));
+    takeBackups(agent, 1);
+    assertFalse(disk.exists(DIRECTORY.resolve(removed)));
+    assertTrue(disk.list(DIRECTORY).containsAll(kept), disk.list(DIRECTORY).toString());
+  }
+
+  @Test
+  void aRetentionOfZeroKeepsTheBackupsOfRemovedMembers() throws Exception {
+    strange("balsa-dead-19700101T000000Z-r1.db");
+    removeMember("dead");
+    takeBackups(agent(0), 2);
+    assertEquals(3, disk.list(DIRECTORY).size());
+  }
+
+  @Test
+  void itIsLoggedWhyOldBackupsStay() throws Exception {
+    // An earlier backup with a higher revision: of another cluster, started with the same flags.
+    strange("balsa-abcd-19700101T000000Z-r90.db");
+    BackupAgent agent = agent(1);
+    try (LogTap log = new LogTap(BackupRetention.class.getName())) {
+      environment.advance(INTERVAL_NANOS);
+      run(agent);
+      assertEquals(2, backups().size());
+      assertEquals(1, log.lines.size());
+      String line = log.lines.get(0);
+      assertTrue(line.startsWith("no old backup is removed: the directory has backups of"), line);
+    }
+  }
+
+  @Test
+  void aBackupFromAClockThatWasAheadNeitherDelaysTheNextNorOutlivesIt() throws Exception {
+    strange("balsa-abcd-20990101T000000Z-r1.db");
+    BackupAgent agent = agent(2);
+    run(agent);
+    assertEquals(1, metrics.taken.get());
+    environment.advance(INTERVAL_NANOS);
+    put();
+    run(agent);
+    assertEquals(
+        List.of("balsa-abcd-19700101T000001Z-r2.db", "balsa-abcd-19700101T010001Z-r3.db"),
+        backups());
+  }
+
+  @Test
+  void aBackupNeverReplacesAnotherOne() throws Exception {
+    BackupAgent agent = agent(7);
+    run(agent);
+    strange("balsa-abcd-19700101T010001Z-r3.db");
+    environment.advance(INTERVAL_NANOS);
+    put();
+    run(agent);
+    assertEquals(0, content("balsa-abcd-19700101T010001Z-r3.db").length);
+    assertWhole(content("balsa-abcd-19700101T010002Z-r3.db"));
+  }
+
+  @Test
+  void aFullDiskIsToldAndTheNextAttemptSucceeds() throws Exception {
+    BackupAgent agent = agent(7);
+    disk.capacityBytes(4_096);
+    run(agent);
+    assertEquals(1, metrics.failed.get());
+    assertEquals(List.of(), backups());
+    disk.capacityBytes(1 << 20);
+    environment.advance(60_000_000_000L);
+    run(agent);
+    assertEquals(1, metrics.taken.get());
+    assertEquals(1, backups().size());
+  }
+
+  @Test
+  void anOldBackupThatCannotBeRemovedMakesNoFurtherBackups() throws Exception {
+    BackupAgent agent = agent(1);
+    run(agent);
+    undeletable = true;
+    environment.advance(INTERVAL_NANOS);
+    run(agent);
+    assertEquals(2, metrics.taken.get());
+    environment.advance(INTERVAL_NANOS - 1);
+    run(agent);
+    assertEquals(2, metrics.taken.get(), "the next one is due an interval later");
+    assertEquals(0, metrics.failed.get());
+    assertEquals(2, backups().size());
+
+    undeletable = false;
+    environment.advance(1);
+    run(agent);
+    assertEquals(3, metrics.taken.get());
+    assertEquals(1, backups().size());
+  }
+
+  @Test
+  void nothingIsWrittenWhereTheDriveIsNotMountedAndTheNextAttemptAfterItIsSucceeds()
+      throws Exception {
+    mount =
+        () -> {
+          throw new IOException("no drive is mounted");
+        };
+    BackupAgent agent = agent(7);
+    run(agent);
+    assertFalse(disk.exists(DIRECTORY));
+    assertEquals(1, metrics.failing.get());
+    mount = BackupMount.NONE;
+    environment.advance(60_000_000_000L);
+    run(agent);
+    assertEquals(0, metrics.failing.get());
+    assertEquals(1, backups().size());
+  }
+
+  @Test
+  void aFileSystemThatCannotSyncDirectoriesKeepsBackupsAllTheSame() throws Exception {
+    unsyncable = true;
+    BackupAgent agent = agent(1);
+    run(agent);
+    environment.advance(INTERVAL_NANOS);
+    put();
+    run(agent);
+    assertEquals(2, metrics.taken.get());
+    assertEquals(0, metrics.failed.get());
+    assertEquals(List.of("balsa-abcd-19700101T010001Z-r3.db"), backups());
+  }
+
+  @Test
+  void aBackupLeavesTheProcessorToOthersTwiceAsLongAsItTakesIt() throws Exception {
+    for (int i = 0; i < 1_000; i++) {
+      put();
+    }
+    BackupAgent agent = agent(7);
+    writeNanos = 5_000_000;
+    int rests = 0;
+    run(agent);
+    while (metrics.taken.get() == 0) {
+      environment.advance(2 * writeNanos - 1);
+      assertEquals(0, agent.doWork(environment.clock().nanoTime()), "it still rests");
+      environment.advance(1);
+      assertEquals(environment.clock().nanoTime(), agent.deadlineNanos());
+      run(agent);
+      rests++;
+    }
+    int writes = (content(backups().get(0)).length - SHA_BYTES) / (256 << 10);
+    assertEquals(writes, rests, "one after each, but none after the checksum's");
+  }
+
+  @Test
+  void restartsInARowMakeNoBackupsInARow() throws Exception {
+    run(agent(7));
+    environment.advance(INTERVAL_NANOS / 2);
+    BackupAgent restarted = agent(7);
+    run(restarted);
+    assertEquals(1, backups().size());
+    environment.advance(INTERVAL_NANOS / 2);
+    run(restarted);
+    assertEquals(2, backups().size());
+  }
+
+  @Test
+  void aCrashAtAnyMomentLeavesWholeBackupsOnly() throws Exception {
+    boolean crashed = true;
+    for (long moment = 1; crashed; moment++) {
+      disk.crashAt(moment);
+      try {
+        run(agent(2));
+      } catch (SimulatedCrash expected) {
+        assertTrue(disk.crashed());
+      }
+      crashed = disk.crashed();
+      if (crashed) {
+        disk.restart();
+      }
+      if (disk.exists(DIRECTORY)) {
+        for (String name : backups()) {
+          if (name.endsWith(".db")) {
+            assertWhole(content(name));
+          }
+        }
+      }
+      environment.advance(INTERVAL_NANOS);
+    }
+    assertTrue(backups().stream().noneMatch(name -> name.endsWith(".tmp")), backups().toString());
+  }
+}
