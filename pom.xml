@@ -17,6 +17,7 @@
   <modules>
     <module>raft</module>
     <module>wal</module>
+    <module>raft/node</module>
     <module>mvcc</module>
     <module>watch</module>
     <module>client</module>

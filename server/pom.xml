@@ -31,6 +31,11 @@
     </dependency>
     <dependency>
       <groupId>dev.balsa</groupId>
+      <artifactId>balsa-raft-node</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
       <artifactId>balsa-mvcc</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -203,6 +208,7 @@
                     <!-- Our own. -->
                     <include>dev.balsa:balsa-raft</include>
                     <include>dev.balsa:balsa-wal</include>
+                    <include>dev.balsa:balsa-raft-node</include>
                     <include>dev.balsa:balsa-mvcc</include>
                     <include>dev.balsa:balsa-watch</include>
                     <include>dev.balsa:balsa-client</include>

@@ -73,7 +73,8 @@ final class BannedCalls implements Rule {
    * Modules whose main code is deterministic. The others contain command-line programs and
    * benchmarks, which may read the clock.
    */
-  private static final Set<String> MODULES = Set.of("raft", "wal", "mvcc", "watch", "server");
+  private static final Set<String> MODULES =
+      Set.of("raft", "raft/node", "wal", "mvcc", "watch", "server");
 
   private static final String THE_DOOR = "dev.balsa.server.platform.env";
 

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  */
 final class HashOrder implements Rule {
 
-  private static final Set<String> MODULES = Set.of("raft", "wal", "mvcc", "watch", "server");
+  private static final Set<String> MODULES =
+      Set.of("raft", "raft/node", "wal", "mvcc", "watch", "server");
   private static final Pattern MADE =
       Pattern.compile(
           "\\b(\\w+)\\s*=\\s*new\\s+(?:java\\.util\\.)?(?:concurrent\\.)?(?:Concurrent)?Hash(?:Map|Set)\\b");

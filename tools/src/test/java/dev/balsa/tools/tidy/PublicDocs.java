@@ -19,7 +19,7 @@ final class PublicDocs implements Rule {
           "\\*/\\s*(?:@\\w[\\w.]*(?:\\([^;{]*\\))?\\s*)*(?:@\\w+\\(\\{[^;]*\\}\\)\\s*)*$");
 
   private static final List<String> FOR_PROGRAMS =
-      List.of("dev.balsa.client", "dev.balsa.embedded", "dev.balsa.testkit");
+      List.of("dev.balsa.client", "dev.balsa.embedded", "dev.balsa.testkit", "dev.balsa.raft.node");
 
   @Override
   public List<Violation> check(SourceFile file) {
