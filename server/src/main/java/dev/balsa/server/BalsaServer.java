@@ -253,16 +253,6 @@ public final class BalsaServer implements AutoCloseable {
         });
   }
 
-  /** Whether the server is stopping or has stopped. */
-  public boolean isClosing() {
-    return closing.get();
-  }
-
-  /** Returns the size of all requests since the start. */
-  public double bytesFromClients() {
-    return parts.metrics().network.clientReceivedBytes.get();
-  }
-
   /** Whether the server has stopped, through {@link #close()} or because it failed. */
   public boolean hasEnded() {
     return ended.isDone();

@@ -5,7 +5,6 @@ import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.bootstrap.AuditLogFactory;
 import dev.balsa.server.bootstrap.ClassArchive;
 import dev.balsa.server.bootstrap.EtcdStartupLog;
-import dev.balsa.server.bootstrap.RequestWarmup;
 import dev.balsa.server.bootstrap.ServiceManager;
 import dev.balsa.server.bootstrap.Shutdown;
 import dev.balsa.server.bootstrap.StartupBanner;
@@ -15,7 +14,6 @@ import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.HelpText;
 import dev.balsa.server.config.LoggingSettings;
-import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.RawArguments;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.env.Clock;
@@ -174,9 +172,6 @@ public final class ServerMain {
     manager.report(ServiceManager.READY);
     welcome.ifPresent(words -> logging.print(words.ready(server.endpoints())));
     tellOfClassArchive();
-    if (config.get(MemberSettings.WARM_UP)) {
-      RequestWarmup.beside(server);
-    }
     server.awaitTermination();
     if (shutdown.isRequested()) {
       shutdown.awaitEnd();

@@ -187,7 +187,6 @@ public final class ServerProcess implements AutoCloseable {
   public void launch(String... more) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(concat(command, List.of(more))).redirectErrorStream(true);
-    builder.environment().put("ETCD_BALSA_WARM_UP", "false"); // tests start many servers
     builder.environment().putAll(environment);
     Process started = builder.start();
     CountDownLatch latch = new CountDownLatch(1);

@@ -55,12 +55,12 @@ import java.util.concurrent.CompletableFuture;
 final class ClassArchiveWorkload implements AutoCloseable {
 
   private static final int PUTS = 10;
-  static final ByteString KEY = ByteString.copyFromUtf8("training");
-  static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).setValue(KEY).build();
-  static final RangeRequest GET = RangeRequest.newBuilder().setKey(KEY).build();
+  private static final ByteString KEY = ByteString.copyFromUtf8("training");
+  private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).setValue(KEY).build();
+  private static final RangeRequest GET = RangeRequest.newBuilder().setKey(KEY).build();
 
   /** Puts the key if it exists, and reads it otherwise. */
-  static final TxnRequest UPDATE =
+  private static final TxnRequest UPDATE =
       TxnRequest.newBuilder()
           .addCompare(
               Compare.newBuilder()

@@ -51,14 +51,9 @@ public final class MemberSettings {
           "ZONE",
           "Where this member runs: clients of the same zone prefer it for reads and watches.");
 
-  /** Only in a process of its own; an application that embeds the server warms up by itself. */
+  /** Has no effect. Existing start scripts and programs may still set it. */
   public static final Setting<Boolean> WARM_UP =
-      Setting.of(
-          "balsa-warm-up",
-          ValueTypes.bool(),
-          "true",
-          "Exercise the code of requests after the start, so that the first clients are answered"
-              + " faster.");
+      Setting.of("balsa-warm-up", ValueTypes.bool(), "true", "Deprecated; has no effect.");
 
   /** Entries applied between two snapshot markers in the log; 0 means the default. */
   public static final Setting<Long> SNAPSHOT_COUNT =
