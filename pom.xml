@@ -10,8 +10,8 @@
   <description>An embeddable, strongly consistent key-value store for the JVM that speaks etcd's v3 API.</description>
 
   <!--
-    The owner has chosen no licence yet. It goes here, as <licenses>, and as text into tools/dist/src/LICENCE, which archives and packages carry.
-    A public repository also asks for <url>, <scm> and <developers>.
+    No licence has been chosen yet. It belongs here, as <licenses>, and as text in tools/dist/src/LICENCE, which goes into archives and
+    packages. Maven Central also requires <url>, <scm> and <developers>.
   -->
 
   <modules>
@@ -28,73 +28,71 @@
     <module>tools/dist</module>
   </modules>
 
-  <!-- Every version of the project stands here, once, with the reason for the choice. -->
+  <!-- All versions are defined here, each with the reason for the choice. -->
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- A fixed time makes two builds of one commit byte-equal. -->
+    <!-- A fixed timestamp makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The wire: HTTP/2, flow control and keepalive, with its Netty shaded so that an embedder's Netty is left alone. -->
+    <!-- HTTP/2, flow control and keepalive. Its Netty is shaded, so it does not conflict with an application's own. -->
     <grpc.version>1.85.1</grpc.version>
-    <!-- The stub generator: an old one, whose output runs on every gRPC from 1.62 on, so that an application keeps its own. -->
+    <!-- An old stub generator: its output runs on gRPC 1.62 and newer, so applications can keep their own version. -->
     <grpc.generator.version>1.64.0</grpc.generator.version>
     <!--
-      The wire: messages. The last of the 3 line, which gRPC itself declares: what is generated and compiled with it also runs on
-      every 4, so that an application keeps its own protobuf; the other way round is an error at the first message.
+      The last protobuf 3, which gRPC itself depends on. Code generated with it also runs on protobuf 4, so applications can keep their own
+      version; code generated with 4 would fail on 3.
     -->
     <protobuf.version>3.25.8</protobuf.version>
-    <!-- What an application may have instead, in tests: the oldest that we promise, and the newest. -->
+    <!-- The oldest and newest versions that applications may use instead; only for tests. -->
     <grpc.oldest.version>1.62.2</grpc.oldest.version>
     <protobuf.oldest.version>3.25.5</protobuf.oldest.version>
     <protobuf.newest.version>4.36.2</protobuf.newest.version>
     <!-- Storage under the MVCC store: an LSM tree with atomic flush and cheap checkpoints. -->
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- gRPC brings it along in two flavours, of which a folder of jars needs one. -->
+    <!-- gRPC depends on two flavours of Guava, and the launchers need exactly one. -->
     <guava.version>33.6.0-jre</guava.version>
     <!-- Primitive collections without boxing. -->
     <agrona.version>2.6.0</agrona.version>
     <!-- Bounded lock-free queues for hand-offs between agents; its atomic-array family needs no JVM flag. -->
     <jctools.version>4.0.7</jctools.version>
-    <!-- Member records are JSON inside log entries, as etcd writes them; gRPC brings the library along anyway. -->
+    <!-- Member records are JSON inside log entries, as in etcd. gRPC depends on Gson anyway. -->
     <gson.version>2.13.2</gson.version>
-    <!-- passwords: etcd stores bcrypt hashes, the JDK has no bcrypt -->
+    <!-- etcd stores passwords as bcrypt hashes, and the JDK has no bcrypt. -->
     <bcrypt.version>0.10.2</bcrypt.version>
-    <!-- The config file, and the YAML files that are shipped, in tests. -->
+    <!-- Reads the config file; tests also use it for the deployment files. -->
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <!-- Metrics in Prometheus' text format. -->
     <simpleclient.version>0.16.0</simpleclient.version>
-    <!-- Spans of requests, for who asks for them. Compile-time: the API alone. SDK and exporter are found when they are wanted. -->
+    <!-- Optional tracing. Only the API is needed to compile; the SDK and the exporter are loaded if tracing is enabled. -->
     <opentelemetry.version>1.55.0</opentelemetry.version>
     <!-- Command lines of the tools: parsing, help, completion. -->
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- Certificates that a server makes for itself (auto-tls); optional for applications that embed one. -->
+    <!-- Creates self-signed certificates for auto-tls. Optional for applications that embed the server. -->
     <bouncycastle.version>1.84</bouncycastle.version>
-    <!-- Backups encrypted to a public key, in age's format, with the JDK's own ciphers; optional for applications that embed a server. -->
+    <!-- Encrypts backups to a public key, in age's format. Optional for applications that embed the server. -->
     <jagged.version>1.0.0</jagged.version>
-    <!-- The starter is compiled against the oldest Spring Boot that it serves, and tried with both. -->
+    <!-- The starter is compiled against the oldest supported Spring Boot, and tested with both versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <!-- Tests. JUnit stays on 5 because jqwik is an engine of its platform 1.x. -->
     <junit.version>5.14.4</junit.version>
-    <!-- From 1.10 on it prints a line into the output of every run that is not about tests. -->
+    <!-- From 1.10 on, jqwik prints a line that is unrelated to the tests in every run. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <!-- The client that Java users of etcd have today: interop tests only. -->
+    <!-- The usual Java client for etcd; only for interoperability tests and client-bench. -->
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- What pages show beside the client, in the test that compiles it. -->
+    <!-- Used by examples in the client's README, which a test compiles. -->
     <reactor.version>3.9.0</reactor.version>
     <rxjava.version>3.1.12</rxjava.version>
-    <!-- Micro-benchmarks of the hot parts: only in the tests of tools. -->
+    <!-- Microbenchmarks; only in tests. -->
     <jmh.version>1.37</jmh.version>
-    <!-- Kubernetes' schema as classes, to check our manifests with: only in the tests of tools. -->
+    <!-- Kubernetes' model classes, with which a test validates our manifests. -->
     <kubernetes.version>24.0.0</kubernetes.version>
     <gsonfire.version>1.9.0</gsonfire.version>
-    <!-- Rewrites lambdas in the jars that launchers start from: only in the build. -->
-    <asm.version>9.10.1</asm.version>
     <!-- Static analysis in the compiler. 2.42 is the last line that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <!-- One formatter. 1.28 is the last line that Spotless runs on JDK 17. -->
+    <!-- The formatter. 1.28 is the last version that Spotless runs on JDK 17. -->
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
     <spotless.version>3.11.0</spotless.version>
 
@@ -107,7 +105,7 @@
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
     <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
-    <!-- Sources and Javadoc beside what is published: only with -Prelease. -->
+    <!-- Source and Javadoc jars; only with -Prelease. -->
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
@@ -118,16 +116,18 @@
     <!-- Modules with generated code append exclusions here. -->
     <errorprone.excluded>.*/target/generated-sources/.*</errorprone.excluded>
     <test.jvm.args>-Xmx1g -Xshare:auto</test.jvm.args>
-    <!-- Tests, and the servers that they start, live too short for the JVM's second compiler to pay for itself. -->
+    <!-- Tests, and the servers that they start, do not run long enough to gain from the JVM's optimizing compiler. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
-    <!-- What the tests beside a real etcd ask for: always the same, so that a change is judged by what it changed. With
-         -Dinterop.seed=random each run asks for something else, which is how to find what nobody thought of. -->
+    <!--
+      The seed of the tests that compare Balsa with a real etcd. It is fixed, so that a failure is caused by the change under test. Use
+      -Dinterop.seed=random to look for new failures.
+    -->
     <interop.seed>20261221</interop.seed>
-    <!-- JVMs that share the test classes of a module. More where no other is built beside it, or where they wait a lot: for disks, for time-outs. -->
+    <!-- The number of JVMs that run a module's tests. Modules raise it if they are built alone or if their tests mostly wait. -->
     <test.jvms>1</test.jvms>
-    <!-- When the rules about dependencies are looked after. -->
+    <!-- The phase in which the dependency rules are enforced. -->
     <checks.phase>validate</checks.phase>
-    <!-- "package" where a jar has a module-info. -->
+    <!-- Modules with a module-info set this to "package". -->
     <module-info.phase>none</module-info.phase>
   </properties>
 
@@ -194,7 +194,6 @@
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
       </dependency>
-      <!-- Messages as JSON for the gateway, by protobuf's own rules. -->
       <dependency>
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
@@ -207,15 +206,10 @@
       </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>
-        <artifactId>simpleclient_common</artifactId>
-        <version>${simpleclient.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.prometheus</groupId>
         <artifactId>simpleclient_hotspot</artifactId>
         <version>${simpleclient.version}</version>
       </dependency>
-      <!-- Latencies in the load generator: percentiles without keeping every value. -->
+      <!-- Latency percentiles in the load generator. -->
       <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
@@ -276,11 +270,6 @@
         <artifactId>jmh-core</artifactId>
         <version>${jmh.version}</version>
       </dependency>
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm-tree</artifactId>
-        <version>${asm.version}</version>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -298,17 +287,9 @@
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>${maven-antrun-plugin.version}</version>
-          <dependencies>
-            <!-- For dev.balsa.server.lambdas, which two modules run on their jars. -->
-            <dependency>
-              <groupId>org.ow2.asm</groupId>
-              <artifactId>asm-tree</artifactId>
-              <version>${asm.version}</version>
-            </dependency>
-          </dependencies>
           <executions>
             <execution>
-              <!-- Compiles src/main/module into the finished jar: the build itself, and its tests, stay without modules. -->
+              <!-- Adds src/main/module to the finished jar, so that the build and the tests can use the class path. -->
               <id>module-info</id>
               <phase>${module-info.phase}</phase>
               <goals>
@@ -354,7 +335,7 @@
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- Concatenation as plain code: linking it at run time costs a millisecond a place, and a start passes dozens. -->
+              <!-- Compiles string concatenation inline: linking it at run time would cost a start a millisecond for each call site. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
@@ -391,7 +372,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <!-- Surefire numbers the JVMs: each needs a file of its own for the seeds that failed. -->
+            <!-- Each test JVM needs its own file for failed seeds. -->
             <argLine>${test.jvm.compiler} ${test.jvm.args} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
             <forkCount>${test.jvms}</forkCount>
             <systemPropertyVariables>
@@ -418,7 +399,7 @@
             <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.generator.version}:exe:${os.detected.classifier}</pluginArtifact>
             <!-- No javax.annotation.Generated, which the JDK does not have. -->
             <pluginParameter>@generated=omit</pluginParameter>
-            <!-- Else each build generates anew, and so compiles anew whatever depends on it. -->
+            <!-- Otherwise each build regenerates the sources and recompiles everything that depends on them. -->
             <checkStaleness>true</checkStaleness>
           </configuration>
         </plugin>
@@ -454,8 +435,8 @@
   <profiles>
     <profile>
       <!--
-        What the product's own developers want and nobody else needs: tests with their libraries, the simulator, static
-        analysis, the formatter, rules about dependencies. The build has it all, unless it is told -DskipTests.
+        Everything that only developers need: tests and their libraries, the simulator, static analysis, the formatter and the dependency
+        rules. Active unless -DskipTests is given.
       -->
       <id>checks</id>
       <activation>
@@ -490,10 +471,10 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <!-- "processing" speaks of annotations that no processor claims, which is true of every test. -->
+                  <!-- "processing" warns about annotations that no processor claims, which every test has. -->
                   <arg>-Xlint:all,-processing</arg>
                   <arg>-Werror</arg>
-                  <!-- Off: ArrayRecordComponent (bytes are handed on without a copy, by convention never changed). -->
+                  <!-- ArrayRecordComponent is off: byte arrays are passed on without a copy, and by convention never modified. -->
                   <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded}</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
@@ -512,7 +493,7 @@
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <id>what-the-build-needs</id>
+                <id>require-tool-versions</id>
                 <goals>
                   <goal>enforce</goal>
                 </goals>
@@ -540,8 +521,8 @@
       </build>
     </profile>
     <profile>
-      <!-- The quick way to a product that runs: mvn -DskipTests package. Tests are not even compiled. -->
-      <id>product-alone</id>
+      <!-- The quick build, mvn -DskipTests package: it does not even compile the tests. -->
+      <id>without-tests</id>
       <activation>
         <property>
           <name>skipTests</name>
@@ -559,17 +540,17 @@
             <inherited>false</inherited>
             <executions>
               <execution>
-                <!-- mvn -q says nothing for minutes; who waits at a terminal should know for what. -->
-                <id>say-what-happens</id>
+                <!-- mvn -q prints nothing for minutes, so this tells a user at a terminal what to expect. -->
+                <id>announce-build</id>
                 <phase>initialize</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target>
-                    <exec executable="sh" osfamily="unix" failonerror="false">
+                    <exec executable="sh" osfamily="unix" failifexecutionfails="false" failonerror="false">
                       <arg value="-c"/>
-                      <arg value="(exec >/dev/tty) 2>/dev/null &amp;&amp; echo 'Building Balsa: a minute or two, and longer the first time, when libraries are fetched (170 MB).' >/dev/tty"/>
+                      <arg value="(exec >/dev/tty) 2>/dev/null &amp;&amp; echo 'Building Balsa. This takes a minute or two; the first build also downloads 170 MB of libraries.' >/dev/tty"/>
                     </exec>
                   </target>
                 </configuration>
@@ -607,7 +588,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What goes to a repository: mvn -Prelease -DskipTests package also makes the jars of sources and of Javadoc. -->
+      <!-- For publishing: mvn -Prelease -DskipTests package also builds source and Javadoc jars. -->
       <id>release</id>
       <build>
         <plugins>
@@ -633,7 +614,7 @@
                   <goal>jar</goal>
                 </goals>
                 <configuration>
-                  <!-- Broken links, HTML and tags fail it; that public types have Javadoc at all is a rule of TidyTest. -->
+                  <!-- Broken links, HTML and tags fail the build. TidyTest checks that public types have Javadoc. -->
                   <doclint>all,-missing</doclint>
                   <failOnWarnings>true</failOnWarnings>
                   <excludePackageNames>dev.balsa.api:dev.balsa.server.state.command</excludePackageNames>
@@ -646,7 +627,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What a newer JDK needs to say the same as 17 says. -->
+      <!-- Settings that newer JDKs need to behave like JDK 17. -->
       <id>jdk-21-and-newer</id>
       <activation>
         <jdk>[21,)</jdk>

@@ -9,7 +9,7 @@
 
   <artifactId>balsa-client</artifactId>
   <name>Balsa client</name>
-  <description>What callers see: the wire contract with its generated stubs, and the Java client.</description>
+  <description>etcd's v3 API with its generated stubs, and the Java client.</description>
 
   <properties>
     <module-info.phase>package</module-info.phase>
@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <!-- Brings protobuf-java along, which is not named here: what is further away gives way to the version that others want. -->
+      <!-- Depends on protobuf-java. That is not declared here, so that Maven prefers an application's own version. -->
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
     <dependency>
@@ -31,7 +31,7 @@
       <artifactId>grpc-stub</artifactId>
     </dependency>
     <dependency>
-      <!-- Two classes of Guava, for applications with a module-info: what older ones had here is a module of another name. -->
+      <!-- Two classes of Guava, for applications with a module-info: older versions of this jar have another module name. -->
       <groupId>com.google.guava</groupId>
       <artifactId>failureaccess</artifactId>
     </dependency>
@@ -47,16 +47,16 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-users-of-the-client-get</id>
+            <id>allowed-dependencies</id>
             <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
             <configuration>
               <rules>
-                <!-- The whole tree, so that what a new version drags in is seen here and not by users. -->
+                <!-- Lists the whole tree, so that a new transitive dependency fails this build instead of surprising users. -->
                 <bannedDependencies>
-                  <message>The client would bring this along: say why in the root pom.xml, and add it to the list in client/pom.xml.</message>
+                  <message>New dependency: give the reason in the root pom.xml, and add it to the list in client/pom.xml.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -94,7 +94,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>contract-comparison-for-other-modules</id>
+            <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>

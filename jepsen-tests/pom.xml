@@ -9,10 +9,10 @@
 
   <artifactId>balsa-jepsen-tests</artifactId>
   <name>Balsa jepsen-tests</name>
-  <description>Does the cluster keep its promises? Simulation, fault injection, checkers.</description>
+  <description>Correctness tests: simulation, fault injection and history checkers.</description>
 
   <properties>
-    <!-- Run from where it is built: nobody depends on it, so it is not published. -->
+    <!-- Not a library, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -30,7 +30,7 @@
       <artifactId>balsa-client</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The certificate of the server that is fuzzed. -->
+    <!-- Creates certificates for the servers under test. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
@@ -39,7 +39,7 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- SimulatedDisk and ServerProcess: simulator and live runs are tools of their own, so they need these outside of tests. -->
+    <!-- SimulatedDisk and ServerProcess: the simulator and the live runs use them in main code. -->
     <dependency>
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-wal</artifactId>

@@ -28,7 +28,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-users-get</id>
+            <id>allowed-dependencies</id>
             <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
@@ -36,7 +36,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>mvcc would bring this along: say why in the root pom.xml, and add it to the list in mvcc/pom.xml.</message>
+                  <message>New dependency: give the reason in the root pom.xml, and add it to the list in mvcc/pom.xml.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -55,7 +55,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>doubles-for-other-modules</id>
+            <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -9,7 +9,7 @@
 
   <artifactId>balsa-raft</artifactId>
   <name>Balsa raft</name>
-  <description>Consensus as a value machine: tick, step and propose in, Ready out.</description>
+  <description>Raft consensus as a pure state machine: tick, step and propose in, Ready out.</description>
 
   <build>
     <plugins>
@@ -17,7 +17,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-users-get</id>
+            <id>allowed-dependencies</id>
             <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
@@ -25,7 +25,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>raft would bring this along: say why in the root pom.xml, and add it to the list in raft/pom.xml.</message>
+                  <message>New dependency: give the reason in the root pom.xml, and add it to the list in raft/pom.xml.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>

@@ -9,12 +9,12 @@
 
   <artifactId>balsa-server</artifactId>
   <name>Balsa server</name>
-  <description>The process: the loop, peers, applying, RPC services, HTTP, configuration.</description>
+  <description>The server, as a process or embedded in an application, and the test kit.</description>
 
   <properties>
     <module-info.phase>package</module-info.phase>
     <module-info.name>balsa.server</module-info.name>
-    <!-- Everything else waits for this module, so its tests may have all of the machine. -->
+    <!-- All other modules wait for this one, so its tests may use the whole machine. -->
     <test.jvms>3</test.jvms>
   </properties>
 
@@ -49,7 +49,7 @@
       <artifactId>balsa-client</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- gRPC's parts only work together: named here, they win over the older ones that another library brings from further away. -->
+    <!-- gRPC's artifacts must have one version. As direct dependencies, they win over older ones that other libraries depend on. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
@@ -71,14 +71,14 @@
       <artifactId>grpc-services</artifactId>
       <exclusions>
         <exclusion>
-          <!-- For its binary log and channelz, which are not used. -->
+          <!-- Only needed for the binary log and channelz, which are not used. -->
           <groupId>com.google.protobuf</groupId>
           <artifactId>protobuf-java-util</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Clients of an embedded server reach it without a port. -->
+      <!-- Lets clients reach an embedded server without a port. -->
       <groupId>io.grpc</groupId>
       <artifactId>grpc-inprocess</artifactId>
     </dependency>
@@ -108,18 +108,14 @@
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
-      <artifactId>simpleclient_common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
       <artifactId>simpleclient_hotspot</artifactId>
     </dependency>
     <dependency>
-      <!-- All that serving a traced request needs to know. -->
+      <!-- The only part of OpenTelemetry that request handling uses. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
-    <!-- Optional: what sends the spans away. It speaks gRPC with the gRPC that is here, so that no other HTTP client comes along. The launcher has it. -->
+    <!-- Optional: exports spans. It uses our gRPC, so it needs no other HTTP client. The launcher includes it. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk</artifactId>
@@ -143,19 +139,19 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- The test kit (dev.balsa.testkit) is an extension of it; who tests has it, and nobody else gets it. -->
+      <!-- The test kit (dev.balsa.testkit) is a JUnit extension. Its users have JUnit already; others do not get it. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>
-    <!-- Optional: who embeds the server needs it only for certificates that it makes for itself. The launcher has it. -->
+    <!-- Optional: an embedded server needs it only for self-signed certificates. The launcher includes it. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Optional: found at run time by who wants encrypted backups. The launcher has it. -->
+    <!-- Optional: loaded at run time for encrypted backups. The launcher includes it. -->
     <dependency>
       <groupId>com.exceptionfactory.jagged</groupId>
       <artifactId>jagged-framework</artifactId>
@@ -191,7 +187,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-users-get</id>
+            <id>allowed-dependencies</id>
             <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
@@ -199,20 +195,20 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>The server would bring this along: say why in the root pom.xml, and add it to the list in server/pom.xml.</message>
+                  <message>New dependency: give the reason in the root pom.xml, and add it to the list in server/pom.xml.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
                   </excludes>
                   <includes>
-                    <!-- Our own. -->
+                    <!-- Balsa's modules. -->
                     <include>dev.balsa:balsa-raft</include>
                     <include>dev.balsa:balsa-wal</include>
                     <include>dev.balsa:balsa-raft-node</include>
                     <include>dev.balsa:balsa-mvcc</include>
                     <include>dev.balsa:balsa-watch</include>
                     <include>dev.balsa:balsa-client</include>
-                    <!-- What the client brings along. -->
+                    <!-- The client's dependencies. -->
                     <include>io.grpc:grpc-netty-shaded</include>
                     <include>io.grpc:grpc-util</include>
                     <include>io.grpc:grpc-core</include>
@@ -234,7 +230,7 @@
                     <include>com.google.api.grpc:proto-google-common-protos</include>
                     <include>com.google.protobuf:protobuf-java</include>
                     <include>com.google.code.gson:gson</include>
-                    <!-- The server's. -->
+                    <!-- The server's dependencies. -->
                     <include>io.grpc:grpc-services</include>
                     <include>io.grpc:grpc-inprocess</include>
                     <include>org.rocksdb:rocksdbjni</include>
@@ -244,7 +240,6 @@
                     <include>at.favre.lib:bcrypt</include>
                     <include>at.favre.lib:bytes</include>
                     <include>io.prometheus:simpleclient</include>
-                    <include>io.prometheus:simpleclient_common</include>
                     <include>io.prometheus:simpleclient_hotspot</include>
                     <include>io.prometheus:simpleclient_tracer_common</include>
                     <include>io.prometheus:simpleclient_tracer_otel</include>
@@ -252,7 +247,7 @@
                     <include>io.opentelemetry:opentelemetry-api</include>
                     <include>io.opentelemetry:opentelemetry-common</include>
                     <include>io.opentelemetry:opentelemetry-context</include>
-                    <!-- Optional: the launcher has them, an application that embeds the server does not get them. -->
+                    <!-- Optional: the launcher includes them; applications that embed the server do not get them. -->
                     <include>org.bouncycastle:bcpkix-jdk18on</include>
                     <include>org.bouncycastle:bcutil-jdk18on</include>
                     <include>org.bouncycastle:bcprov-jdk18on</include>
@@ -281,7 +276,7 @@
         <groupId>org.xolstice.maven.plugins</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <!-- They would be in the client's package etcdserverpb, and a package belongs to one module. -->
+          <!-- The .proto files would be in the client's package etcdserverpb, and Java modules cannot share a package. -->
           <attachProtoSources>false</attachProtoSources>
         </configuration>
         <executions>
@@ -294,8 +289,8 @@
       </plugin>
 
       <!--
-        What bin/balsa starts from, in target/launch: lib/ (all jars), version.txt (what the script itself can answer), native/ (libraries
-        that would otherwise be unpacked at every start), archives/ (classes as they look once loaded). Only lib/ is needed; the rest saves time.
+        Builds target/launch, from which bin/balsa runs: lib/ (all jars), version.txt (the output of the version flag), native/ (libraries
+        that would otherwise be unpacked at every start) and archives/ (the class archive). Only lib/ is required.
       -->
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
@@ -329,7 +324,7 @@
             </goals>
             <configuration>
               <target>
-                <!-- Anew each time: a jar of another version left there would be loaded too. -->
+                <!-- Starts empty, because a leftover jar of another version would be loaded, too. -->
                 <delete dir="${project.build.directory}/launch/lib"/>
                 <copy todir="${project.build.directory}/launch/lib" flatten="true" preservelastmodified="true">
                   <restrict>
@@ -339,8 +334,8 @@
                 </copy>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/launch/lib"/>
                 <!--
-                  A start looks into every jar for services that nobody offers, and reads the manifest of each. BouncyCastle's list a signature for each of
-                  6,000 classes; only who registers it as a provider would need them. Annotations for compilers serve nobody here.
+                  Service lookups read the manifest of every jar, and BouncyCastle's has signatures for 6,000 classes. They are only needed
+                  to register it as a security provider, so they are removed. So are jars of compile-time annotations.
                 -->
                 <unzip dest="${project.build.directory}/unsigned">
                   <fileset dir="${project.build.directory}/launch/lib" includes="bc*-jdk18on-*.jar"/>
@@ -349,7 +344,7 @@
                 <zip destfile="${project.build.directory}/launch/lib/bouncycastle-${bouncycastle.version}.jar" basedir="${project.build.directory}/unsigned"
                     filesonly="true"/>
                 <delete dir="${project.build.directory}/unsigned"/>
-                <!-- The JVM keeps no signed class in an archive, and checks the signature of each at the first password. -->
+                <!-- The JVM does not archive signed classes, and would verify their signatures at the first login. -->
                 <unzip dest="${project.build.directory}/unsigned">
                   <fileset dir="${project.build.directory}/launch/lib" includes="bcrypt-*.jar,bytes-*.jar"/>
                   <patternset includes="at/**"/>
@@ -364,40 +359,26 @@
                   <fileset dir="${project.build.directory}/launch/lib"
                       includes="bc*-jdk18on-*,animal-sniffer-annotations-*,annotations-*,error_prone_annotations-*,j2objc-annotations-*,jsr305-*,listenablefuture-*"/>
                 </delete>
-                <!-- Each lambda costs a start a third of a millisecond, unless it has a class of its own. -->
-                <mkdir dir="${project.build.directory}/launch-jars"/>
-                <javac srcdir="src/test/java" includes="dev/balsa/server/lambdas/*" excludes="**/*Test.java,**/Shapes.java"
-                    destdir="${project.build.directory}/launch-jars" release="${maven.compiler.release}" includeantruntime="false">
-                  <classpath refid="maven.plugin.classpath"/>
-                </javac>
-                <path id="launch-jars">
-                  <fileset dir="${project.build.directory}/launch/lib" includes="balsa-*.jar,protobuf-java-*.jar"/>
-                </path>
-                <java classname="dev.balsa.server.lambdas.LaunchJars" fork="true" failonerror="true">
-                  <classpath>
-                    <pathelement location="${project.build.directory}/launch-jars"/>
-                    <path refid="maven.plugin.classpath"/>
-                  </classpath>
-                  <arg pathref="launch-jars"/>
-                </java>
                 <!--
-                  What a start asks for by name, in the first jar, so that no other is opened for it. The JDK looks for a second finder of
-                  loggers before it takes the first (see OwnLoggers): that is in the second jar.
+                  Puts the resources that a start looks up into the first jar, so that no other jar is opened. The JDK looks for a second
+                  LoggerFinder before it uses the first, and finds it in the second jar.
                 -->
                 <jar destfile="${project.build.directory}/launch/lib/0-first.jar" basedir="${project.build.outputDirectory}"
                     includes="dev/balsa/server/version.properties">
                   <service type="java.lang.System$$LoggerFinder" provider="dev.balsa.server.platform.logging.ServerLoggerFinder"/>
                 </jar>
                 <copy file="${project.build.directory}/launch/lib/0-first.jar" tofile="${project.build.directory}/launch/lib/1-second.jar"/>
-                <!-- New files: a server that runs from here has the old ones mapped, and would crash if they changed. -->
+                <!-- Deletes the files first: a running server has them mapped, and would crash if they were overwritten. -->
                 <delete dir="${project.build.directory}/launch/native"/>
                 <unzip dest="${project.build.directory}/launch/native">
                   <fileset dir="${project.build.directory}/launch/lib" includes="rocksdbjni-*.jar,grpc-netty-shaded-*.jar"/>
                   <patternset includes="librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,META-INF/native/lib*_epoll_*.so,META-INF/native/lib*_tcnative_linux_*.so"/>
                   <mapper type="flatten"/>
                 </unzip>
+                <!-- The class archive only shortens the start, so the build also succeeds without it, as on Windows. -->
                 <delete dir="${project.build.directory}/launch/archives"/>
-                <exec executable="sh" failonerror="false" output="${project.build.directory}/launch/training.log">
+                <exec executable="sh" osfamily="unix" failifexecutionfails="false" failonerror="false"
+                    output="${project.build.directory}/launch/training.log">
                   <env key="JAVA_HOME" value="${java.home}"/>
                   <arg value="${project.basedir}/bin/balsa"/>
                   <arg value="archive-classes"/>
@@ -457,11 +438,6 @@
           <artifactId>rxjava</artifactId>
           <scope>test</scope>
         </dependency>
-        <dependency>
-          <groupId>org.ow2.asm</groupId>
-          <artifactId>asm-tree</artifactId>
-          <scope>test</scope>
-        </dependency>
       </dependencies>
       <build>
         <plugins>
@@ -469,7 +445,7 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <!-- What an application may have of its own: see OtherVersionsTest. -->
+                <!-- Other versions of gRPC and protobuf, for OtherVersionsTest. -->
                 <id>other-versions</id>
                 <phase>process-test-resources</phase>
                 <goals>

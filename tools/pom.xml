@@ -9,11 +9,11 @@
 
   <artifactId>balsa-tools</artifactId>
   <name>Balsa tools</name>
-  <description>What people run: wal-dump and its kin; the project's own lint as a test.</description>
+  <description>The command-line tools: balsactl, balsautl, wal-dump and local-cluster. The tests include the project's lint.</description>
 
   <properties>
     <test.jvms>2</test.jvms>
-    <!-- Run from where it is built: nobody depends on it, so it is not published. -->
+    <!-- Not a library, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -66,7 +66,7 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- Opens backups that are encrypted. -->
+    <!-- Decrypts backups. -->
     <dependency>
       <groupId>com.exceptionfactory.jagged</groupId>
       <artifactId>jagged-framework</artifactId>
@@ -81,7 +81,7 @@
 
   <build>
     <plugins>
-      <!-- tools/bin runs from target/lib: everything the tools need, then the tools themselves. -->
+      <!-- Builds target/lib, from which the launchers in tools/bin run. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -93,7 +93,7 @@
             </goals>
             <configuration>
               <target>
-                <!-- Anew each time: a jar of another version left there would be loaded too. -->
+                <!-- Starts empty, because a leftover jar of another version would be loaded, too. -->
                 <delete dir="${project.build.directory}/lib"/>
                 <copy todir="${project.build.directory}/lib" flatten="true" preservelastmodified="true">
                   <restrict>
@@ -102,12 +102,12 @@
                   </restrict>
                 </copy>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/lib"/>
-                <!-- Annotations for compilers: one jar less to look into. -->
+                <!-- Compile-time annotations are not needed at run time. -->
                 <delete>
                   <fileset dir="${project.build.directory}/lib"
                       includes="animal-sniffer-annotations-*,annotations-*,error_prone_annotations-*,j2objc-annotations-*,jsr305-*,listenablefuture-*"/>
                 </delete>
-                <!-- What the server's launcher has of them is quicker to start from: see server/pom.xml. -->
+                <!-- Uses the launcher's versions of the server's jars, which start faster; see server/pom.xml. -->
                 <copy todir="${project.build.directory}/lib" overwrite="true" preservelastmodified="true">
                   <fileset dir="${project.basedir}/../server/target/launch/lib">
                     <or>
@@ -117,15 +117,9 @@
                     </or>
                   </fileset>
                 </copy>
-                <java classname="dev.balsa.server.lambdas.LaunchJars" fork="true" failonerror="true">
-                  <classpath>
-                    <pathelement location="${project.basedir}/../server/target/launch-jars"/>
-                    <path refid="maven.plugin.classpath"/>
-                  </classpath>
-                  <arg value="${project.build.directory}/lib/${project.build.finalName}.jar"/>
-                </java>
                 <delete dir="${project.build.directory}/archives"/>
-                <exec executable="sh" failonerror="false" output="${project.build.directory}/training.log">
+                <exec executable="sh" osfamily="unix" failifexecutionfails="false" failonerror="false"
+                    output="${project.build.directory}/training.log">
                   <env key="JAVA_HOME" value="${java.home}"/>
                   <arg value="${project.basedir}/bin/balsactl"/>
                   <arg value="archive-classes"/>
@@ -167,8 +161,7 @@
           <artifactId>jmh-core</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Kubernetes' own schema as classes that check: the manifests in deploy are held against it. Only its models are
-             needed, and they need gson alone. -->
+        <!-- Validates the manifests in deploy. Only the model classes are needed, and they depend on Gson alone. -->
         <dependency>
           <groupId>io.kubernetes</groupId>
           <artifactId>client-java-api</artifactId>

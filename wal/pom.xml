@@ -25,7 +25,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-users-get</id>
+            <id>allowed-dependencies</id>
             <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
@@ -33,7 +33,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>wal would bring this along: say why in the root pom.xml, and add it to the list in wal/pom.xml.</message>
+                  <message>New dependency: give the reason in the root pom.xml, and add it to the list in wal/pom.xml.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -51,7 +51,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>doubles-for-other-modules</id>
+            <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -9,7 +9,7 @@
 
   <artifactId>balsa-watch</artifactId>
   <name>Balsa watch</name>
-  <description>From revisions to subscribers: synced, unsynced, key watchers, interval watchers.</description>
+  <description>Delivers changes of keys and ranges to watchers.</description>
 
   <dependencies>
     <dependency>
@@ -36,7 +36,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-users-get</id>
+            <id>allowed-dependencies</id>
             <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
@@ -44,7 +44,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>watch would bring this along: say why in the root pom.xml, and add it to the list in watch/pom.xml.</message>
+                  <message>New dependency: give the reason in the root pom.xml, and add it to the list in watch/pom.xml.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>

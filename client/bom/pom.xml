@@ -2,13 +2,13 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- No parent: who imports this would get the versions of everything that the project is built with. -->
+  <!-- No parent, because importing this BOM would then also import the versions of all our dependencies. -->
   <groupId>dev.balsa</groupId>
   <artifactId>balsa-bom</artifactId>
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Balsa BOM</name>
-  <description>One version for all of Balsa's artifacts, and none for anybody else's.</description>
+  <description>Aligns the versions of Balsa's artifacts. It manages no other versions.</description>
 
   <dependencyManagement>
     <dependencies>

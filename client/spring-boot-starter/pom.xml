@@ -10,7 +10,7 @@
 
   <artifactId>balsa-spring-boot-starter</artifactId>
   <name>Balsa Spring Boot starter</name>
-  <description>A client, configuration that follows the store, health, meters and leadership for Spring Boot 3.5 and 4.</description>
+  <description>Auto-configures a client, live configuration, health, metrics and leader election for Spring Boot 3.5 and 4.</description>
 
   <dependencies>
     <dependency>
@@ -18,7 +18,7 @@
       <artifactId>balsa-client</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The application has Spring Boot, in a version of its own; the starter brings none along. -->
+    <!-- The application provides its own version of Spring Boot. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
@@ -37,7 +37,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Where Spring Boot 4 keeps what health indicators are made of. -->
+    <!-- Spring Boot 4's health indicator API. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -50,7 +50,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- A server for tests: who uses @WithBalsa adds it to the tests. -->
+    <!-- The server for @WithBalsa; applications that use it add this dependency to their tests. -->
     <dependency>
       <groupId>dev.balsa</groupId>
       <artifactId>balsa-server</artifactId>
@@ -65,7 +65,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <annotationProcessorPaths combine.children="append">
-            <!-- What editors complete and explain in application.yaml. -->
+            <!-- Generates the metadata with which editors complete application.yaml. -->
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
@@ -77,7 +77,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- An application has one Spring Boot or the other. -->
+          <!-- An application has only one version of Spring Boot. -->
           <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
         </configuration>
       </plugin>

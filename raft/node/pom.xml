@@ -39,7 +39,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-users-get</id>
+            <id>allowed-dependencies</id>
             <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
@@ -47,7 +47,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>raft/node would bring this along: say why in the root pom.xml, and add it to the list in raft/node/pom.xml.</message>
+                  <message>New dependency: give the reason in the root pom.xml, and add it to the list in raft/node/pom.xml.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>

@@ -11,15 +11,15 @@
   <artifactId>balsa-dist</artifactId>
   <packaging>pom</packaging>
   <name>Balsa distribution</name>
-  <description>What people install: target/balsa-VERSION.tar.gz, with the server, the tools and everything that they need but a Java.</description>
+  <description>The distribution archive, target/balsa-VERSION.tar.gz: the server, the tools and their libraries.</description>
 
   <properties>
-    <!-- An archive of programs, no library: it is not published to a repository. -->
+    <!-- Not a library, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
-  <!-- Built after these two, from the jars that they gather. -->
+  <!-- The archive is assembled from the jars that these modules collect. -->
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>
@@ -79,7 +79,7 @@
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
-                <id>packages-work</id>
+                <id>test-packages</id>
                 <phase>verify</phase>
                 <goals>
                   <goal>run</goal>
@@ -97,7 +97,7 @@
       </build>
     </profile>
     <profile>
-      <!-- An archive for each system that the native libraries are there for. -->
+      <!-- Builds an archive for each platform that has native libraries. -->
       <id>release</id>
       <build>
         <plugins>
