@@ -1,6 +1,6 @@
-# For commands that build applications outside of the checkout: sourced with $here, the checkout, and $work, a directory to be thrown away.
-# Leaves Balsa as it is published, from what `mvn -DskipTests package` left in target, in $work/published, and in $maven, a repository
-# for Maven. The user's own repository stays as it is; what is fetched is kept in target for the next time.
+# Sourced by the commands that build applications outside the checkout. They set $here to the checkout and $work to a temporary
+# directory. Publishes the jars of `mvn -DskipTests package` to $work/published and to $maven, a separate local Maven repository.
+# The user's own repository is not changed; downloads are kept in target for the next run.
 version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$here/pom.xml" | head -1)
 published=$work/published
 maven=$here/client/target/outside/maven
@@ -17,7 +17,7 @@ for each in raft wal mvcc watch client server; do publish "balsa-$each" "$each/p
 publish balsa-raft-node raft/node/pom.xml raft/node
 publish balsa-spring-boot-starter client/spring-boot-starter/pom.xml client/spring-boot-starter
 
-# One command at a time: all have the same repository.
+# The commands share this repository, so only one may run at a time.
 mkdir -p "$maven/dev" "$HOME/.m2/repository"
 exec 8>"$maven/../lock"
 ! command -v flock >/dev/null || flock 8

@@ -1,14 +1,15 @@
-# Sourced by the launchers: finds a Java, 17 or newer, and becomes its JVM. They set
+# Sourced by the launchers: finds Java 17 or newer and replaces the shell with the JVM. The launchers set
 #
-#   self           their own path, without links
+#   self           their own path, with symbolic links resolved
 #   home           the directory that holds lib/ (all jars) and archives/, and often native/ (unpacked libraries)
 #   user_options   the user's options for the JVM; they come last and take precedence
 #   classpath      the class path, if it is not all of lib/
+#   extra_lib      a directory of jars to append to the class path; may be empty
 #   defaults       a file of JVM flags that apply unless they are set anywhere else; may be empty
 #   fail           a function that reports an error and exits
 
-# The JVM decodes arguments, variables and file names with the locale's encoding and replaces what it cannot decode. So it gets
-# a UTF-8 locale that this machine has; commands that it starts for the user get the user's own back.
+# The JVM decodes arguments, variables and file names with the locale's encoding, and replaces what it cannot decode. So it runs
+# with an installed UTF-8 locale; commands that it starts get the user's locale back.
 own_locale=${LC_ALL:-}
 choose_locale() {
   for found in "${LOCPATH:-/usr/lib/locale}"/C.utf8 "${LOCPATH:-/usr/lib/locale}"/C.UTF-8 /lib/ld-musl-*; do
@@ -21,34 +22,50 @@ choose_locale() {
 }
 choose_locale
 
-# JAVA_HOME comes first, then the PATH, then the usual places.
-on_path=$(command -v java) && on_path=$(readlink -f -- "$on_path")
+# Sets version (0 if unknown), build and vendor for a java command, from the release file of its installation. A shim (jenv, asdf,
+# macOS) or a runtime without that file is asked instead, which costs the start of a JVM.
+describe_java() { # command
+  version= build= vendor=
+  release=$(readlink -f -- "$1")
+  release=${release%/bin/java}/release
+  [ ! -r "$release" ] || while IFS='=' read -r key value; do
+    set_property "$key" "${value#\"}"
+  done <"$release"
+  if [ -z "$version" ]; then
+    # Without the user's options, which might start an agent or wait for a debugger.
+    settings=$(unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; "$1" -XshowSettings:properties -version 2>&1 </dev/null)
+    for key in java.version java.runtime.version java.vendor; do
+      set_property "$key" "$(printf '%s\n' "$settings" | sed -n "s/^ *$key = //p")"
+    done
+  fi
+  version=${version:-0}
+}
+set_property() { # key value
+  case $1 in
+    JAVA_VERSION | java.version) version=${2%%[!0-9]*} ;;
+    JAVA_RUNTIME_VERSION | java.runtime.version) build=${2%\"} ;;
+    IMPLEMENTOR | java.vendor) vendor=-${2%%[!A-Za-z0-9]*} ;;
+  esac
+}
+
+# JAVA_HOME comes first, then the PATH, then the usual locations.
 java=
-for dir in "${JAVA_HOME:-/none}" "${on_path%/bin/java}" /usr/lib/jvm/* /opt/* /opt/java/* /usr/java/* \
-  /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-  [ -z "$java" ] && [ -x "$dir/bin/java" ] || continue
-  version=17
-  build=
-  maker=
-  [ ! -r "$dir/release" ] || while IFS='=' read -r key value; do
-    value=${value#\"}
-    case $key in
-      JAVA_VERSION) version=${value%%[!0-9]*} ;;
-      JAVA_RUNTIME_VERSION) build=${value%\"} ;;
-      IMPLEMENTOR) maker=-${value%%[!A-Za-z0-9]*} ;;
-    esac
-  done <"$dir/release"
-  [ "$version" -lt 17 ] || java=$dir/bin/java
+for candidate in "${JAVA_HOME:-/none}/bin/java" "$(command -v java)" /usr/lib/jvm/*/bin/java /opt/*/bin/java /opt/java/*/bin/java \
+  /usr/java/*/bin/java /Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java /opt/homebrew/opt/openjdk*/bin/java \
+  /usr/local/opt/openjdk*/bin/java; do
+  [ -x "$candidate" ] || continue
+  describe_java "$candidate"
+  [ "$version" -ge 17 ] && java=$candidate && break
 done
 [ -n "$java" ] || fail "no Java 17 or newer found: set JAVA_HOME or install one"
 
-# What the user has set, also in the variables that the JVM reads before its command line, which must not override them.
-asked="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $user_options ${_JAVA_OPTIONS:-}"
+# All of the user's options, including those that the JVM reads from its own variables. The launcher must not override them.
+all_user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $user_options ${_JAVA_OPTIONS:-}"
 
-# Whether one of these options matches one of the patterns. Each is tested by itself, so that a * never spans two options.
+# Whether one of the user's options matches a pattern. Options are matched one by one, so that a * never spans two.
 has_option() { # patterns...
   set -f
-  for option in $asked; do
+  for option in $all_user_options; do
     for pattern; do
       # shellcheck disable=SC2254
       case ${option#[\"\']} in
@@ -63,25 +80,25 @@ has_collector() {
   has_option -XX:+UseSerialGC -XX:+UseParallelGC -XX:+UseG1GC -XX:+UseZGC -XX:+UseShenandoahGC -XX:+UseEpsilonGC
 }
 
-# /tmp, which containers may lack or forbid to write to, or else the first of these places that can be used.
+# Containers may have no writable /tmp. The first usable of these directories then replaces it.
 temporary=
 [ -w /tmp ] || for dir in "${TMPDIR:-}" /var/tmp /dev/shm; do
   [ -z "$temporary" ] && [ -d "$dir" ] && [ -w "$dir" ] && temporary=$dir
 done
 
-# Becomes the JVM that runs a class. With the argument archive-classes, it runs the training class instead, and writes the classes
-# that were loaded to archives/NAME-BUILD.jsa (from Java 25 on .aot). With that archive, later starts take less than half of the
-# time. It fits one build of the JVM and the jars beside it, wherever their directory lies; without one, all else is the same.
+# Replaces the shell with a JVM that runs the main class. With the argument archive-classes, it runs the training class instead, and
+# writes the loaded classes to archives/NAME-BUILD.jsa (from Java 25 on, an ahead-of-time cache, .aot). The archive shortens later
+# starts and changes nothing else. It fits one build of the JVM and these jars, even if their directory is moved.
 start_java() { # name training-class options main-class arguments...
-  archive=$home/archives/$1-${build:-$version}$maker
+  archive=$home/archives/$1-${build:-$version}$vendor
   training=$2
   options="$3 -Dfile.encoding=UTF-8"
   main=$4
-  room=$home/archives/making-$1
+  work_dir=$home/archives/making-$1
   shift 4
 
   if [ "$version" -ge 25 ]; then
-    # This JVM does not notice other jars, so the name contains a checksum of their sizes and dates.
+    # This JVM does not detect changed jars, so the name contains a checksum of their sizes and timestamps.
     jars=$(cd "$home/lib" && stat -c '%n %s %Y' -- *.jar 2>/dev/null | cksum)
     archive=$archive-${jars%% *}.aot use=-XX:AOTCache create=-XX:AOTCacheOutput log='all=error,cds*=off,aot*=off'
   else
@@ -97,31 +114,33 @@ start_java() { # name training-class options main-class arguments...
   if [ "${1:-}" = archive-classes ]; then
     umask 022
     mkdir -p "$home/archives" 2>/dev/null && [ -w "$home/archives" ] ||
-      fail "$home/archives cannot be written to: call this as the owner of the installation"
-    [ -z "$(find "$room" -prune -mmin +10 2>/dev/null)" ] || rm -rf "$room"
-    mkdir "$room" 2>/dev/null || fail "$room exists: another process is creating the archive"
-    trap 'rm -rf "$room"' EXIT
+      fail "$home/archives is not writable: run this as the owner of the installation"
+    [ -z "$(find "$work_dir" -prune -mmin +10 2>/dev/null)" ] || rm -rf "$work_dir"
+    mkdir "$work_dir" 2>/dev/null || fail "$work_dir exists: another process is creating the archive"
+    trap 'rm -rf "$work_dir"' EXIT
     trap 'exit 1' HUP INT TERM
     if [ "$version" -lt 25 ]; then
-      # The JVM does not check the dates of jars that had none: copies are often younger than the original.
-      cp -RL "$home/lib" "$room/lib"
-      TZ=UTC0 touch -t 197001010000 "$room"/lib/*.jar
-      jars=$room
+      # Copies often get new timestamps, and the JVM does not check those of jars that were archived with timestamp 0.
+      cp -RL "$home/lib" "$work_dir/lib"
+      TZ=UTC0 touch -t 197001010000 "$work_dir"/lib/*.jar
+      jars=$work_dir
     fi
-    set -- "$training" "$room"
+    set -- "$training" "$work_dir"
   else
-    room=
+    work_dir=
     set -- "$main" "$@"
   fi
 
-  # Before version 25, the JVM compares the names of the jars with those in the archive. This one is the same wherever they are.
+  # Before version 25, the JVM compares the jars' paths with those in the archive. This path is the same wherever they are.
   if [ "$version" -lt 25 ] && exec 9<"$jars" && [ -d /proc/self/fd/9/lib ]; then
     jars=/proc/self/fd/9
   fi
   [ -n "${classpath:-}" ] || for jar in "$jars"/lib/*.jar; do
-    [ -f "$jar" ] || fail "$home/lib holds no jars: run mvn -q -DskipTests package first"
+    [ -f "$jar" ] || fail "$home/lib contains no jars: run mvn -q -DskipTests package first"
     classpath=${classpath:+$classpath:}$jar
   done
+  # An archive also fits a longer class path, so it is created without these.
+  [ -z "${extra_lib:-}" ] || [ -n "$work_dir" ] || classpath=$classpath:$extra_lib/*
 
   # The JVM accepts no second archive.
   has_archive=
@@ -131,7 +150,7 @@ start_java() { # name training-class options main-class arguments...
   # shellcheck disable=SC2086
   set -- $user_options -cp "$classpath" "$@"
   for property in "java.library.path=${native:-}" "java.security.properties=${security:-}" "java.io.tmpdir=$temporary"; do
-    case $asked in
+    case $all_user_options in
       *"-D${property%%=*}="*) ;;
       *) [ -z "${property#*=}" ] || set -- "-D$property" "$@" ;;
     esac
@@ -139,10 +158,10 @@ start_java() { # name training-class options main-class arguments...
   [ -z "${defaults:-}" ] || set -- "-XX:Flags=$defaults" "$@"
   # shellcheck disable=SC2086
   set -- $options "-Dbalsa.locale=$own_locale" "-Dbalsa.launcher=$0" -Xlog:disable "-Xlog:$log:stderr" "$@"
-  if [ -n "$room" ]; then
-    # The log of the training looks like that of a server in trouble, so only its end is shown, and only if it failed.
-    "$java" "$create=$room/archive" "$@" >"$room/log" 2>&1 && mv "$room/archive" "$archive" && exit
-    tail -n 5 "$room/log" >&2
+  if [ -n "$work_dir" ]; then
+    # The training run logs warnings that would only confuse, so the end of its log is shown only if it fails.
+    "$java" "$create=$work_dir/archive" "$@" >"$work_dir/log" 2>&1 && mv "$work_dir/archive" "$archive" && exit
+    tail -n 5 "$work_dir/log" >&2
     exit 1
   fi
   [ -n "$has_archive" ] || [ ! -r "$archive" ] || set -- "$use=$archive" "$@"

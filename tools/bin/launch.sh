@@ -1,11 +1,11 @@
-# Sourced by the commands of this directory, which set self to their path and main to their class: becomes the JVM that runs it.
+# Sourced by the commands in this directory, which set self to their path and main to their class: runs that class.
 # "balsactl archive-classes" creates the class archive of the tools, which shortens every call.
 fail() {
   printf '%s: %s\n' "${self##*/}" "$1" >&2
   exit 2
 }
 
-# Installed, everything is beside this directory; in a checkout, it is where the build puts it.
+# In an installation, the jars are next to this directory; in a checkout, they are in the target directories.
 home=${self%/*/*}
 server=$home/bin
 native=$home/native
@@ -25,10 +25,10 @@ if [ -n "${benchmark:-}" ]; then # a class among the tests, with dependencies of
   classpath=$home/test-classes:$home/classes:$(cat "$home/benchmark.classpath")
 fi
 
-# Of two collectors, the JVM would take none and end.
+# The JVM refuses to start with two collectors.
 collector=
 has_collector || collector=-XX:+UseSerialGC
-# With the archive at the address for which it was made, the JVM reads only the pages that it needs.
+# If the archive is mapped at its original address, the JVM reads only the pages that it needs.
 start_java $name dev.balsa.tools.balsactl.CommandTraining "$collector ${compiler:--XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4} \
   -XX:-UsePerfData -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false \
   -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0" "$main" "$@"

@@ -1,8 +1,8 @@
-# The server in a container, with a Java cut down to what it needs. From the root of the project:
+# The server with a minimal Java runtime. Build it from the root of the project:
 #
 #   mvn -q -DskipTests package && docker build -f tools/deploy/Dockerfile -t balsa:0.1.0 .
 #
-# Tags are semantic versions (balsa:0.1.0, balsa:0.1, never only "latest"): a deployment says which one it runs.
+# Tags are semantic versions (balsa:0.1.0, balsa:0.1, never only "latest"), so that a deployment names the version it runs.
 FROM eclipse-temurin:25-jdk AS build
 
 ADD target/balsa-*.tar.gz /opt/
@@ -10,7 +10,7 @@ RUN mv /opt/balsa-* /opt/balsa \
  && jlink --output /opt/balsa/java --no-header-files --no-man-pages \
       --add-modules java.logging,java.management,java.naming,java.net.http,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported
 
-# Class archives made by this Java halve the start time of the server and of health checks.
+# Class archives for this Java shorten the start of the server and of health checks.
 ENV JAVA_HOME=/opt/balsa/java
 RUN /opt/balsa/java/bin/java -Xshare:dump >/dev/null \
  && /opt/balsa/bin/balsa archive-classes \
@@ -20,7 +20,7 @@ FROM debian:bookworm-slim
 
 COPY --from=build /opt/balsa /opt/balsa
 
-# No root: the process needs its data directory and nothing else. Root's group may write, for platforms that assign a user ID.
+# The server runs as an ordinary user. The root group may write its directories, for platforms that assign an arbitrary user ID.
 RUN groupadd --gid 10001 balsa \
  && useradd --uid 10001 --gid balsa --no-create-home --home-dir /var/lib/balsa --shell /usr/sbin/nologin balsa \
  && install -d -o balsa -g root -m 0770 /var/lib/balsa /backups \
@@ -37,5 +37,5 @@ VOLUME /var/lib/balsa
 EXPOSE 2379 2380
 STOPSIGNAL SIGTERM
 
-# A CMD, no ENTRYPOINT: `docker run balsa:0.1.0 etcd --name m1 ...` starts what it says, as etcd's images do.
+# CMD instead of ENTRYPOINT, as in etcd's images: `docker run balsa:0.1.0 etcd --name m1 ...` runs the given command.
 CMD ["/usr/local/bin/balsa", "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://127.0.0.1:2379"]

@@ -6,7 +6,7 @@ x-member: &member
   image: balsa:0.1.0
   build: {context: ../.., dockerfile: tools/deploy/Dockerfile}
   restart: unless-stopped
-  # SIGTERM hands leadership over and answers what is under way.
+  # On SIGTERM, a member transfers leadership and completes pending requests.
   stop_grace_period: 30s
   read_only: true
   tmpfs: [/tmp]
@@ -23,7 +23,7 @@ x-variables: &variables
   ETCD_AUTO_COMPACTION_MODE: periodic
   ETCD_AUTO_COMPACTION_RETENTION: 48h
   ETCD_QUOTA_BACKEND_BYTES: "8589934592"
-  # Backups and the log behind them: balsautl snapshot restore --backup-dir /backups
+  # Backups with point-in-time recovery; restore with: balsautl snapshot restore --backup-dir /backups
   ETCD_BALSA_BACKUP_DIR: /backups
 
 services:

@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Lays out balsa-VERSION/ in target and packs it. Given by pom.xml: root (of the checkout), version, platform, time, and a suffix for the archive's name.
+  Assembles target/balsa-VERSION/ and packs it. pom.xml sets root (of the checkout), version, platform, time, and a suffix for the file name.
 
     bin/          balsa, balsactl, balsautl, wal-dump, local-cluster, bench; on Windows the first four, as .cmd
-    lib/          every jar once, without the native libraries of other systems
-    native/       this system's, ready to be loaded: nothing is unpacked at a start
-    etc/          a config file and a unit for systemd
+    lib/          all jars, without their native libraries
+    native/       the native libraries of this platform, so that a start need not unpack them
+    etc/          a config file and a systemd unit
     completions/  for bash and zsh
 -->
 <project name="archive" default="pack">
@@ -16,7 +16,7 @@
   <condition property="kind" value="zip" else="tar.gz"><isset property="windows"/></condition>
   <property name="archive" location="${root}/target/balsa-${version}${suffix}.${kind}"/>
 
-  <!-- The storage engine has names of its own for the systems. -->
+  <!-- RocksDB uses its own names for the platforms. -->
   <condition property="engine" value="linux64"><equals arg1="${platform}" arg2="linux-x86_64"/></condition>
   <condition property="engine" value="linux-aarch64"><equals arg1="${platform}" arg2="linux-aarch_64"/></condition>
   <condition property="engine" value="osx-x86_64"><equals arg1="${platform}" arg2="osx-x86_64"/></condition>
@@ -56,7 +56,7 @@
     </condition>
     <unzip src="${engine.jar}" dest="${folder}/native">
       <patternset includes="librocksdbjni-${engine}.*"/>
-      <!-- What a JVM asks for by name has no "lib" before it on Windows. -->
+      <!-- On Windows, the JVM looks for libraries without the prefix "lib". -->
       <firstmatchmapper>
         <globmapper from="lib*.dll" to="*.dll"/>
         <identitymapper/>
@@ -106,7 +106,7 @@
     <command name="wal-dump" main="dev.balsa.tools.waldump.WalDump"/>
   </target>
 
-  <!-- One time for all files and no names of users: two builds of one commit make the same archive. -->
+  <!-- A fixed timestamp and owner make the archive reproducible. -->
   <target name="pack" depends="lay-out">
     <touch datetime="${time}" pattern="yyyy-MM-dd'T'HH:mm:ssX">
       <fileset dir="${folder}"/>

@@ -1,7 +1,7 @@
 # Three members in Kubernetes: kubectl apply -f tools/deploy/kubernetes/balsa.yaml
 #
-# Members find each other by the names that the headless service gives to the pods. A pod is ready when a quorum answers
-# through it (/readyz), alive when it can read its own state (/livez). SIGTERM hands leadership over before the pod ends.
+# Members find each other by the DNS names of the headless service. A pod is ready when it can reach a quorum (/readyz), and live
+# when it can read its own state (/livez).
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -18,12 +18,12 @@ data:
   ETCD_AUTO_COMPACTION_MODE: "periodic"
   ETCD_AUTO_COMPACTION_RETENTION: "48h"
   ETCD_QUOTA_BACKEND_BYTES: "4294967296"
-  # For backups remove the "# " before the three lines that name them, and make a claim balsa-backups with the access mode
-  # ReadWriteMany: the members share it.
+  # To enable backups, uncomment the three lines that mention them, and create a claim balsa-backups with the access mode
+  # ReadWriteMany, because the members share it.
   # ETCD_BALSA_BACKUP_DIR: "/backups"
   BALSA_JAVA_OPTS: "-XX:MaxRAMPercentage=50"
 ---
-# For clients: those members alone that are ready.
+# The service for clients; it routes only to ready members.
 apiVersion: v1
 kind: Service
 metadata:
@@ -34,7 +34,7 @@ spec:
   ports:
     - {name: client, port: 2379, targetPort: client}
 ---
-# For members: a name for each, before it is ready, because together they become ready.
+# The service for peers. It publishes pods before they are ready, because they need each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -49,7 +49,7 @@ spec:
     - {name: client, port: 2379, targetPort: client}
     - {name: metrics, port: 2381, targetPort: metrics}
 ---
-# Of three members one may be away on purpose.
+# Voluntary disruptions may take down one of the three members.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -68,7 +68,7 @@ metadata:
 spec:
   serviceName: balsa-peers
   replicas: 3
-  # All at once: none of them could become ready alone.
+  # The pods start in parallel, because none can become ready alone.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: balsa}
@@ -79,7 +79,7 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "2381"
     spec:
-      # SIGTERM hands leadership over, answers what is under way and closes the store.
+      # On SIGTERM, a member transfers leadership, completes pending requests and closes the store.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true

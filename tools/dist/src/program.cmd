@@ -1,11 +1,11 @@
 @echo off
-rem Needs a Java, 17 or newer: that of JAVA_HOME, or the one on the PATH. BALSA_JAVA_OPTS has further options for it.
+rem Needs Java 17 or newer, from JAVA_HOME or the PATH. BALSA_JAVA_OPTS sets additional JVM options.
 setlocal
 set "JAVA="
 for %%j in (java.exe) do set "JAVA=%%~$PATH:j"
 if defined JAVA_HOME set "JAVA=%JAVA_HOME%\bin\java.exe"
 if not exist "%JAVA%" echo No Java 17 or newer found: set JAVA_HOME or install one.>&2& exit /b 2
-rem From 24 on Java warns of native libraries unless it is told.
+rem From version 24 on, Java warns about native libraries unless they are allowed.
 set "VERSION=0"
 set "NEWER="
 if exist "%JAVA_HOME%\release" for /f "usebackq tokens=1,2 delims==." %%a in ("%JAVA_HOME%\release") do if %%a==JAVA_VERSION set VERSION=%%b

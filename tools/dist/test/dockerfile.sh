@@ -1,5 +1,5 @@
-# Read by the test of the image: follows a Dockerfile as `docker build` does, as far as ours goes. A stage's root file
-# system is $room/stage-NAME; ENV, USER, WORKDIR and CMD of the last one stay in $variables, $user, $workdir and $command.
+# Sourced by the image test: executes the Dockerfile instructions that we use, like `docker build`. A stage's root file system is
+# $room/stage-NAME; the last stage's ENV, USER, WORKDIR and CMD are left in $variables, $user, $workdir and $command.
 
 # Makes the root file system of a base image.
 base_image() { # image dir
@@ -7,7 +7,7 @@ base_image() { # image dir
     debian:*)
       cp -a "$room/debian" "$2"
       ;;
-    *-jdk) # the JDK of this machine, where these images have theirs
+    *-jdk) # the installed JDK, at the path that these images use
       cp -a "$room/debian" "$2"
       mkdir -p "$2/opt/java/openjdk" "$2$jdk"
       mount --bind "$jdk" "$2$jdk" # some of its files are links to elsewhere in it
@@ -17,7 +17,7 @@ base_image() { # image dir
       done
       variables="$variables JAVA_HOME=/opt/java/openjdk PATH=/opt/java/openjdk/bin:$path"
       ;;
-    *) fail "no base image like $1 here" ;;
+    *) fail "unsupported base image: $1" ;;
   esac
 }
 
@@ -28,7 +28,7 @@ build_image() { # Dockerfile context
   while read -r step words <&3; do
     case $step in
       FROM)
-        # The JVMs of a test live too short for the second compiler.
+        # These JVMs do not run long enough to gain from the optimizing compiler.
         variables="PATH=$path JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1" user=0:0 workdir=/
         set -- $words "$2"
         stage=$room/stage-final
@@ -36,7 +36,7 @@ build_image() { # Dockerfile context
         for last; do :; done
         base_image "$1" "$stage"
         set -- Dockerfile "$last"
-        furnish "$stage"
+        prepare_root "$stage"
         ;;
       ADD)
         mkdir -p "$stage${words#* }"
@@ -59,7 +59,7 @@ build_image() { # Dockerfile context
       WORKDIR) workdir=$words ;;
       CMD) command=$words ;;
       VOLUME | EXPOSE | STOPSIGNAL) ;;
-      *) fail "a step that this test does not know: $step" ;;
+      *) fail "unsupported instruction: $step" ;;
     esac
   done 3<"$room/steps"
 }

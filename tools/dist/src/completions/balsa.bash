@@ -1,5 +1,5 @@
-# Completes balsa, balsactl and balsautl: source this file, or put it under these names where bash-completion looks.
-# (zsh: autoload -U +X bashcompinit && bashcompinit first.) Each command is asked once in a shell what it knows.
+# Completes balsa, balsactl and balsautl: source this file, or install it under these names in bash-completion's directory.
+# In zsh, first run: autoload -U +X bashcompinit && bashcompinit. Each shell reads the help of a command only once.
 
 _balsa_flags() {
   [ -n "${_balsa_known:-}" ] || _balsa_known=$(balsa --help | sed -n 's/^  \(--[a-z0-9-]*\).*/\1/p')
@@ -11,7 +11,7 @@ _balsautl_commands() {
   [ "$COMP_CWORD" -ne 1 ] || COMPREPLY=($(compgen -W "$_balsautl_known" -- "${COMP_WORDS[1]}"))
 }
 
-# Its own script takes this function's place; 124 tells the shell to try again with it.
+# Loads balsactl's own completion, which replaces this function; status 124 makes the shell retry with it.
 _balsactl_first() {
   . <(balsactl completion bash) && return 124
 }

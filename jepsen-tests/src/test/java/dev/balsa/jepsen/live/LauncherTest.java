@@ -54,6 +54,52 @@ class LauncherTest {
     return said.lines().toList();
   }
 
+  /**
+   * Writes a {@code java} without a release file, which reports a version when asked. Otherwise it
+   * prints its name and arguments.
+   */
+  private static Path shim(Path directory, String version) throws IOException {
+    Path java = Files.createDirectories(directory).resolve("java");
+    Files.writeString(
+        java,
+        """
+        #!/bin/sh
+        case $* in
+          *-version) printf '    java.version = VERSION\\n    java.version.date = 2020-01-01\\n' >&2 ;;
+          *) printf '%s\\n' 'shim VERSION' "$@" ;;
+        esac
+        """
+            .replace("VERSION", version));
+    assertTrue(java.toFile().setExecutable(true));
+    return java;
+  }
+
+  private static List<String> launch(Path home, Path onPath) throws Exception {
+    ProcessBuilder launcher =
+        new ProcessBuilder(PROGRAM.toString(), "--help").redirectErrorStream(true);
+    launcher.environment().put("JAVA_HOME", home.toString());
+    launcher.environment().put("PATH", onPath.getParent().toString());
+    Process process = launcher.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
+    return output.lines().toList();
+  }
+
+  @Test
+  void asksAShimOnThePathForItsVersion(@TempDir Path directory) throws Exception {
+    List<String> options = launch(directory, shim(directory.resolve("shims"), "25.0.1"));
+    assertEquals("shim 25.0.1", options.get(0));
+    assertTrue(options.contains("--enable-native-access=ALL-UNNAMED"), options::toString);
+  }
+
+  @Test
+  void asksAJavaWithoutAReleaseFileAndSkipsItIfItIsTooOld(@TempDir Path directory)
+      throws Exception {
+    shim(directory.resolve("old/bin"), "1.8.0_402");
+    List<String> options = launch(directory.resolve("old"), shim(directory.resolve("bin"), "21"));
+    assertEquals("shim 21", options.get(0));
+  }
+
   private static long collectors(List<String> options) {
     return collectorsOf(options).size();
   }
