@@ -168,7 +168,7 @@ public final class ServerMain {
       EtcdStartupLog.serving(server.endpoints());
     }
     ServiceManager manager = ServiceManager.of(System.getenv());
-    Shutdown shutdown = Shutdown.install(server, logging, manager);
+    Shutdown shutdown = Shutdown.install(server::close, logging, manager);
     manager.report(ServiceManager.READY);
     welcome.ifPresent(words -> logging.print(words.ready(server.endpoints())));
     tellOfClassArchive();

@@ -1,6 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.BalsaServer;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.logging.ServerLogging;
 import java.lang.reflect.InvocationHandler;
@@ -14,29 +13,29 @@ import java.util.concurrent.CompletableFuture;
 public final class Shutdown {
 
   /** How long a server may take to close before the process ends without it. */
-  private static final long PATIENCE_MILLIS = 10_000;
+  private static final long CLOSE_TIMEOUT_MILLIS = 10_000;
 
   private static final int EXIT_HUNG = 1;
   private static final int EXIT_SECOND_SIGNAL = 130;
 
   private static final Log LOG = Log.of(Shutdown.class);
 
-  private final BalsaServer server;
+  private final Runnable closeServer;
   private final ServerLogging logging;
   private final ServiceManager manager;
   private final Thread hook = new Thread(this::run, "balsa-shutdown");
   private volatile boolean requested;
 
-  private Shutdown(BalsaServer server, ServerLogging logging, ServiceManager manager) {
-    this.server = server;
+  private Shutdown(Runnable closeServer, ServerLogging logging, ServiceManager manager) {
+    this.closeServer = closeServer;
     this.logging = logging;
     this.manager = manager;
   }
 
   /** Installs a shutdown hook that notifies the service manager and closes the server. */
   public static Shutdown install(
-      BalsaServer server, ServerLogging logging, ServiceManager manager) {
-    Shutdown shutdown = new Shutdown(server, logging, manager);
+      Runnable closeServer, ServerLogging logging, ServiceManager manager) {
+    Shutdown shutdown = new Shutdown(closeServer, logging, manager);
     try {
       Runtime.getRuntime().addShutdownHook(shutdown.hook);
     } catch (IllegalStateException ending) {
@@ -65,16 +64,16 @@ public final class Shutdown {
     killOnNextSignal();
     LOG.info("closing the server");
     manager.report(ServiceManager.STOPPING);
-    Thread closer = new Thread(server::close, "balsa-close");
+    Thread closer = new Thread(closeServer, "balsa-close");
     closer.setDaemon(true);
     closer.start();
     try {
-      closer.join(PATIENCE_MILLIS);
+      closer.join(CLOSE_TIMEOUT_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     if (closer.isAlive()) {
-      logging.fatal("the server did not close in time", "milliseconds", PATIENCE_MILLIS);
+      logging.fatal("the server did not close in time", "milliseconds", CLOSE_TIMEOUT_MILLIS);
       Runtime.getRuntime().halt(EXIT_HUNG);
     }
     LOG.info("closed the server");

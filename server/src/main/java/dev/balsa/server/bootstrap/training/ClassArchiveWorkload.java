@@ -1,4 +1,4 @@
-package dev.balsa.server.bootstrap;
+package dev.balsa.server.bootstrap.training;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AlarmRequest;
@@ -96,19 +96,19 @@ final class ClassArchiveWorkload implements AutoCloseable {
    * Sends all kinds of requests to a server that may still be starting. The server must have no
    * users; afterwards it has.
    */
-  void askEverything(int port) throws IOException {
-    askKeys(PUTS);
+  void sendAllRequests(int port) throws IOException {
+    sendKeyRequests(PUTS);
     watch();
     lease();
     maintain();
-    web(port);
+    sendHttpRequests(port);
     logIn();
   }
 
   /**
    * Sends requests about keys only: the given number of puts and gets, and one of each other kind.
    */
-  void askKeys(int times) {
+  void sendKeyRequests(int times) {
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel).withWaitForReady();
     for (int i = 0; i < times; i++) {
       kv.put(PUT);
@@ -182,7 +182,7 @@ final class ClassArchiveWorkload implements AutoCloseable {
   }
 
   /** Sends HTTP requests: to the JSON gateway, and for metrics and health. */
-  private static void web(int port) throws IOException {
+  private static void sendHttpRequests(int port) throws IOException {
     post(port, "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}");
     post(port, "/v3/kv/range", "{\"key\":\"YQ==\"}");
     post(port, "/v3/kv/txn", "{\"success\":[{\"requestRange\":{\"key\":\"YQ==\"}}]}");
@@ -206,9 +206,9 @@ final class ClassArchiveWorkload implements AutoCloseable {
   private static void http(int port, String request) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-      byte[] answer = socket.getInputStream().readAllBytes();
-      if (answer.length == 0) {
-        throw new IOException("no answer to " + request);
+      byte[] response = socket.getInputStream().readAllBytes();
+      if (response.length == 0) {
+        throw new IOException("no response to " + request);
       }
     }
   }
@@ -243,7 +243,7 @@ final class ClassArchiveWorkload implements AutoCloseable {
   /** Waits for the end of a stream. */
   private record End<T>(CompletableFuture<Void> ended) implements StreamObserver<T> {
     @Override
-    public void onNext(T answer) {
+    public void onNext(T response) {
       // Only the end matters.
     }
 

@@ -1,4 +1,4 @@
-package dev.balsa.server.bootstrap;
+package dev.balsa.server.bootstrap.training;
 
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerMain;
@@ -28,8 +28,7 @@ final class ArchiveTraining {
 
   private static final int MEMBERS = 3;
 
-  /** Number of puts to each of them. */
-  private static final int OVER_TLS = 10;
+  private static final int PUTS_PER_MEMBER = 10;
 
   private ArchiveTraining() {}
 
@@ -42,11 +41,11 @@ final class ArchiveTraining {
     int port = freePort();
     CompletableFuture<Void> unused =
         CompletableFuture.runAsync(
-                () -> visit(dir, port), new SystemEnvironment("visitor")::execute)
+                () -> runWorkload(dir, port), new SystemEnvironment("workload")::execute)
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    System.err.println("the training was cut short: " + failure);
+                    System.err.println("the training run failed: " + failure);
                   }
                   System.exit(failure == null ? 0 : 1);
                 });
@@ -61,25 +60,25 @@ final class ArchiveTraining {
         });
   }
 
-  private static void visit(Path dir, int port) {
+  private static void runWorkload(Path dir, int port) {
     try {
       try (ClassArchiveWorkload alone = new ClassArchiveWorkload("127.0.0.1:" + port, false)) {
-        alone.askEverything(port);
+        alone.sendAllRequests(port);
       }
-      List<BalsaServer> trio = startTrio(dir);
-      for (BalsaServer member : trio) {
-        try (ClassArchiveWorkload visit =
+      List<BalsaServer> members = startCluster(dir);
+      for (BalsaServer member : members) {
+        try (ClassArchiveWorkload workload =
             new ClassArchiveWorkload("127.0.0.1:" + member.clientPort(), true)) {
-          visit.askKeys(OVER_TLS);
+          workload.sendKeyRequests(PUTS_PER_MEMBER);
         }
       }
-      trio.forEach(BalsaServer::closeWithCluster);
+      members.forEach(BalsaServer::closeWithCluster);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static List<BalsaServer> startTrio(Path dir) throws IOException {
+  private static List<BalsaServer> startCluster(Path dir) throws IOException {
     StringBuilder cluster = new StringBuilder();
     List<String> peers = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
