@@ -115,8 +115,7 @@ class JwtServerTest {
   @Test
   void optionsThatAreNoGoodAreToldAtTheStart() throws Exception {
     assertEquals(
-        "--auth-token: auth: invalid auth options: there are no tokens of kind \"magic\"",
-        message("magic"));
+        "--auth-token: auth: invalid auth options: unknown token type \"magic\"", message("magic"));
     assertEquals(
         "--auth-token: auth: invalid auth options: sign-method is missing", message("jwt"));
     assertEquals(

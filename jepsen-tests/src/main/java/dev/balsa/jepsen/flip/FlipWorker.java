@@ -72,7 +72,7 @@ public final class FlipWorker {
     }
     Request more = Request.Put.of("goes on", "");
     var unused = ApiRequestConverter.ask(server.channel, more, SmallContents.PATIENCE_MILLIS);
-    boolean rebuilt = log.text().contains("the saved key index is not used");
+    boolean rebuilt = log.text().contains("ignoring the saved key index");
     return new Answer(rebuilt ? Ending.INDEX_REBUILT : Ending.SERVED, log.text());
   }
 

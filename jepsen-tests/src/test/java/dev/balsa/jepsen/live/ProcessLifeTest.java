@@ -170,8 +170,8 @@ class ProcessLifeTest {
       throws IOException, InterruptedException {
     ServerProcess stranger = cluster.process(LOST);
     stranger.launch("--initial-cluster-token=of-another-cluster");
-    awaitSaid(stranger, "a member refuses this one: ");
-    awaitSaid(cluster.process(LEFT), "refused a stranger at the peer port: ");
+    awaitSaid(stranger, "peer rejected this member: ");
+    awaitSaid(cluster.process(LEFT), "rejected peer connection: ");
     stranger.kill();
   }
 

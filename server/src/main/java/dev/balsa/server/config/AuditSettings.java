@@ -12,30 +12,30 @@ public final class AuditSettings {
       Setting.text(
           "balsa-audit-log",
           "FILE",
-          "Log who asked for what, a JSON line a request, in this file or to stdout. The file is"
-              + " put aside as --log-rotation-config-json says.");
+          "Write an audit log, one JSON line per request, to this file or to stdout. The"
+              + " file is rotated according to --log-rotation-config-json.");
 
   public static final Setting<String> AUDIT_METHODS =
       Setting.of(
           "balsa-audit-methods",
           ValueTypes.text("NAME,..."),
           "writes",
-          "What is logged: writes, reads, all, or methods such as Put; !NAME leaves one out.");
+          "Requests to log: writes, reads, all, or methods such as Put; !NAME excludes one.");
 
   public static final Setting<String> AUDIT_PREFIXES =
       Setting.text(
           "balsa-audit-prefixes",
           "PREFIX,...",
-          "Log only requests for keys that begin like this; !PREFIX leaves them out.");
+          "Log only requests for keys with these prefixes; !PREFIX excludes one.");
 
   public static final Setting<String> AUDIT_USERS =
       Setting.text(
           "balsa-audit-users",
           "NAME,...",
-          "Log only requests of these users or certificates; !NAME leaves one out.");
+          "Log only requests from these users or certificates; !NAME excludes one.");
 
   public static final Setting<Boolean> AUDIT_STRICT =
-      Setting.off("balsa-audit-strict", "Refuse requests that cannot be logged.");
+      Setting.off("balsa-audit-strict", "Reject requests that cannot be logged.");
 
   /** Returns when the audit log is rotated. */
   public static LogRotation rotation(BalsaConfig config) {

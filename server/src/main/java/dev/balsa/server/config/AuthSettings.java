@@ -13,8 +13,8 @@ public final class AuthSettings {
           "auth-token",
           ValueTypes.text("simple|jwt,..."),
           "simple",
-          "Kind of tokens; jwt takes sign-method=RS256, pub-key=FILE, priv-key=FILE and ttl=5m"
-              + " behind commas.");
+          "Token type and comma-separated options; jwt accepts sign-method=RS256,"
+              + " pub-key=FILE, priv-key=FILE and ttl=5m.");
 
   /** 0 for the default of 300. */
   public static final Setting<Long> AUTH_TOKEN_TTL =
@@ -22,7 +22,7 @@ public final class AuthSettings {
           "auth-token-ttl",
           ValueTypes.number("SECONDS", 0, Integer.MAX_VALUE),
           "300",
-          "Seconds that a simple token is good after it was last used.");
+          "Seconds for which a simple token stays valid after its last use.");
 
   /** Read it through {@link BalsaConfig#bcryptCost()}. */
   public static final Setting<Long> BCRYPT_COST =
@@ -30,7 +30,7 @@ public final class AuthSettings {
           "bcrypt-cost",
           ValueTypes.count(),
           "10",
-          "Work for the hash of a password, as a power of two, from 4 to 31.");
+          "Bcrypt cost factor for password hashes, from 4 to 31.");
 
   static SettingGroup group() {
     return new SettingGroup("Users", List.of(AUTH_TOKEN, AUTH_TOKEN_TTL, BCRYPT_COST));

@@ -42,7 +42,7 @@ public record AuthToken(
     return switch (parts[0]) {
       case "simple", "" -> new AuthToken(parts[0], "", "", "", Duration.ZERO);
       case "jwt" -> jwt(options);
-      default -> throw invalid("there are no tokens of kind \"" + parts[0] + "\"");
+      default -> throw invalid("unknown token type \"" + parts[0] + "\"");
     };
   }
 

@@ -11,9 +11,7 @@ public final class BackupSettings {
   /** Empty for no backups. */
   public static final Setting<String> DIRECTORY =
       Setting.text(
-          "balsa-backup-dir",
-          "DIR",
-          "Where the member puts a backup of its state now and then; empty for no backups.");
+          "balsa-backup-dir", "DIR", "Directory for periodic backups; empty disables backups.");
 
   /** Time from one backup to the next. */
   public static final Setting<Duration> INTERVAL =
@@ -21,7 +19,7 @@ public final class BackupSettings {
           "balsa-backup-interval",
           ValueTypes.duration(),
           "24h",
-          "How often a backup is taken; the least is 1s.");
+          "Interval between backups; at least 1s.");
 
   /** Number of backups kept. */
   public static final Setting<Long> RETENTION =
@@ -29,7 +27,7 @@ public final class BackupSettings {
           "balsa-backup-retention",
           ValueTypes.number("N", 0, Integer.MAX_VALUE),
           "7",
-          "How many backups of this member stay, the newest ones; 0 keeps all.");
+          "Number of this member's most recent backups to keep; 0 keeps all.");
 
   /** How far the log archive may lag behind. */
   public static final Setting<Duration> LAG =
@@ -37,21 +35,24 @@ public final class BackupSettings {
           "balsa-backup-lag",
           ValueTypes.duration(),
           "10s",
-          "What was acknowledged longer ago is in the backup directory; the least is 1s.");
+          "Maximum time until an acknowledged write is archived in the backup directory; at"
+              + " least 1s.");
 
   /** The recipients for whom backups are encrypted. */
   public static final Setting<String> RECIPIENT =
       Setting.text(
           "balsa-backup-recipient",
           "KEY|FILE,...",
-          "Encrypts backups and log to age's public keys (age1...); empty for no encryption.");
+          "Encrypt backups and the archived log to these age public keys (age1...); empty"
+              + " disables encryption.");
 
   /** The upload command; empty for none. */
   public static final Setting<String> COMMAND =
       Setting.text(
           "balsa-backup-command",
           "CMD",
-          "Called with each finished file, {} standing for it; no shell sees it; empty for none.");
+          "Command to run for each finished file, without a shell; {} is replaced by the"
+              + " path. Empty for none.");
 
   /** How long the upload command may take. */
   public static final Setting<Duration> COMMAND_TIMEOUT =
@@ -59,7 +60,7 @@ public final class BackupSettings {
           "balsa-backup-command-timeout",
           ValueTypes.duration(),
           "1h",
-          "After so long the command is ended, and called again.");
+          "Timeout after which the backup command is killed and retried.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -9,44 +9,48 @@ public final class ClientTlsSettings {
 
   public static final Setting<String> CERT_FILE =
       Setting.text(
-          "cert-file", "FILE", "Certificate of this server for clients, with its chain (PEM).");
+          "cert-file", "FILE", "Server certificate for client connections, with its chain (PEM).");
 
   public static final Setting<String> KEY_FILE =
-      Setting.text("key-file", "FILE", "Key of --cert-file (PEM, not encrypted).");
+      Setting.text("key-file", "FILE", "Private key for --cert-file (PEM, unencrypted).");
 
   public static final Setting<String> CLIENT_CERT_FILE =
       Setting.text(
           "client-cert-file",
           "FILE",
-          "Certificate for connections that this server makes to clients' ports itself; --cert-file"
-              + " without it.");
+          "Client certificate for connections from this server to client ports. Default:"
+              + " --cert-file.");
 
   public static final Setting<String> CLIENT_KEY_FILE =
-      Setting.text("client-key-file", "FILE", "Key of --client-cert-file.");
+      Setting.text("client-key-file", "FILE", "Private key for --client-cert-file.");
 
   public static final Setting<Boolean> CLIENT_CERT_AUTH =
       Setting.off(
           "client-cert-auth",
-          "Clients must show a certificate of --trusted-ca-file; its common name is their user.");
+          "Require client certificates signed by --trusted-ca-file; the common name is the"
+              + " user name.");
 
   public static final Setting<String> TRUSTED_CA_FILE =
       Setting.text(
           "trusted-ca-file",
           "FILE",
-          "Authorities whose client certificates are accepted; given, every client has to show"
-              + " one.");
+          "CA certificates for verifying clients; if set, every client must present a"
+              + " certificate.");
 
   public static final Setting<String> CLIENT_CRL_FILE =
-      Setting.text("client-crl-file", "FILE", "List of revoked client certificates.");
+      Setting.text(
+          "client-crl-file", "FILE", "Certificate revocation list for client certificates.");
 
   public static final Setting<String> CLIENT_CERT_ALLOWED_HOSTNAME =
       Setting.text(
           "client-cert-allowed-hostname",
           "HOST,...",
-          "Names of which a client's certificate must carry one.");
+          "Allowed host names; a client certificate must match one of them.");
 
   public static final Setting<Boolean> AUTO_TLS =
-      Setting.off("auto-tls", "Make a certificate for clients, self-signed, if none is given.");
+      Setting.off(
+          "auto-tls",
+          "Generate a self-signed certificate for client connections if none is configured.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -14,14 +14,14 @@ public final class ClusterSettings {
           "advertise-client-urls",
           ValueTypes.urls(),
           "http://localhost:2379",
-          "Addresses that clients are told; required when --listen-client-urls is given.");
+          "Client URLs to advertise; required if --listen-client-urls is set.");
 
   public static final Setting<List<URI>> INITIAL_ADVERTISE_PEER_URLS =
       Setting.of(
           "initial-advertise-peer-urls",
           ValueTypes.urls(),
           "http://localhost:2380",
-          "Addresses under which the other members find this one.");
+          "Peer URLs to advertise to the other members.");
 
   /**
    * Empty for a cluster of this member alone; read it through {@link BalsaConfig#initialCluster()}.
@@ -31,37 +31,36 @@ public final class ClusterSettings {
           "initial-cluster",
           ValueTypes.text("NAME=URL,..."),
           "default=http://localhost:2380",
-          "The members at the cluster's birth. Default: this member alone. Ignored when there is"
-              + " data.");
+          "Initial members of the cluster. Default: only this member. Ignored if data exists.");
 
   public static final Setting<String> INITIAL_CLUSTER_STATE =
       Setting.of(
           "initial-cluster-state",
           ValueTypes.oneOf("new", "existing"),
           "new",
-          "Whether this start founds the cluster or joins one that runs. Ignored when there is"
-              + " data.");
+          "Whether to create a new cluster or join an existing one. Ignored if data exists.");
 
   public static final Setting<String> INITIAL_CLUSTER_TOKEN =
       Setting.of(
           "initial-cluster-token",
           ValueTypes.text("TOKEN"),
           "etcd-cluster",
-          "A word that keeps clusters with the same addresses apart; goes into every id.");
+          "Token that distinguishes clusters with the same addresses; cluster and member IDs"
+              + " are derived from it.");
 
   public static final Setting<Boolean> STRICT_RECONFIG_CHECK =
       Setting.of(
           "strict-reconfig-check",
           ValueTypes.bool(),
           "true",
-          "Refuse a change of members that would cost the quorum.");
+          "Reject membership changes that would cause quorum loss.");
 
   public static final Setting<Boolean> PRE_VOTE =
       Setting.of(
           "pre-vote",
           ValueTypes.bool(),
           "true",
-          "Ask around before an election, so that a returning member does not unseat a good"
+          "Use Raft's pre-vote phase, so that a rejoining member does not disrupt a healthy"
               + " leader.");
 
   public static final Setting<Long> MAX_LEARNERS =
@@ -69,28 +68,28 @@ public final class ClusterSettings {
           "max-learners",
           ValueTypes.number("N", 0, 100),
           "1",
-          "Members without a vote that may exist at one time.");
+          "Maximum number of learners (non-voting members).");
 
   public static final Setting<Boolean> OBSERVER =
       Setting.of(
           "balsa-observer",
           ValueTypes.bool(),
           "false",
-          "Serve clients as long as this member has no vote: a read replica.");
+          "Serve clients while this member is a learner, as a read replica.");
 
   public static final Setting<Duration> OBSERVER_TIMEOUT =
       Setting.of(
           "balsa-observer-timeout",
           ValueTypes.duration(),
           "72h",
-          "The leader removes an observer that has been gone for so long; 0 for never.");
+          "Time after which the leader removes an unreachable observer; 0 disables removal.");
 
   public static final Setting<Duration> DOWNGRADE_CHECK_TIME =
       Setting.of(
           "downgrade-check-time",
           ValueTypes.duration(),
           "5s",
-          "How often the leader looks whether a downgrade has reached its end.");
+          "Interval at which the leader checks whether a downgrade has finished.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -115,7 +115,7 @@ final class ConfigFile {
     if (root instanceof MappingNode map) {
       return fields(map);
     }
-    throw new ConfigException("error parsing --config-file: " + file + " is no map of settings");
+    throw new ConfigException("error parsing --config-file: " + file + " is not a map of settings");
   }
 
   /**
@@ -243,7 +243,7 @@ final class ConfigFile {
         throw new ConfigException(
             "error parsing --config-file: "
                 + file
-                + " is not UTF-8: save it as such (line "
+                + " is not UTF-8: save it as UTF-8 (line "
                 + line
                 + ")");
       }

@@ -17,98 +17,101 @@ public final class DiscoverySettings {
       Setting.text(
           "discovery-srv",
           "DOMAIN",
-          "Domain whose SRV records (_etcd-server-ssl._tcp, _etcd-server._tcp) name the first"
-              + " members.");
+          "Domain whose SRV records (_etcd-server-ssl._tcp, _etcd-server._tcp) list the"
+              + " initial members.");
 
   public static final Setting<String> DISCOVERY_SRV_NAME =
       Setting.text(
           "discovery-srv-name",
           "SUFFIX",
-          "Suffix of the service's name, for several clusters in one domain:"
-              + " _etcd-server-SUFFIX._tcp.");
+          "Service name suffix, for several clusters in one domain: _etcd-server-SUFFIX._tcp.");
 
   /** The name server; empty for the machine's own configuration. */
   public static final Setting<String> DISCOVERY_DNS =
       Setting.text(
           "balsa-discovery-dns",
           "HOST:PORT",
-          "Name server that is asked for SRV records. Default: those of the machine.");
+          "DNS server for SRV lookups. Default: the system's resolvers.");
 
   /** Empty for none; read it through {@link #endpoints}. */
   public static final Setting<String> DISCOVERY_ENDPOINTS =
       Setting.text(
           "discovery-endpoints",
           "URL,...",
-          "Servers of the cluster in which the members of a new one register.");
+          "Endpoints of the discovery service, the cluster in which the members of a new"
+              + " cluster register.");
 
   public static final Setting<String> DISCOVERY_TOKEN =
       Setting.text(
           "discovery-token",
           "TOKEN",
-          "Name of the new cluster in that registry, and its cluster token.");
+          "Name of the new cluster in the discovery service; also its cluster token.");
 
   public static final Setting<Duration> DISCOVERY_DIAL_TIMEOUT =
       Setting.of(
           "discovery-dial-timeout",
           ValueTypes.duration(),
           "2s",
-          "How long a connection to the registry may take.");
+          "Timeout for connecting to the discovery service.");
 
   public static final Setting<Duration> DISCOVERY_REQUEST_TIMEOUT =
       Setting.of(
           "discovery-request-timeout",
           ValueTypes.duration(),
           "5s",
-          "How long the registry may take for an answer.");
+          "Timeout for requests to the discovery service.");
 
   public static final Setting<Duration> DISCOVERY_KEEPALIVE_TIME =
       Setting.of(
           "discovery-keepalive-time",
           ValueTypes.duration(),
           "2s",
-          "How often it is looked whether the registry is still there.");
+          "Interval between keepalive pings to the discovery service.");
 
   public static final Setting<Duration> DISCOVERY_KEEPALIVE_TIMEOUT =
       Setting.of(
           "discovery-keepalive-timeout",
           ValueTypes.duration(),
           "6s",
-          "How long the registry may take to say that it is.");
+          "Timeout for keepalive pings to the discovery service.");
 
   public static final Setting<Boolean> DISCOVERY_INSECURE_TRANSPORT =
       Setting.of(
           "discovery-insecure-transport",
           ValueTypes.bool(),
           "true",
-          "No TLS to registry endpoints that do not say https.");
+          "Use plaintext for discovery endpoints that do not specify https.");
 
   public static final Setting<Boolean> DISCOVERY_INSECURE_SKIP_TLS_VERIFY =
       Setting.off(
           "discovery-insecure-skip-tls-verify",
-          "UNSAFE: take any certificate of the registry. For tests only.");
+          "UNSAFE: do not verify the discovery service's certificate. For tests only.");
 
   public static final Setting<String> DISCOVERY_CERT =
-      Setting.text("discovery-cert", "FILE", "Certificate that is shown to the registry (PEM).");
+      Setting.text("discovery-cert", "FILE", "Client certificate for the discovery service (PEM).");
 
   public static final Setting<String> DISCOVERY_KEY =
-      Setting.text("discovery-key", "FILE", "Key of --discovery-cert (PEM).");
+      Setting.text("discovery-key", "FILE", "Private key for --discovery-cert (PEM).");
 
   public static final Setting<String> DISCOVERY_CACERT =
-      Setting.text("discovery-cacert", "FILE", "Authorities of the registry's certificates (PEM).");
+      Setting.text(
+          "discovery-cacert", "FILE", "CA certificates for verifying the discovery service (PEM).");
 
   public static final Setting<String> DISCOVERY_USER =
-      Setting.text("discovery-user", "NAME[:PASSWORD]", "Who logs in at the registry.");
+      Setting.text("discovery-user", "NAME[:PASSWORD]", "User name for the discovery service.");
 
   public static final Setting<String> DISCOVERY_PASSWORD =
       Setting.text(
-          "discovery-password", "PASSWORD", "The password, where --discovery-user has none.");
+          "discovery-password",
+          "PASSWORD",
+          "Password for the discovery service, unless --discovery-user includes one.");
 
   public static final Setting<String> DISCOVERY_FALLBACK =
       Setting.of(
           "discovery-fallback",
           ValueTypes.oneOf("exit", "proxy"),
           "exit",
-          "What to do where discovery fails; the proxy of old is gone, so there is one choice.");
+          "Action if discovery fails; only exit is supported.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -11,22 +11,26 @@ public final class EncryptionSettings {
       Setting.text(
           "balsa-encryption-key-file",
           "FILE",
-          "Encrypts everything in the data and log directories with this key of 32 bytes in base64.");
+          "Encrypt the data and WAL directories with the key in this file (32 bytes in base64).");
 
   public static final Setting<String> COMMAND =
       Setting.text(
           "balsa-encryption-command",
           "CMD",
-          "The same with a key in a KMS, Vault or TPM: CMD wrap and CMD unwrap get a key as input.");
+          "Encrypt with a key held in a KMS, Vault or TPM: CMD wrap and CMD unwrap read a"
+              + " key from standard input.");
 
   public static final Setting<String> PREVIOUS_KEY_FILE =
       Setting.text(
           "balsa-encryption-previous-key-file",
           "FILE",
-          "The key until now, to replace it; without a new one, encryption is disabled.");
+          "Previous key, for key rotation; if no new key is set, encryption is disabled.");
 
   public static final Setting<String> PREVIOUS_COMMAND =
-      Setting.text("balsa-encryption-previous-command", "CMD", "The command until now, likewise.");
+      Setting.text(
+          "balsa-encryption-previous-command",
+          "CMD",
+          "Previous encryption command, for key rotation or to disable encryption.");
 
   static SettingGroup group() {
     return new SettingGroup(
@@ -40,7 +44,7 @@ public final class EncryptionSettings {
 
   private static void refuseBoth(BalsaConfig config, Setting<String> one, Setting<String> other) {
     if (!config.get(one).isEmpty() && !config.get(other).isEmpty()) {
-      throw new ConfigException(one + " and " + other + " exclude one another");
+      throw new ConfigException(one + " and " + other + " are mutually exclusive");
     }
   }
 }

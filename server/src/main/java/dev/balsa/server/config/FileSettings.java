@@ -12,7 +12,8 @@ public final class FileSettings {
       Setting.text(
           "config-file",
           "FILE",
-          "YAML with the names of flags as keys; all other flags and variables are ignored then.");
+          "YAML file with flag names as keys; if set, all other flags and environment"
+              + " variables are ignored.");
 
   static SettingGroup group() {
     return new SettingGroup("Config file", List.of(CONFIG_FILE));

@@ -53,6 +53,6 @@ final class GoInteger {
   }
 
   private static String expectation(long min, long max) {
-    return "expected a whole number from " + min + " to " + max;
+    return "expected an integer from " + min + " to " + max;
   }
 }

@@ -14,7 +14,8 @@ public final class GuardSettings {
           "corrupt-check-time",
           ValueTypes.duration(),
           "0s",
-          "How often the leader compares the data of all members; 0 is never.");
+          "Interval at which the leader checks all members for data corruption; 0 disables"
+              + " the check.");
 
   /** Has an effect only if the feature gate CompactHashCheck is on. */
   public static final Setting<Duration> COMPACT_HASH_CHECK_TIME =
@@ -22,8 +23,8 @@ public final class GuardSettings {
           "compact-hash-check-time",
           ValueTypes.duration(),
           "1m",
-          "How often the leader compares what the members keep after a compaction; with the"
-              + " feature gate CompactHashCheck only.");
+          "Interval at which the leader compares the members' compaction hashes; requires"
+              + " the feature gate CompactHashCheck.");
 
   /** Read it through {@link BalsaConfig#initialCorruptCheck()}. */
   public static final Setting<Boolean> INITIAL_CORRUPT_CHECK =

@@ -25,16 +25,16 @@ public final class HelpText {
           balsa --help       print this text
 
         Examples:
-          # A server for everybody on the network, with its data where it belongs.
+          # Accept clients from the network, and store the data in /var/lib/balsa.
           balsa --data-dir /var/lib/balsa --listen-client-urls http://0.0.0.0:2379 \\
                 --advertise-client-urls http://10.0.0.1:2379
 
           # Try it.
           etcdctl put greeting hello && etcdctl get greeting
 
-        Flags are written --name=value, --name value or -name value; given twice, the last counts. A switch is on
-        when it stands alone, off with --name=false. Every flag has an environment variable, ETCD_ and its name in
-        capitals with underscores (ETCD_DATA_DIR for --data-dir); a flag and its variable together are an error.
+        Flags are written --name=value, --name value or -name value; if repeated, the last one wins. A boolean flag
+        is enabled by --name and disabled by --name=false. Every flag has an environment variable: ETCD_ and its name
+        in upper case with underscores (ETCD_DATA_DIR for --data-dir). Setting both is an error.
         Durations have units: 300ms, 5s, 1h30m.
         """);
     for (SettingGroup group : Settings.groups()) {
@@ -43,7 +43,7 @@ public final class HelpText {
         describe(setting, text);
       }
     }
-    text.append("\nAccepted without effect, for start scripts made for etcd:\n");
+    text.append("\nAccepted without effect, for compatibility with etcd start scripts:\n");
     wrap(names(IgnoredSettings.withoutEffect()), "  ", text);
     return text.toString();
   }

@@ -13,7 +13,7 @@ public final class HistorySettings {
           "auto-compaction-mode",
           ValueTypes.oneOf("periodic", "revision"),
           "periodic",
-          "Whether --auto-compaction-retention is a time or a number of revisions.");
+          "Whether --auto-compaction-retention is a duration or a number of revisions.");
 
   /** Read it through {@link BalsaConfig#autoCompaction()}. */
   public static final Setting<String> AUTO_COMPACTION_RETENTION =
@@ -21,7 +21,7 @@ public final class HistorySettings {
           "auto-compaction-retention",
           ValueTypes.text("TIME|N"),
           "0",
-          "How much history stays: a duration or hours in periodic mode, revisions in revision"
+          "History to retain: a duration or hours in periodic mode, revisions in revision"
               + " mode; 0 keeps all.");
 
   /** 0 for the default of 1000. */
@@ -30,7 +30,7 @@ public final class HistorySettings {
           "compaction-batch-limit",
           ValueTypes.number("N", 0, Integer.MAX_VALUE),
           "0",
-          "Revisions removed in one step of a compaction; 0 is 1000.");
+          "Maximum revisions deleted per compaction batch; 0 means 1000.");
 
   /** Zero for the default of 10 ms. */
   public static final Setting<Duration> COMPACTION_SLEEP_INTERVAL =
@@ -38,7 +38,7 @@ public final class HistorySettings {
           "compaction-sleep-interval",
           ValueTypes.duration(),
           "0s",
-          "Pause between two steps of a compaction; 0 is 10ms.");
+          "Pause between compaction batches; 0 means 10ms.");
 
   /**
    * Zero for the default of 10 minutes; read it through {@link
@@ -49,8 +49,8 @@ public final class HistorySettings {
           "watch-progress-notify-interval",
           ValueTypes.duration(),
           "0s",
-          "How often an idle watcher that asked for it is told the current revision; 0 is 10m,"
-              + " the least is 100ms.");
+          "Interval of progress notifications for idle watchers that request them; 0 means"
+              + " 10m, the minimum is 100ms.");
 
   /** 0 for never. */
   public static final Setting<Long> BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES =
@@ -58,7 +58,8 @@ public final class HistorySettings {
           "bootstrap-defrag-threshold-megabytes",
           ValueTypes.number("MB", 0, Long.MAX_VALUE >> 20),
           "0",
-          "Defragment the store before clients are served if that frees so much; 0 is never.");
+          "Defragment the store at startup if that frees at least this many megabytes; 0"
+              + " disables it.");
 
   static SettingGroup group() {
     return new SettingGroup(

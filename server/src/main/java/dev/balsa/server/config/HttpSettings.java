@@ -13,14 +13,14 @@ public final class HttpSettings {
           "enable-grpc-gateway",
           ValueTypes.bool(),
           "true",
-          "Serve the API as JSON over HTTP/1.1 too, under /v3/.");
+          "Also serve the API as JSON over HTTP/1.1, under /v3/.");
 
   public static final Setting<List<URI>> LISTEN_CLIENT_HTTP_URLS =
       Setting.of(
           "listen-client-http-urls",
           ValueTypes.urls(),
           "",
-          "Where HTTP is served; the client port speaks gRPC alone then.");
+          "URLs to listen on for HTTP; if set, --listen-client-urls serve only gRPC.");
 
   /** Read it through {@link BalsaConfig#words}. */
   public static final Setting<String> CORS =
@@ -28,7 +28,7 @@ public final class HttpSettings {
           "cors",
           ValueTypes.text("ORIGIN,..."),
           "*",
-          "Origins whose web pages may call the HTTP side; * for all.");
+          "Origins allowed to make cross-origin HTTP requests; * allows all.");
 
   /** Read it through {@link BalsaConfig#words}. */
   public static final Setting<String> HOST_WHITELIST =
@@ -36,7 +36,7 @@ public final class HttpSettings {
           "host-whitelist",
           ValueTypes.text("HOST,..."),
           "*",
-          "Host names that plain HTTP requests may be addressed to; * for all.");
+          "Host names accepted in plaintext HTTP requests; * allows all.");
 
   /** Not in etcd. */
   public static final Setting<String> CONSOLE =
@@ -44,8 +44,7 @@ public final class HttpSettings {
           "balsa-console",
           ValueTypes.oneOf("on", "read-only", "off"),
           "on",
-          "The console for browsers, at the address that clients use; read-only: its pages change"
-              + " nothing.");
+          "Web console on the client URLs; read-only prevents changes through it.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -67,7 +67,6 @@ public final class IgnoredSettings {
 
   /** Returns the warning for an operator who sets such a flag. */
   static String warning(Setting<?> setting) {
-    return DEPRECATED.getOrDefault(
-        setting, setting + " has no effect: there is nothing here that it could tune");
+    return DEPRECATED.getOrDefault(setting, setting + " has no effect in Balsa");
   }
 }

@@ -14,36 +14,35 @@ public final class LimitSettings {
           "quota-backend-bytes",
           ValueTypes.number("BYTES", Long.MIN_VALUE, Long.MAX_VALUE),
           "0",
-          "Size of the store at which writes are refused until space is freed; 0 is 2 GiB, negative"
-              + " is no quota.");
+          "Store size at which writes are rejected until space is freed; 0 means 2 GiB, a"
+              + " negative value disables the quota.");
 
   /** Not in etcd, which leaves the alarm to the operator. */
   public static final Setting<Boolean> AUTO_DISARM =
       Setting.off(
           "balsa-auto-disarm",
-          "Whether a member lifts its NOSPACE alarm by itself once a tenth of the quota is free"
-              + " again.");
+          "Clear this member's NOSPACE alarm automatically once 10% of the quota is free.");
 
   public static final Setting<Integer> MAX_REQUEST_BYTES =
       Setting.of(
           "max-request-bytes",
           ValueTypes.memoryBytes(),
           "1572864",
-          "Largest request that is accepted.");
+          "Maximum size of a client request.");
 
   public static final Setting<Long> MAX_TXN_OPS =
       Setting.of(
           "max-txn-ops",
           ValueTypes.number("N", 0, Integer.MAX_VALUE),
           "128",
-          "Operations that one transaction may hold.");
+          "Maximum number of operations in a transaction.");
 
   public static final Setting<Long> MAX_CONCURRENT_STREAMS =
       Setting.of(
           "max-concurrent-streams",
           ValueTypes.number("N", 0, 4_294_967_295L),
           "4294967295",
-          "Requests and streams that one client connection may have open; 32768 at most.");
+          "Maximum concurrent requests and streams per client connection; at most 32768.");
 
   /** Connections of clients that ping more often than this are closed. */
   public static final Setting<Duration> GRPC_KEEPALIVE_MIN_TIME =
@@ -51,7 +50,7 @@ public final class LimitSettings {
           "grpc-keepalive-min-time",
           ValueTypes.duration(),
           "5s",
-          "Shortest time between two pings of a client; one that pings more often is"
+          "Minimum interval between client pings; clients that ping more often are"
               + " disconnected.");
 
   /** Zero for no pings. */
@@ -60,14 +59,14 @@ public final class LimitSettings {
           "grpc-keepalive-interval",
           ValueTypes.duration(),
           "2h",
-          "How long a connection may be silent before the server pings it; 0 never pings.");
+          "Idle time after which the server pings a connection; 0 disables pings.");
 
   public static final Setting<Duration> GRPC_KEEPALIVE_TIMEOUT =
       Setting.of(
           "grpc-keepalive-timeout",
           ValueTypes.duration(),
           "20s",
-          "How long the server waits for the answer to its ping before it closes the connection.");
+          "Time to wait for a ping response before closing the connection.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -24,7 +24,8 @@ final class LogRules {
     }
     if (outputs.contains(JOURNAL)) {
       throw new ConfigException(
-          "--log-outputs: the journal is reached by writing to stderr under systemd, not by name");
+          "--log-outputs: the journal is not a supported output; use stderr, which systemd"
+              + " forwards to the journal");
     }
     if (config.get(LoggingSettings.ENABLE_LOG_ROTATION)) {
       long files = outputs.stream().filter(output -> !STREAMS.contains(output)).count();

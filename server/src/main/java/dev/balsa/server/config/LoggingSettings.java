@@ -9,27 +9,26 @@ public final class LoggingSettings {
   private LoggingSettings() {}
 
   public static final Setting<String> LOG_LEVEL =
-      Setting.of(
-          "log-level", ValueTypes.logLevel(), "info", "Least weight of a message that is logged.");
+      Setting.of("log-level", ValueTypes.logLevel(), "info", "Minimum level of messages to log.");
 
   public static final Setting<String> LOG_FORMAT =
       Setting.of(
           "log-format",
           ValueTypes.oneOf("json", "console"),
           "json",
-          "One JSON object a line, or columns for people.");
+          "Log format: one JSON object per line, or human-readable columns.");
 
   public static final Setting<String> LOG_OUTPUTS =
       Setting.of(
           "log-outputs",
           ValueTypes.text("NAME,..."),
           "default",
-          "Where messages go: stderr (the default), stdout, paths of files; several at once.");
+          "Comma-separated log outputs: stderr (the default), stdout or file paths.");
 
   public static final Setting<Boolean> ENABLE_LOG_ROTATION =
       Setting.off(
           "enable-log-rotation",
-          "Put the log file, of which there must be exactly one, aside when it is large.");
+          "Rotate the log file; --log-outputs must contain exactly one file.");
 
   public static final Setting<String> LOG_ROTATION_CONFIG_JSON =
       Setting.of(
@@ -37,22 +36,22 @@ public final class LoggingSettings {
           ValueTypes.text("JSON"),
           "{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false,"
               + " \"compress\": false}",
-          "When: megabytes of a file, days and number of those kept (0: all), names in local time,"
-              + " gzip.");
+          "Rotation settings: file size in megabytes, days and number of files to keep (0"
+              + " keeps all), local time in names, gzip.");
 
   public static final Setting<Duration> WARNING_APPLY_DURATION =
       Setting.of(
           "warning-apply-duration",
           ValueTypes.duration(),
           "100ms",
-          "A request that takes longer than this to apply is logged.");
+          "Log a warning if applying a request takes longer than this.");
 
   public static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION =
       Setting.of(
           "warning-unary-request-duration",
           ValueTypes.duration(),
           "300ms",
-          "A call that takes longer than this to answer is logged.");
+          "Log a warning if a unary request takes longer than this.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -14,42 +14,44 @@ public final class MemberSettings {
           "name",
           ValueTypes.text("NAME"),
           "default",
-          "Name of this member for people, unique in its cluster; finds its own entry in"
-              + " --initial-cluster.");
+          "Human-readable name of this member, unique in the cluster; must match its entry"
+              + " in --initial-cluster.");
 
   /** Empty for {@code <name>.etcd}; read it through {@link BalsaConfig#dataDir()}. */
   public static final Setting<String> DATA_DIR =
       Setting.text(
           "data-dir",
           "DIR",
-          "Where everything is kept. Default: <name>.etcd in the working directory.");
+          "Path to the data directory. Default: <name>.etcd in the working directory.");
 
   /**
    * Empty for a directory inside the data directory; read it through {@link BalsaConfig#walDir()}.
    */
   public static final Setting<String> WAL_DIR =
       Setting.text(
-          "wal-dir", "DIR", "A directory of its own for the log, for example on a faster disk.");
+          "wal-dir",
+          "DIR",
+          "Dedicated directory for the write-ahead log, for example on a faster disk.");
 
   public static final Setting<List<URI>> LISTEN_CLIENT_URLS =
       Setting.of(
           "listen-client-urls",
           ValueTypes.urls(),
           "http://localhost:2379",
-          "Where clients are served: IP addresses or localhost, each with a port.");
+          "URLs to listen on for client traffic: IP addresses or localhost, each with a port.");
 
   public static final Setting<List<URI>> LISTEN_PEER_URLS =
       Setting.of(
           "listen-peer-urls",
           ValueTypes.urls(),
           "http://localhost:2380",
-          "Where the other members are served: IP addresses or localhost, each with a port.");
+          "URLs to listen on for peer traffic: IP addresses or localhost, each with a port.");
 
   public static final Setting<String> ZONE =
       Setting.text(
           "balsa-zone",
           "ZONE",
-          "Where this member runs: clients of the same zone prefer it for reads and watches.");
+          "Zone of this member; clients in the same zone prefer it for reads and watches.");
 
   /** Has no effect. Existing start scripts and programs may still set it. */
   public static final Setting<Boolean> WARM_UP =
@@ -61,7 +63,8 @@ public final class MemberSettings {
           "snapshot-count",
           ValueTypes.count(),
           "10000",
-          "Log entries applied between two snapshots, after which older log files may go.");
+          "Number of applied entries between snapshots, after which older WAL files can be"
+              + " deleted.");
 
   /** Entries kept in memory after a snapshot, for followers that lag a little. */
   public static final Setting<Long> SNAPSHOT_CATCHUP_ENTRIES =
@@ -69,8 +72,8 @@ public final class MemberSettings {
           "snapshot-catchup-entries",
           ValueTypes.count(),
           "5000",
-          "Log entries kept behind a snapshot, so that a follower a little behind needs no"
-              + " snapshot.");
+          "Number of entries to keep after a snapshot, so that slow followers can catch up"
+              + " from the log.");
 
   /** How often a leader sends heartbeats. */
   public static final Setting<Duration> HEARTBEAT_INTERVAL =
@@ -78,7 +81,7 @@ public final class MemberSettings {
           "heartbeat-interval",
           ValueTypes.millis(),
           "100",
-          "Milliseconds between two heartbeats of the leader.");
+          "Interval between leader heartbeats, in milliseconds.");
 
   /** How long a follower waits for the leader before it starts an election. */
   public static final Setting<Duration> ELECTION_TIMEOUT =
@@ -86,15 +89,14 @@ public final class MemberSettings {
           "election-timeout",
           ValueTypes.millis(),
           "1000",
-          "Milliseconds without a leader before an election; at least 5 heartbeats, at most"
-              + " 50000.");
+          "Election timeout in milliseconds; at least 5 heartbeat intervals, at most 50000.");
 
   public static final Setting<Boolean> INITIAL_ELECTION_TICK_ADVANCE =
       Setting.of(
           "initial-election-tick-advance",
           ValueTypes.bool(),
           "true",
-          "Shorten the first election timeout after a start.");
+          "Shorten the first election timeout after startup.");
 
   /** Counts files as long as etcd's; this log's own are shorter. */
   public static final Setting<Long> MAX_WALS =
@@ -102,8 +104,7 @@ public final class MemberSettings {
           "max-wals",
           ValueTypes.count(),
           "5",
-          "How much of the log to keep after it is no longer needed, in files of 64 MB; 0 keeps"
-              + " all.");
+          "Amount of obsolete WAL to retain, in units of 64 MB; 0 keeps all.");
 
   static SettingGroup group() {
     return new SettingGroup(

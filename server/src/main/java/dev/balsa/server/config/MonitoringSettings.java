@@ -13,19 +13,20 @@ public final class MonitoringSettings {
           "metrics",
           ValueTypes.oneOf("basic", "extensive"),
           "basic",
-          "extensive: measure how long every call takes, too, as a histogram for each method.");
+          "Metrics detail; extensive adds a latency histogram for each gRPC method.");
 
   public static final Setting<List<URI>> LISTEN_METRICS_URLS =
       Setting.of(
           "listen-metrics-urls",
           ValueTypes.urls(),
           "",
-          "Where /metrics, /health, /livez and /readyz are served beside the client port.");
+          "Additional URLs that serve /metrics, /health, /livez and /readyz.");
 
   public static final Setting<Boolean> ENABLE_PPROF =
       Setting.off(
           "enable-pprof",
-          "Show threads, heap and profiles of the JVM under /debug/pprof/ of the client port.");
+          "Serve JVM thread dumps, heap data and profiles under /debug/pprof/ on the client"
+              + " URLs.");
 
   static SettingGroup group() {
     return new SettingGroup("Monitoring", List.of(METRICS, LISTEN_METRICS_URLS, ENABLE_PPROF));

@@ -9,56 +9,55 @@ public final class PeerTlsSettings {
 
   public static final Setting<String> PEER_CERT_FILE =
       Setting.text(
-          "peer-cert-file",
-          "FILE",
-          "Certificate of this member for the others, with its chain (PEM).");
+          "peer-cert-file", "FILE", "Certificate for peer connections, with its chain (PEM).");
 
   public static final Setting<String> PEER_KEY_FILE =
-      Setting.text("peer-key-file", "FILE", "Key of --peer-cert-file (PEM, not encrypted).");
+      Setting.text("peer-key-file", "FILE", "Private key for --peer-cert-file (PEM, unencrypted).");
 
   public static final Setting<String> PEER_CLIENT_CERT_FILE =
       Setting.text(
           "peer-client-cert-file",
           "FILE",
-          "Certificate that this member shows when it calls others; --peer-cert-file without it.");
+          "Client certificate for outgoing peer connections. Default: --peer-cert-file.");
 
   public static final Setting<String> PEER_CLIENT_KEY_FILE =
-      Setting.text("peer-client-key-file", "FILE", "Key of --peer-client-cert-file.");
+      Setting.text("peer-client-key-file", "FILE", "Private key for --peer-client-cert-file.");
 
   public static final Setting<Boolean> PEER_CLIENT_CERT_AUTH =
       Setting.off(
           "peer-client-cert-auth",
-          "Members that call must show a certificate of --peer-trusted-ca-file.");
+          "Require peers to present a client certificate signed by --peer-trusted-ca-file.");
 
   public static final Setting<String> PEER_TRUSTED_CA_FILE =
       Setting.text(
           "peer-trusted-ca-file",
           "FILE",
-          "Authorities of the members' certificates; given, every caller has to show one.");
+          "CA certificates for verifying peers; if set, every peer must present a certificate.");
 
   public static final Setting<String> PEER_CRL_FILE =
-      Setting.text("peer-crl-file", "FILE", "List of revoked certificates of members.");
+      Setting.text("peer-crl-file", "FILE", "Certificate revocation list for peer certificates.");
 
   public static final Setting<String> PEER_CERT_ALLOWED_CN =
       Setting.text(
           "peer-cert-allowed-cn",
           "NAME,...",
-          "Common names of which a caller's certificate must have one.");
+          "Allowed common names; a peer's client certificate must match one of them.");
 
   public static final Setting<String> PEER_CERT_ALLOWED_HOSTNAME =
       Setting.text(
           "peer-cert-allowed-hostname",
           "HOST,...",
-          "Names of which a caller's certificate must carry one.");
+          "Allowed host names; a peer's client certificate must match one of them.");
 
   public static final Setting<Boolean> PEER_AUTO_TLS =
       Setting.off(
-          "peer-auto-tls", "Make a certificate for the members, self-signed, if none is given.");
+          "peer-auto-tls",
+          "Generate a self-signed certificate for peer connections if none is configured.");
 
   public static final Setting<Boolean> PEER_SKIP_CLIENT_SAN_VERIFICATION =
       Setting.off(
           "peer-skip-client-san-verification",
-          "Do not compare the names in a caller's certificate with where it calls from.");
+          "Do not verify the SANs in a peer's client certificate against its remote address.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -82,7 +82,7 @@ final class SettingsReader {
       warnings.add(source + " is now --feature-gates=" + gate + "=" + on);
       gates.add(gate + "=" + on);
     } else if (setting == null) {
-      warnings.add(source + " is a flag of old versions and has no effect");
+      warnings.add(source + " is obsolete and has no effect");
     } else {
       if (!name.equals(setting.name())) {
         warnings.add(source + " is now " + setting);
@@ -179,7 +179,7 @@ final class SettingsReader {
     BalsaConfig config = build();
     if (advertisesByDefault(config)) {
       warn(
-          "advertise-client-urls is not set beside listen-client-urls: clients are told "
+          "listen-client-urls is set but advertise-client-urls is not: advertising "
               + config.advertiseClientUrls().get(0));
     }
     return config;
@@ -194,7 +194,7 @@ final class SettingsReader {
   ConfigException withSuggestion(String message) {
     return similar(message.substring(message.lastIndexOf("--") + 2))
         .map(name -> new ConfigException(message + "; did you mean --" + name + "?"))
-        .orElseGet(() -> new ConfigException(message + "; --help lists the flags there are"));
+        .orElseGet(() -> new ConfigException(message + "; --help lists all flags"));
   }
 
   /** The name of a flag that an unknown name differs from by a few letters. */

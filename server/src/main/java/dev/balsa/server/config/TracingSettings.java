@@ -8,35 +8,35 @@ public final class TracingSettings {
   private TracingSettings() {}
 
   public static final Setting<Boolean> ENABLE_DISTRIBUTED_TRACING =
-      Setting.off("enable-distributed-tracing", "Record calls as spans of OpenTelemetry.");
+      Setting.off("enable-distributed-tracing", "Record requests as OpenTelemetry spans.");
 
   public static final Setting<String> DISTRIBUTED_TRACING_ADDRESS =
       Setting.of(
           "distributed-tracing-address",
           ValueTypes.text("HOST:PORT"),
           "localhost:4317",
-          "Where spans go: a collector that speaks OTLP over gRPC, in plain text.");
+          "Address of the trace collector (OTLP over plaintext gRPC).");
 
   public static final Setting<String> DISTRIBUTED_TRACING_SERVICE_NAME =
       Setting.of(
           "distributed-tracing-service-name",
           ValueTypes.text("NAME"),
           "etcd",
-          "The service that spans say they come from; the same for all members.");
+          "Service name in spans; must be the same on all members.");
 
   public static final Setting<String> DISTRIBUTED_TRACING_INSTANCE_ID =
       Setting.text(
           "distributed-tracing-instance-id",
           "ID",
-          "Which of the members spans come from; one for each.");
+          "Service instance ID in spans; must be unique per member.");
 
   public static final Setting<Long> DISTRIBUTED_TRACING_SAMPLING_RATE =
       Setting.of(
           "distributed-tracing-sampling-rate",
           ValueTypes.count(),
           "0",
-          "How many calls of a million are recorded; others are where their client records its"
-              + " own.");
+          "Requests to sample per million; requests that the client samples are always"
+              + " recorded.");
 
   static SettingGroup group() {
     return new SettingGroup(

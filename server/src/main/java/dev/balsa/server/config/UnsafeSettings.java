@@ -11,13 +11,13 @@ public final class UnsafeSettings {
   public static final Setting<Boolean> UNSAFE_NO_FSYNC =
       Setting.off(
           "unsafe-no-fsync",
-          "UNSAFE: never wait for the disk. A crash of the machine loses acknowledged writes. For"
-              + " tests only.");
+          "UNSAFE: disable fsync. A machine crash loses acknowledged writes. For tests only.");
 
   public static final Setting<Boolean> FORCE_NEW_CLUSTER =
       Setting.off(
           "force-new-cluster",
-          "UNSAFE: forget all other members and go on alone with this member's data.");
+          "UNSAFE: remove all other members and start a single-member cluster from this"
+              + " member's data.");
 
   /**
    * The version that the API reports, {@code major.minor.patch}; clients adapt their behaviour to
@@ -28,7 +28,7 @@ public final class UnsafeSettings {
           "api-version",
           ValueTypes.text("X.Y.Z"),
           "3.7.0",
-          "The etcd version that clients are told.");
+          "The etcd version reported to clients.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -32,7 +32,7 @@ class BalsaConfigTest {
 
   @ParameterizedTest
   @CsvSource({"''", "1", "s", ".s", "1x", "-1s", "1s2", "99999999999h"})
-  void whatIsNoDurationIsRefused(String text) {
+  void rejectsInvalidDurations(String text) {
     assertThrows(IllegalArgumentException.class, () -> GoDuration.parse(text));
   }
 
@@ -54,7 +54,7 @@ class BalsaConfigTest {
 
   @ParameterizedTest
   @CsvSource({"''", "1.5", "089", "0x", "_1", "1__0", "9223372036854775808", "--1"})
-  void whatIsNoNumberIsRefused(String text) {
+  void rejectsInvalidNumbers(String text) {
     assertThrows(
         IllegalArgumentException.class,
         () -> GoInteger.parse(text, Long.MIN_VALUE, Long.MAX_VALUE));
@@ -94,7 +94,7 @@ class BalsaConfigTest {
   private static final BiPredicate<List<String>, List<String>> SAME = List::equals;
 
   @Test
-  void aMemberFoundsAClusterOnlyUnderTheAddressesThatItIsListedWith() {
+  void aMemberBootstrapsAClusterOnlyWithItsListedAddresses() {
     InitialCluster cluster = InitialCluster.parse("a=http://1.1.1.1:1,b=http://2.2.2.2:2");
     assertDoesNotThrow(() -> cluster.verify("a", List.of(URI.create("http://1.1.1.1:1")), SAME));
     assertEquals(

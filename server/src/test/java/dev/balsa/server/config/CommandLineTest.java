@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CommandLineTest {
 
   @Test
-  void withoutAFlagItServesOnTheUsualPortFromTheUsualDirectory() {
+  void usesTheDefaultPortAndDirectoryWithoutFlags() {
     BalsaConfig config = parse().config();
     assertEquals("[http://localhost:2379]", config.listenClientUrls().toString());
     assertEquals(Path.of("default.etcd"), config.dataDir());
@@ -43,7 +43,7 @@ class CommandLineTest {
 
   /** Such whitespace comes from files with Windows line endings. */
   @Test
-  void whitespaceAroundAValueIsNoPartOfIt() {
+  void trimsWhitespaceAroundValues() {
     Map<String, String> variables =
         Map.of(
             "ETCD_NAME", "m1\r",
@@ -75,7 +75,7 @@ class CommandLineTest {
 
   /** The JVM's replacement characters would make different names equal. */
   @Test
-  void whatIsNotUtf8IsRefused() {
+  void rejectsInvalidUtf8() {
     ConfigException wrong = assertThrows(ConfigException.class, () -> parse("--name=\udce4"));
     assertEquals("argument 1 is not UTF-8", wrong.getMessage());
     Map<String, String> variables = Map.of("ETCD_NAME", "\ufffd");
@@ -84,12 +84,12 @@ class CommandLineTest {
   }
 
   @Test
-  void theLastOfSeveralCounts() {
+  void theLastOccurrenceOfAFlagWins() {
     assertEquals("b", parse("--name=a", "--name", "b").config().name());
   }
 
   @Test
-  void aSwitchStandsAloneOrTakesItsValueAfterAnEqualsSign() {
+  void aBooleanFlagTakesNoValueOrOneAfterAnEqualsSign() {
     assertTrue(parse("--unsafe-no-fsync").config().get(UnsafeSettings.UNSAFE_NO_FSYNC));
     assertFalse(parse("--pre-vote=false").config().get(ClusterSettings.PRE_VOTE));
     assertFalse(parse("--pre-vote=F").config().get(ClusterSettings.PRE_VOTE));
@@ -112,7 +112,7 @@ class CommandLineTest {
       quoteCharacter = '`',
       value = {
         "--nam=a | unknown flag --nam; did you mean --name?",
-        "--zzzzzz | unknown flag --zzzzzz; --help lists the flags there are",
+        "--zzzzzz | unknown flag --zzzzzz; --help lists all flags",
         "--name | flag needs an argument: --name",
         "--=a | bad flag syntax: --=a",
         "---name=a | bad flag syntax: ---name=a",
@@ -120,7 +120,7 @@ class CommandLineTest {
         "--pre-vote false | \"false\" is not a valid flag; a switch takes its value after an equals"
             + " sign: --pre-vote=false",
         "--pre-vote=maybe | invalid value \"maybe\" for --pre-vote: expected true or false",
-        "--snapshot-count=-1 | invalid value \"-1\" for --snapshot-count: expected a whole number"
+        "--snapshot-count=-1 | invalid value \"-1\" for --snapshot-count: expected an integer"
             + " from 0 to 9223372036854775807",
         "--snapshot-count=many | invalid value \"many\" for --snapshot-count: expected a whole"
             + " number from 0 to 9223372036854775807",
@@ -164,7 +164,7 @@ class CommandLineTest {
             + " configured as \"proxy\"",
         "--discovery=https://discovery.etcd.io/x | unknown flag --discovery; --help lists the flags"
             + " there are",
-        "--discovery-proxy=x | unknown flag --discovery-proxy; --help lists the flags there are",
+        "--discovery-proxy=x | unknown flag --discovery-proxy; --help lists all flags",
         "--cert-file=x | KeyFile and CertFile must both be present[key: , cert: x]",
         "--peer-client-key-file=x | ClientKeyFile and ClientCertFile must both be present or both"
             + " absent: key: x, cert: ]",
@@ -192,14 +192,14 @@ class CommandLineTest {
         "--feature-gates=NoSuchGate=true | unrecognized feature gate: NoSuchGate",
         "--api-version=3 | --api-version must have the form 3.7.0: 3",
       })
-  void whatIsWrongIsSaidInOneLine(String args, String message) {
+  void reportsErrorsInOneLine(String args, String message) {
     ConfigException e = assertThrows(ConfigException.class, () -> parse(args.split(" ")));
     assertEquals(message, e.getMessage());
     assertEquals(1, e.getMessage().lines().count());
   }
 
   @Test
-  void unknownVariablesAreMentionedAndThatIsAll() {
+  void unknownVariablesOnlyCauseAWarning() {
     CommandLine line =
         parse(Map.of("ETCD_ON_K8S", "yes", "ETCD_UNSUPPORTED_ARCH", "arm", "HOME", "/"));
     assertEquals(List.of("unrecognized environment variable ETCD_ON_K8S"), line.warnings());
@@ -211,7 +211,7 @@ class CommandLineTest {
   }
 
   @Test
-  void aFlagOfAnEngineThatIsNotHereIsTakenWithAWarning() {
+  void acceptsFlagsOfEtcdsStorageEngineWithAWarning() {
     CommandLine line =
         parse(
             "--backend-batch-limit=5",

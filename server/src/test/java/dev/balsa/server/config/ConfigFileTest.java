@@ -27,7 +27,7 @@ class ConfigFileTest {
   }
 
   @Test
-  void certificatesStandInMapsOfTheirOwn() throws IOException {
+  void tlsSettingsAreNestedMaps() throws IOException {
     Map<String, ConfigFile.Entry> flags =
         ConfigFile.read(
             write(
@@ -60,7 +60,7 @@ class ConfigFileTest {
   }
 
   @Test
-  void whereThereIsAFileNeitherFlagsNorVariablesCount() throws IOException {
+  void aConfigFileOverridesFlagsAndVariables() throws IOException {
     Path file = write("name: from-file\n");
     CommandLine line =
         CommandLine.parse(
@@ -80,7 +80,7 @@ class ConfigFileTest {
   }
 
   @Test
-  void unknownKeysAreMentionedAndThatIsAll() throws IOException {
+  void unknownKeysOnlyCauseAWarning() throws IOException {
     CommandLine line = file("name: a\nnonsense: 3\nexperimental-corrupt-check-time: 5s\n");
     assertEquals(Duration.ofSeconds(5), line.config().get(GuardSettings.CORRUPT_CHECK_TIME));
     assertTrue(line.warnings().get(1).startsWith("unrecognized setting nonsense in "));
@@ -102,7 +102,7 @@ class ConfigFileTest {
   }
 
   @Test
-  void anUnknownKeyIsMentionedWithTheNameThatWasProbablyMeant() throws IOException {
+  void suggestsASimilarNameForAnUnknownKey() throws IOException {
     for (String typo :
         List.of("quota-backend-byte", "quota_backend_bytes", "--quota-backend-bytes")) {
       String warning = file(typo + ": 5").warnings().get(1);
@@ -112,17 +112,17 @@ class ConfigFileTest {
 
   /** On the command line, etcd refuses this. */
   @Test
-  void clientsAreToldTheDefaultWhereTheFileSaysOnlyWhereTheyAreServed() throws IOException {
+  void advertisesTheDefaultUrlIfTheFileSetsOnlyListenUrls() throws IOException {
     CommandLine line = file("listen-client-urls: http://127.0.0.1:12379");
     assertEquals("[http://localhost:2379]", line.config().advertiseClientUrls().toString());
     assertEquals(
-        "advertise-client-urls is not set beside listen-client-urls: clients are told"
+        "listen-client-urls is set but advertise-client-urls is not: advertising"
             + " http://localhost:2379",
         line.warnings().get(1));
   }
 
   @Test
-  void whatIsWrongIsSaidInOneLine() throws IOException {
+  void reportsErrorsInOneLine() throws IOException {
     assertWrong("name: [", "error parsing --config-file: ");
     assertWrong("- a\n- b\n", "error parsing --config-file: ");
     assertWrong("name: {a: b}", "error parsing --config-file: name must not be a map");

@@ -41,7 +41,7 @@ class DeprecatedFlagNamesTest {
         "warning-unary-request-duration=1s",
         "watch-progress-notify-interval=5s",
       })
-  void everyExperimentIsTakenUnderItsOldName(String flag) {
+  void acceptsExperimentalFlagsUnderTheirOldNames(String flag) {
     CommandLine line = CommandLine.parse(List.of("--experimental-" + flag), Map.of());
     assertTrue(line.warnings().size() <= 2, line.warnings().toString());
     String variable = Setting.variableOf("experimental-" + flag.split("=", -1)[0]);
@@ -52,7 +52,7 @@ class DeprecatedFlagNamesTest {
   }
 
   @Test
-  void switchesThatBecameGatesSwitchThem() {
+  void flagsThatBecameFeatureGatesSetThem() {
     FeatureGates gates =
         CommandLine.parse(
                 List.of(
@@ -69,7 +69,7 @@ class DeprecatedFlagNamesTest {
   }
 
   @Test
-  void aGateThatNeedsAnotherIsRefusedAlone() {
+  void rejectsAGateWithoutItsPrerequisite() {
     ConfigException e =
         assertThrows(
             ConfigException.class,
@@ -83,7 +83,7 @@ class DeprecatedFlagNamesTest {
   }
 
   @Test
-  void whatIsLongGoneIsTakenWithOneWarning() {
+  void acceptsRemovedFlagsWithOneWarning() {
     CommandLine line =
         CommandLine.parse(
             List.of(

@@ -151,7 +151,7 @@ class EveryFlagTest {
   }
 
   @Test
-  void isRefusedWhereTheVariableIsGivenToo() {
+  void isRejectedIfItsVariableIsAlsoSet() {
     for (Setting<?> setting : Settings.all()) {
       assertEquals(
           "conflicting environment variable "
@@ -164,7 +164,7 @@ class EveryFlagTest {
   }
 
   @Test
-  void warnsOnceWhereThereIsNothingToTuneAndNeverElse() {
+  void warnsOnceOnlyIfItHasNoEffect() {
     for (Setting<?> setting : Settings.all()) {
       if (setting == FileSettings.CONFIG_FILE) {
         continue;

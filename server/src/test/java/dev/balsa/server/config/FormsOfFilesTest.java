@@ -35,12 +35,12 @@ class FormsOfFilesTest {
   }
 
   @Test
-  void unbrokenSpacesAreSpaces() throws IOException {
+  void treatsNonBreakingSpacesAsSpaces() throws IOException {
     assertEquals("m1", config("data-dir: d\nname:\u00a0m1\n").name());
   }
 
   @Test
-  void aVariableMayBeginWithTheMarkOfTheFileItCameFrom() {
+  void aVariableMayStartWithAByteOrderMark() {
     Map<String, String> variables = Map.of("ETCD_NAME", "\ufeffm1");
     assertEquals("m1", CommandLine.parse(List.of(), variables).config().name());
   }
@@ -126,7 +126,7 @@ class FormsOfFilesTest {
   }
 
   @Test
-  void switchesMayBeYesAndOff() throws IOException {
+  void booleansAcceptYesAndOff() throws IOException {
     for (String yes : List.of("yes", "On", "TRUE", "y")) {
       assertTrue(
           config("pre-vote: off\nenable-pprof: " + yes).get(MonitoringSettings.ENABLE_PPROF));
@@ -136,7 +136,7 @@ class FormsOfFilesTest {
   }
 
   @Test
-  void theLogsLevelMayStandInCapitals() throws IOException {
+  void theLogLevelMayBeUpperCase() throws IOException {
     assertEquals("info", config("log-level: INFO").get(LoggingSettings.LOG_LEVEL));
     assertEquals(
         "warn",
@@ -165,7 +165,7 @@ class FormsOfFilesTest {
   }
 
   @Test
-  void optionsOfSocketsMayStandInTheirMap() throws IOException {
+  void socketOptionsMayBeNested() throws IOException {
     Path file = Files.writeString(directory.resolve("f"), "socket-options: {reuse-port: true}");
     assertEquals("{socket-reuse-port=true}", ConfigFile.read(file).toString());
     assertEquals("default", config("socket-options:\n  reuse-address: yes\n").name());
@@ -185,12 +185,12 @@ class FormsOfFilesTest {
             ConfigException.class,
             () -> file("pre-vote: true\nname: köln".getBytes(StandardCharsets.ISO_8859_1)));
     assertTrue(
-        refused.getMessage().endsWith("is not UTF-8: save it as such (line 2)"),
+        refused.getMessage().endsWith("is not UTF-8: save it as UTF-8 (line 2)"),
         refused.getMessage());
   }
 
   @Test
-  void whatIsRefusedNamesKeyValueLineAndWhatWouldBeRight() {
+  void errorsNameTheKeyValueLineAndExpectedForm() {
     assertEquals(
         "invalid value \"maybe\" for pre-vote: expected true or false (line 3)",
         refusal("name: a\n\npre-vote: maybe\n"));

@@ -19,7 +19,7 @@ class RawArgumentsTest {
   @TempDir private Path directory;
 
   @Test
-  void everyByteOfAnArgumentComesThrough() throws IOException {
+  void preservesEveryByteOfAnArgument() throws IOException {
     byte[] all = new byte[255];
     for (int i = 0; i < all.length; i++) {
       all[i] = (byte) (i + 1);
@@ -34,7 +34,7 @@ class RawArgumentsTest {
   }
 
   @Test
-  void whatIsTextStaysAsItIs() throws IOException {
+  void leavesValidTextUnchanged() throws IOException {
     String text = "d\u00e4t\u00e4 \ud83d\ude00 " + REPLACED;
     Path line = Files.writeString(directory.resolve("line"), "java\0" + text + "\0");
     assertEquals(text, RawArguments.of(line, REPLACED)[0]);

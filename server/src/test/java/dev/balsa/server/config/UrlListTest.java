@@ -19,13 +19,13 @@ class UrlListTest {
   }
 
   @Test
-  void theSchemeMayStandInCapitals() {
+  void theSchemeMayBeUpperCase() {
     assertEquals("http://Shop:2379", UrlList.parseOne("HTTP://Shop:2379").toString());
     assertEquals("unix://a/b", UrlList.parseOne("Unix://a/b").toString());
   }
 
   @Test
-  void aWholeClusterMayBeNamedSo() {
+  void theInitialClusterAcceptsSuchHostNames() {
     BalsaConfig config =
         CommandLine.parse(
                 List.of(
@@ -41,7 +41,7 @@ class UrlListTest {
   }
 
   @Test
-  void whatHasNoHostOrNoPortIsRefused() {
+  void rejectsUrlsWithoutHostOrPort() {
     for (String url :
         List.of("http://:2379", "http://shop_etcd_1", "http://a_b:x", "http://a_b:99999")) {
       IllegalArgumentException refused =

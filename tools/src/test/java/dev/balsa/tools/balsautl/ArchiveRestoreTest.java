@@ -252,7 +252,7 @@ class ArchiveRestoreTest extends OwnDirectory {
     assertTrue(
         assertThrows(ConfigException.class, () -> member(key.toString()))
             .getMessage()
-            .contains("a private key in it, which no member may have"));
+            .contains("a private key, which must not be stored on a member"));
     assertThrows(ConfigException.class, () -> member("age1nonsense"));
     try (BalsaServer member = member(PUBLIC_KEY);
         HeldState state = new HeldState(member.clientPort())) {

@@ -213,7 +213,7 @@ class WithoutTmpTest {
           said(WAYS.get(way), java(QUIET, Application.class.getName(), directory.toString()));
       assertTrue(said.startsWith("log, ok"), said);
       // The output of check, hashkv and restore, and one warning, without the server's own log.
-      assertTrue(said.contains("\nwarning: every user of this machine may read the enc"), said);
+      assertTrue(said.contains("\nwarning: the encryption key file is world-readable"), said);
       assertEquals(6, said.lines().count(), said);
       Scratch.delete(directory.resolve("data"));
       Scratch.delete(directory.resolve("restored"));

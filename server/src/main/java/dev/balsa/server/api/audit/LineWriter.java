@@ -128,7 +128,7 @@ final class LineWriter {
     if (failures.admits(nanos)) {
       LOG.error("failed to write a line of the audit log", cause);
     }
-    dropped(nanos, 1, "an internal error, see the server's log");
+    dropped(nanos, 1, "internal error; see the server log");
     end();
   }
 
@@ -218,7 +218,7 @@ final class LineWriter {
 
   /** The line that reports how many lines were dropped. */
   byte[] dropped(long count) {
-    dropped(clock.nanoTime(), count, "the disk or the reader of the log was too slow, or full");
+    dropped(clock.nanoTime(), count, "the disk or log consumer was too slow or full");
     line.raw(END);
     return line.toArray();
   }

@@ -75,7 +75,7 @@ public final class ReplyLoop {
   }
 
   private static void refuse(Runnable step, long afterNanos) {
-    throw new RejectedExecutionException("no thread to wait on");
+    throw new RejectedExecutionException("no event loop to schedule on");
   }
 
   static ReplyLoop of(Attributes connection) {

@@ -18,7 +18,7 @@ public final class StatusMapper {
    */
   public static final Status NOT_LOGGABLE =
       Status.UNAVAILABLE.withDescription(
-          "balsa: the audit log cannot be written, and without it no request is served");
+          "balsa: the audit log cannot be written; requests are rejected until it recovers");
 
   private StatusMapper() {}
 
@@ -54,7 +54,7 @@ public final class StatusMapper {
       case LEASE_EXISTS -> EtcdError.LEASE_EXIST.status();
       case CLOSED -> EtcdError.STOPPED.status();
       case CORRUPT, NEWER_FORMAT, STORAGE -> {
-        LOG.error("the store cannot answer", refused);
+        LOG.error("request failed with a storage error", refused);
         yield Status.UNKNOWN.withDescription("mvcc: " + refused.getMessage());
       }
     };
@@ -67,7 +67,9 @@ public final class StatusMapper {
           case INVALID_ARGUMENT -> "InvalidArgument";
           case UNAUTHENTICATED -> "Unauthenticated";
           case PERMISSION_DENIED -> "PermissionDenied";
-          default -> throw new IllegalStateException("no refusal of the gate: " + error);
+          default ->
+              throw new IllegalStateException(
+                  "not an authentication or permission error: " + error);
         };
     return "rpc error: code = " + code + " desc = " + error.text();
   }
@@ -85,7 +87,7 @@ public final class StatusMapper {
    * thread, which may be the apply thread or the thread that runs consensus.
    */
   static void unreachable(Throwable thrown) {
-    LOG.warn("a client cannot be reached, its call is over", thrown);
+    LOG.warn("failed to send to client; call aborted", thrown);
   }
 
   /** The status for a message beyond the receive limit, with grpc-go's text. */

@@ -16,7 +16,7 @@ record Arguments(JsonObject json) {
       JsonObject json = new Gson().fromJson(body, JsonObject.class);
       return new Arguments(json == null ? new JsonObject() : json);
     } catch (JsonParseException e) {
-      throw new IllegalArgumentException("the body is no JSON object", e);
+      throw new IllegalArgumentException("the body is not a JSON object", e);
     }
   }
 
@@ -26,7 +26,7 @@ record Arguments(JsonObject json) {
       return otherwise;
     }
     if (!found.isJsonPrimitive()) {
-      throw new IllegalArgumentException(name + " is a text or a number");
+      throw new IllegalArgumentException(name + " must be a string or a number");
     }
     return found.getAsString();
   }
@@ -51,7 +51,7 @@ record Arguments(JsonObject json) {
     try {
       return Long.parseLong(text(name, "0"));
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(name + " is " + what + ", a whole number", e);
+      throw new IllegalArgumentException(name + " must be an integer (" + what + ")", e);
     }
   }
 
@@ -61,7 +61,7 @@ record Arguments(JsonObject json) {
     try {
       return ZoneId.of(given);
     } catch (DateTimeException e) {
-      throw new IllegalArgumentException(name + ": there is no time zone " + given, e);
+      throw new IllegalArgumentException(name + ": unknown time zone " + given, e);
     }
   }
 
@@ -70,7 +70,7 @@ record Arguments(JsonObject json) {
     try {
       return Long.parseUnsignedLong(text(name, "0"));
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(name + " is a member's id, a whole number", e);
+      throw new IllegalArgumentException(name + " must be a member ID (an integer)", e);
     }
   }
 

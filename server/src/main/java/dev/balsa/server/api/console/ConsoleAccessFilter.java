@@ -53,7 +53,7 @@ final class ConsoleAccessFilter {
     String name = nameIn(request.header().apply("host"));
     return request.secure() || isOwnName(name)
         ? null
-        : "the console does not know this server as "
+        : "the console does not accept the host name "
             + name
             + ": add it to --host-whitelist (--host-whitelist='*,"
             + name

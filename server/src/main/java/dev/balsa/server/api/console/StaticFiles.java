@@ -100,7 +100,7 @@ final class StaticFiles {
     try (InputStream file = StaticFiles.class.getResourceAsStream(name)) {
       return file == null ? null : file.readAllBytes();
     } catch (IOException e) {
-      throw new UncheckedIOException("the console's file " + name + " cannot be read", e);
+      throw new UncheckedIOException("failed to read console file " + name, e);
     }
   }
 
@@ -127,7 +127,7 @@ final class StaticFiles {
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
       return " 'sha256-" + Base64.getEncoder().encodeToString(sum) + "'";
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 

@@ -100,7 +100,7 @@ public final class Gateway {
     } catch (IllegalArgumentException e) {
       return () -> call.refuse(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
     } catch (RuntimeException | OutOfMemoryError e) { // the client waits for a response
-      LOG.error("a request's body cannot be read", e);
+      LOG.error("failed to read request body", e);
       return () -> call.refuse(Status.INTERNAL.withDescription("unreadable request: " + e));
     }
     return () -> call.start(metadata, messages);

@@ -76,7 +76,7 @@ final class JsonMessages {
     try {
       return prototype.newBuilderForType().mergeFrom(message).build();
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("an answer of ours is no message", e);
+      throw new IllegalStateException("failed to parse the server's own response", e);
     }
   }
 

@@ -123,7 +123,7 @@ final class JsonReader {
           case ENUM -> kind == '0' ? enumValue(field.getEnumType()) : null;
           case INT, LONG -> Numbers.whole(number(), bits(field), isUnsigned(field));
           case FLOAT, DOUBLE, MESSAGE ->
-              throw new IllegalStateException("no such field in the contract: " + field);
+              throw new IllegalStateException("unsupported field: " + field);
         };
     if (value == null) {
       throw tokens.wrongHere(

@@ -99,7 +99,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
       return;
     }
     if (messages.size() > Gateway.MAX_MESSAGES) {
-      stop(Status.RESOURCE_EXHAUSTED.withDescription("too many messages wait to be served"));
+      stop(Status.RESOURCE_EXHAUSTED.withDescription("too many pending messages"));
       return;
     }
     inputOpen = route.takesMany();
@@ -247,8 +247,8 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
       String json = print(in);
       next = () -> send(json);
     } catch (RuntimeException | OutOfMemoryError e) { // the client waits for the end
-      LOG.error("an answer cannot be printed", e);
-      next = () -> stop(Status.INTERNAL.withDescription("the answer cannot be printed: " + e));
+      LOG.error("failed to encode response as JSON", e);
+      next = () -> stop(Status.INTERNAL.withDescription("failed to encode response as JSON: " + e));
     }
     Runnable step = next;
     reply.executor().execute(() -> printed(step));
@@ -291,7 +291,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
     try {
       return in.available(); // all of it: gRPC requires this of streams with a known length
     } catch (IOException e) {
-      throw new UncheckedIOException("an answer in memory cannot be read", e);
+      throw new UncheckedIOException("failed to read in-memory response", e);
     }
   }
 
@@ -299,7 +299,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
     try (in) {
       return in.readAllBytes();
     } catch (IOException e) {
-      throw new UncheckedIOException("an answer in memory cannot be read", e);
+      throw new UncheckedIOException("failed to read in-memory response", e);
     }
   }
 

@@ -113,7 +113,7 @@ final class FlightRecording {
     try {
       recording.stop();
     } catch (IllegalStateException e) {
-      LOG.debug("its time was up just now", e);
+      LOG.debug("recording had already stopped", e);
     }
   }
 
@@ -127,7 +127,7 @@ final class FlightRecording {
         Files.delete(file);
       }
     } catch (IOException e) {
-      return HttpAnswer.error(500, "the recording is lost: " + e.getMessage());
+      return HttpAnswer.error(500, "failed to read the recording: " + e.getMessage());
     }
   }
 }

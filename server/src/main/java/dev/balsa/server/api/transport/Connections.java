@@ -57,7 +57,7 @@ final class Connections {
     }
     if (!told) {
       told = true;
-      LOG.warn("too many connections: new ones are closed until others end", "limit", limit());
+      LOG.warn("too many connections; rejecting new ones until others close", "limit", limit());
     }
     return false;
   }

@@ -150,7 +150,7 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
     try {
       return answers.pack(message, prefixed);
     } catch (RuntimeException | Error e) { // for example if there is not enough memory for it
-      refuse(Status.INTERNAL.withDescription("the answer could not be written: " + e));
+      refuse(Status.INTERNAL.withDescription("failed to write response: " + e));
       throw e;
     }
   }
@@ -177,7 +177,7 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
   @Override
   public void sendHeaders(Metadata headers) {
     if (InternalMetadata.headerCount(headers) > 0) {
-      throw new IllegalArgumentException("all answers begin alike, not with " + headers);
+      throw new IllegalArgumentException("custom response headers are not supported: " + headers);
     }
   }
 

@@ -93,8 +93,6 @@ record Http1Settings(HttpPages pages, Gateway gateway, HttpPolicy policy, int ma
   }
 
   private static String misdirected(String host) {
-    return "the host "
-        + host
-        + " is not one that this server answers to: add it to --host-whitelist, or use TLS";
+    return "the host " + host + " is not allowed: add it to --host-whitelist, or use TLS";
   }
 }

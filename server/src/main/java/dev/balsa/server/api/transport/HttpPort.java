@@ -100,7 +100,7 @@ public final class HttpPort implements AutoCloseable {
 
   private static ChannelHandler noGrpc(
       Channel channel, ConnectionSecurity security, Attributes known) {
-    throw new IllegalStateException("a port for HTTP was asked for gRPC");
+    throw new IllegalStateException("gRPC connection on an HTTP-only port");
   }
 
   /** The TCP addresses, in the order of the settings, with the actual ports. */

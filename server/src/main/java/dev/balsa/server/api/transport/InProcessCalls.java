@@ -103,7 +103,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
 
   @Override
   public void onFailure(Throwable cause) {
-    LOG.error("clients of this JVM are not served any more", cause);
+    LOG.error("the server no longer accepts in-process calls", cause);
   }
 
   @Override

@@ -94,7 +94,7 @@ public final class InProcessPort implements AutoCloseable {
     try {
       server.shutdownNow();
     } catch (RuntimeException e) {
-      LOG.warn("a client of this JVM cannot be told that the server ends", e);
+      LOG.warn("failed to notify an in-process client of shutdown", e);
     }
   }
 

@@ -33,7 +33,7 @@ public final class MessageMarshallers {
 
         @Override
         public WireMessage parse(InputStream stream) {
-          throw new IllegalStateException("a server does not read responses");
+          throw new IllegalStateException("the server does not parse responses");
         }
       };
 

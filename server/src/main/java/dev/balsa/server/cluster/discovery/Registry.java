@@ -134,7 +134,10 @@ public final class Registry implements AutoCloseable {
         return size;
       }
     } catch (NumberFormatException e) {
-      LOG.warn("the cluster's size is no number", "key", request.getKey().toStringUtf8());
+      LOG.warn(
+          "cluster size in the discovery service is not a number",
+          "key",
+          request.getKey().toStringUtf8());
     }
     throw new DiscoveryException("discovery: size key is bad");
   }
@@ -209,7 +212,7 @@ public final class Registry implements AutoCloseable {
   /** Sleeps, but can be interrupted. */
   private static void pause(long millis) throws InterruptedException {
     if (new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS)) {
-      throw new IllegalStateException("a latch without users was counted down");
+      throw new IllegalStateException("latch was counted down unexpectedly");
     }
   }
 

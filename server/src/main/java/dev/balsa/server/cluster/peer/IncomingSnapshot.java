@@ -96,7 +96,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
         signOfLife();
       }
     } else if (nowNanos - movedNanos > OutgoingSnapshot.PATIENCE_NANOS) {
-      abort("nothing came for " + OutgoingSnapshot.PATIENCE_NANOS / 1_000_000_000L + " s");
+      abort("no data received for " + OutgoingSnapshot.PATIENCE_NANOS / 1_000_000_000L + " s");
     }
     wake(); // in case the executor was full before
   }
@@ -111,7 +111,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
 
   /** Ends the transfer after an unexpected exception; the next one starts from the beginning. */
   private void failed(RuntimeException cause) {
-    LOG.error("receiving a snapshot of the store failed", cause, "from", from);
+    LOG.error("failed to receive snapshot", cause, "from", from);
     if (broken == null) {
       broken = "receiving failed: " + cause;
       wake();
@@ -139,7 +139,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
 
   @Override
   public void onCancel() {
-    abort("the connection broke");
+    abort("connection lost");
   }
 
   private void work() {
@@ -156,7 +156,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     } catch (IOException e) {
       fail(e.getMessage());
     } catch (RuntimeException | Error e) {
-      LOG.error("a snapshot of another member's store cannot be taken", e, "from", from);
+      LOG.error("unexpected error while receiving snapshot", e, "from", from);
       fail(String.valueOf(e.getMessage()));
     }
   }
@@ -165,13 +165,12 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     if (part.message() != null) {
       begin(part.message(), part.sizeBytes());
     } else if (receiver == null) {
-      throw new IOException("a snapshot without a beginning");
+      throw new IOException("snapshot data arrived before its header");
     } else if (part.last()) {
       finish(part.checksum());
     } else {
       if (PeerMethods.SnapshotPart.checksumOf(part.data()) != part.checksum()) {
-        throw new IOException(
-            "a part of a snapshot was damaged on its way, behind byte " + received);
+        throw new IOException("snapshot chunk was corrupted in transit after byte " + received);
       }
       whole.update(part.data());
       received += part.data().length;
@@ -182,18 +181,21 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   private void begin(Message message, long size) throws IOException {
     // The message is always the leader's, but another member may send the snapshot for it.
     if (receiver != null || message.snapshot() == null) {
-      throw new IOException("not the beginning of a snapshot: " + message);
+      throw new IOException("invalid snapshot header: " + message);
     }
     receiver = host.receiveSnapshot(message, size);
     index = message.snapshot().index();
     sizeBytes = size;
-    LOG.info("receiving a snapshot of the store", "from", from, "index", index, "bytes", size);
+    LOG.info("receiving snapshot", "from", from, "index", index, "bytes", size);
   }
 
   private void finish(int checksum) throws IOException {
     if (received != sizeBytes || (int) whole.getValue() != checksum) {
       throw new IOException(
-          "a snapshot of " + sizeBytes + " bytes is not whole: " + received + " bytes came");
+          "snapshot is incomplete or corrupt: expected "
+              + sizeBytes
+              + " bytes, received "
+              + received);
     }
     finishing = true;
     receiver.finish();
@@ -202,7 +204,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     metrics.snapshotReceiveSuccess.labels(from).inc();
     metrics.snapshotReceiveSeconds.labels(from).observe(nanos / 1e9);
     LOG.info(
-        "received a snapshot of the store",
+        "received snapshot",
         "from",
         from,
         "index",
@@ -221,13 +223,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     }
     metrics.snapshotReceiveFailures.labels(from).inc();
     LOG.warn(
-        "a snapshot of the store was not received: " + reason,
-        "from",
-        from,
-        "index",
-        index,
-        "bytes",
-        received);
+        "failed to receive snapshot: " + reason, "from", from, "index", index, "bytes", received);
     end(Status.ABORTED.withDescription(reason));
   }
 

@@ -140,7 +140,7 @@ final class MessageCodec {
           numbers[CONTEXT],
           snapshot);
     } catch (IllegalArgumentException e) {
-      throw new IOException("not a message of consensus", e);
+      throw new IOException("invalid Raft message", e);
     }
   }
 
@@ -163,7 +163,7 @@ final class MessageCodec {
     try {
       return new Entry(term, index, EntryType.of(type), data);
     } catch (IllegalArgumentException e) {
-      throw new IOException("not an entry", e);
+      throw new IOException("invalid log entry", e);
     }
   }
 

@@ -85,7 +85,7 @@ final class OutgoingSnapshot {
 
   void start(PeerHandshake greeting) {
     LOG.info(
-        "sending a snapshot of the store to a member that lags",
+        "sending snapshot to lagging member",
         "to",
         to,
         "index",
@@ -102,14 +102,14 @@ final class OutgoingSnapshot {
   /** Called on each tick. */
   void tick(long nowNanos) {
     if (end == null && nowNanos - movedNanos > PATIENCE_NANOS) {
-      cancel("nothing moved for " + PATIENCE_NANOS / 1_000_000_000L + " s");
+      cancel("no progress for " + PATIENCE_NANOS / 1_000_000_000L + " s");
     }
     wake(); // in case the executor was full before
   }
 
   /** Ends the transfer after an unexpected exception; the next one starts from the beginning. */
   private void failed(RuntimeException cause) {
-    LOG.error("sending a snapshot of the store failed", cause, "to", to);
+    LOG.error("failed to send snapshot", cause, "to", to);
     cancel("sending failed: " + cause);
   }
 
@@ -131,7 +131,7 @@ final class OutgoingSnapshot {
       try {
         sendParts();
       } catch (IOException | RuntimeException | Error e) {
-        LOG.warn("cannot read the snapshot of the store that is being sent", e, "to", to);
+        LOG.warn("failed to read outgoing snapshot", e, "to", to);
         cancel("the snapshot cannot be read");
       }
     }
@@ -169,7 +169,7 @@ final class OutgoingSnapshot {
       metrics.snapshotSendSuccess.labels(to).inc();
       metrics.snapshotSendSeconds.labels(to).observe(nanos / (double) TimeUnit.SECONDS.toNanos(1));
       LOG.info(
-          "sent a snapshot of the store",
+          "sent snapshot",
           "to",
           to,
           "index",
@@ -181,7 +181,7 @@ final class OutgoingSnapshot {
     } else {
       metrics.snapshotSendFailures.labels(to).inc();
       LOG.warn(
-          "a snapshot of the store did not get there: " + status.getDescription(),
+          "failed to send snapshot: " + status.getDescription(),
           "to",
           to,
           "index",

@@ -125,7 +125,7 @@ record PeerHandshake(
   /** Why the host must reject this caller; null if it must not. */
   String rejectionReason(PeerHost host) {
     if (!protocol.equals(PROTOCOL)) {
-      return "it speaks version " + protocol + " of the peer protocol, not " + PROTOCOL;
+      return "it uses peer protocol version " + protocol + ", not " + PROTOCOL;
     }
     if (clusterId != host.clusterId()) {
       return "it belongs to cluster " + Long.toHexString(clusterId);
@@ -192,20 +192,19 @@ record PeerHandshake(
         return next.startCall(call, headers);
       }
       PeerHandshake greeting = PeerHandshake.of(headers);
-      String stranger =
-          greeting == null ? "it did not introduce itself" : greeting.rejectionReason(host);
+      String stranger = greeting == null ? "it sent no handshake" : greeting.rejectionReason(host);
       if (stranger == null && greeting.hasOtherHistory(host) && isQuery(call)) {
         // Messages pass: they are checked one by one, and the caller learns of the mismatch.
-        stranger = "it has another history, " + HistoryId.format(greeting.history());
+        stranger = "it has a different history ID, " + HistoryId.format(greeting.history());
       }
       if (stranger != null) {
         String from = greeting == null ? "unknown" : Long.toHexString(greeting.from());
         if (refused.size() < MAX_REMEMBERED && refused.add(from + stranger)) {
-          LOG.warn("refused a stranger at the peer port: " + stranger, "from", from);
+          LOG.warn("rejected peer connection: " + stranger, "from", from);
         }
         String told =
             stranger
-                + "; here is member "
+                + "; this is member "
                 + Long.toHexString(host.memberId())
                 + " of cluster "
                 + Long.toHexString(host.clusterId());

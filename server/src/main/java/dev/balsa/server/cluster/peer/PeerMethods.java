@@ -65,7 +65,7 @@ final class PeerMethods {
             return MessageCodec.read(stream);
           } catch (IOException e) {
             throw Status.INTERNAL
-                .withDescription("unreadable message")
+                .withDescription("malformed message")
                 .withCause(e)
                 .asRuntimeException();
           }
@@ -244,7 +244,7 @@ final class PeerMethods {
               return decode(CodedInputStream.newInstance(stream));
             } catch (IOException e) {
               throw Status.INTERNAL
-                  .withDescription("unreadable part of a snapshot")
+                  .withDescription("malformed snapshot chunk")
                   .withCause(e)
                   .asRuntimeException();
             }

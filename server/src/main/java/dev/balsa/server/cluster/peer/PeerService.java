@@ -113,7 +113,7 @@ record PeerService(PeerTransport transport) {
             sent -> {
               if (sent == null) {
                 observer.onError(
-                    Status.ABORTED.withDescription("the snapshot did not arrive").asException());
+                    Status.ABORTED.withDescription("snapshot transfer failed").asException());
               } else {
                 observer.onNext(sent);
                 observer.onCompleted();
@@ -214,8 +214,8 @@ record PeerService(PeerTransport transport) {
       if (!other.process().equals(toldDuplicate)) {
         toldDuplicate = other.process();
         LOG.warn(
-            "two processes run as the same member: the second is refused. One data directory must"
-                + " be a copy of the other",
+            "rejected a second process with the same member ID; one data directory must be a"
+                + " copy of the other",
             "peer-id",
             Long.toHexString(caller.from()),
             "first",
@@ -223,7 +223,7 @@ record PeerService(PeerTransport transport) {
             "second",
             addressOf(second));
       }
-      String why = "another process runs as the same member, and is connected from " + here;
+      String why = "another process with the same member ID is connected from " + here;
       second.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
       return new ServerCall.Listener<>() {};
     }

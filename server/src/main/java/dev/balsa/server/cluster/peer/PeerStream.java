@@ -68,8 +68,7 @@ final class PeerStream {
   private record Waiting(Message message, int bytes) {}
 
   /** Status of a stream that timed out; the other member may still be alive. */
-  static final Status SILENT =
-      Status.UNAVAILABLE.withDescription("nothing was heard from the other side");
+  static final Status SILENT = Status.UNAVAILABLE.withDescription("peer stopped responding");
 
   /** Status of a reverse stream that ended because the other member can be dialled again. */
   static final Status MOVED = Status.UNAVAILABLE.withDescription("the member can be dialled again");

@@ -124,7 +124,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   /** The event loops, created on first use; a member without peers never needs them. */
   public synchronized PeerEventLoops loops() {
     if (closed) {
-      throw new IllegalStateException("this member's connections are closed");
+      throw new IllegalStateException("the peer transport is closed");
     }
     if (loops == null) {
       loops = new PeerEventLoops(tls);
@@ -374,8 +374,8 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     synchronized (this) {
       closed = true;
       learned.values().forEach(RemoteMember::close);
-      sendings.forEach(each -> each.cancel("this member stops"));
-      receivings.forEach(each -> each.abort("this member stops"));
+      sendings.forEach(each -> each.cancel("this member is stopping"));
+      receivings.forEach(each -> each.abort("this member is stopping"));
       if (loops != null) {
         loops.close();
       }

@@ -282,8 +282,8 @@ final class RemoteMember {
     lastSaid = "";
     LOG.info(
         urgent.isReverse()
-            ? "connected to a member that cannot be dialled, over a connection that it opened"
-            : "connected to a member",
+            ? "connected to peer over a reverse connection; it cannot be dialled directly"
+            : "connected to peer",
         "peer-id",
         Long.toHexString(id),
         "peer-urls",
@@ -341,13 +341,13 @@ final class RemoteMember {
       }
       if (status.getCode() == Status.Code.ABORTED) {
         logOnce(
-            "another process took over this member's connection: does it run with a copy of the"
-                + " data?");
+            "another process took over this member's connection; check whether it runs on a"
+                + " copy of the data directory");
       } else if (refused) {
-        logOnce("a member refuses this one: " + status.getDescription());
+        logOnce("peer rejected this member: " + status.getDescription());
       } else if (!status.equals(PeerStream.MOVED)) {
-        logOnce("cannot reach a member", reasonOf(status));
-        LOG.debug("a stream broke", "peer-id", Long.toHexString(id), "status", status);
+        logOnce("cannot reach peer", reasonOf(status));
+        LOG.debug("peer stream failed", "peer-id", Long.toHexString(id), "status", status);
       }
     }
 

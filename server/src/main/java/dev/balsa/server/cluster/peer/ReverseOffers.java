@@ -65,7 +65,7 @@ final class ReverseOffers implements AutoCloseable {
     if (dial == null || dialled) {
       if (dialled && told) {
         told = false;
-        LOG.info("a member can dial this one again", "peer-id", Long.toHexString(to));
+        LOG.info("peer can dial this member again", "peer-id", Long.toHexString(to));
       }
       unheardTicks = 0;
       unknownThere = false;
@@ -86,9 +86,8 @@ final class ReverseOffers implements AutoCloseable {
       told = true;
       LOG.warn(
           unknownThere
-              ? "a member cannot dial this one, and runs a release that can reach it in no other"
-                  + " way"
-              : "a member cannot dial this one: it uses connections that this one opens",
+              ? "peer cannot dial this member, and its release does not support reverse connections"
+              : "peer cannot dial this member; using reverse connections",
           "peer-id",
           Long.toHexString(to),
           "advertised-peer-urls",

@@ -54,7 +54,7 @@ public final class NetworkLibraries {
         System.setProperty(SHORT_LIVED, place.get().toString());
         // These calls load the libraries, which stay loaded after their files are deleted.
         LOG.debug(
-            "loaded the network's libraries",
+            "loaded native network libraries",
             "from",
             place.get(),
             "epoll",

@@ -73,7 +73,7 @@ public final class SocketFiles {
         try {
           Files.deleteIfExists(address.getPath());
         } catch (IOException e) {
-          LOG.warn("a socket stays behind in the file system", "path", address, "error", e);
+          LOG.warn("failed to delete socket file", "path", address, "error", e);
         }
       }
     }

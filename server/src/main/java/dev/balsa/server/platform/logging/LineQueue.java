@@ -216,7 +216,7 @@ public final class LineQueue implements AutoCloseable {
   static void writeFully(ByteBuffer lines, WritableByteChannel target) throws IOException {
     while (lines.hasRemaining()) {
       if (target.write(lines) == 0) { // a full pipe that another process made non-blocking
-        throw new IOException("the reader of the log is too slow");
+        throw new IOException("the log consumer is too slow");
       }
     }
   }

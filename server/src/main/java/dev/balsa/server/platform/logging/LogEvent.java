@@ -18,7 +18,7 @@ final class LogEvent {
    */
   LogEvent(String caller, String message, Throwable cause, Object[] fields) {
     if (fields.length % 2 != 0) {
-      throw new IllegalArgumentException("a key without a value: " + message);
+      throw new IllegalArgumentException("log field without a value: " + message);
     }
     this.caller = caller;
     this.message = message;

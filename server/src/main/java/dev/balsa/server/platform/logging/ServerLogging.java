@@ -96,7 +96,7 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
                     format,
                     Level.WARNING,
                     new LogEvent(
-                        "log lines were dropped: what takes them was too slow, or full",
+                        "dropped log lines: the log output was too slow or full",
                         null,
                         "lines",
                         dropped)));
@@ -135,7 +135,7 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
       case "warn" -> Level.WARNING;
       case "error" -> Level.SEVERE;
       case "dpanic", "panic", "fatal" -> FatalLevel.FATAL;
-      default -> throw new IllegalArgumentException("no level of the log: " + zapLevel);
+      default -> throw new IllegalArgumentException("unknown log level: " + zapLevel);
     };
   }
 

@@ -7,14 +7,12 @@ import io.prometheus.client.Gauge;
 /** {@code balsa_backup_*}: scheduled backups. */
 public final class BackupMetrics extends Series {
 
-  public final Counter taken =
-      counter("balsa_backup_taken_total", "Backups that were written in whole.");
-  public final Counter failed =
-      counter("balsa_backup_failed_total", "Backups that could not be written.");
+  public final Counter taken = counter("balsa_backup_taken_total", "Completed backups.");
+  public final Counter failed = counter("balsa_backup_failed_total", "Failed backups.");
 
   /** 1 from a failed backup until the next one that succeeds. */
   public final Gauge failing =
-      gauge("balsa_backup_failing", "1 if the last attempt failed, else 0.");
+      gauge("balsa_backup_failing", "1 if the last backup failed, otherwise 0.");
 
   /**
    * Start of the newest backup in seconds since 1970; 0 if there was none since the server started.

@@ -11,50 +11,43 @@ public final class DiskMetrics extends Series {
 
   public final Histogram walFsyncSeconds =
       histogram(
-          "etcd_disk_wal_fsync_duration_seconds",
-          "How long the fsync of the log took.",
-          milliseconds());
+          "etcd_disk_wal_fsync_duration_seconds", "Latency of WAL fsync calls.", milliseconds());
   public final Histogram walWriteSeconds =
-      histogram(
-          "etcd_disk_wal_write_duration_seconds",
-          "How long writing to the log took.",
-          milliseconds());
+      histogram("etcd_disk_wal_write_duration_seconds", "Latency of WAL writes.", milliseconds());
 
   /** A gauge, as in etcd. */
   public final SampledGauge walWriteBytes =
-      sampled("etcd_disk_wal_write_bytes_total", "Bytes written to the log.");
+      sampled("etcd_disk_wal_write_bytes_total", "Bytes written to the WAL.");
 
   public final Histogram backendCommitSeconds =
       histogram(
           "etcd_disk_backend_commit_duration_seconds",
-          "How long the backend's commit took.",
+          "Latency of backend commits.",
           milliseconds());
   public final Histogram backendSnapshotSeconds =
       histogram(
           "etcd_disk_backend_snapshot_duration_seconds",
-          "How long a snapshot of the backend took.",
+          "Latency of backend snapshots.",
           doubling(0.01, 17));
   public final Histogram backendDefragSeconds =
       histogram(
           "etcd_disk_backend_defrag_duration_seconds",
-          "How long defragmenting the backend took.",
+          "Latency of backend defragmentation.",
           doubling(0.1, 13));
   public final SampledGauge defragInflight =
-      sampled("etcd_disk_defrag_inflight", "1 while the backend is defragmented.");
+      sampled("etcd_disk_defrag_inflight", "1 while the backend is being defragmented.");
   public final Histogram snapFsyncSeconds =
       histogram(
-          "etcd_snap_fsync_duration_seconds",
-          "How long the fsync of a snapshot took.",
-          milliseconds());
+          "etcd_snap_fsync_duration_seconds", "Latency of snapshot fsync calls.", milliseconds());
   public final Histogram snapDbFsyncSeconds =
       histogram(
           "etcd_snap_db_fsync_duration_seconds",
-          "How long the fsync of a received snapshot took.",
+          "Latency of fsync calls for received snapshots.",
           milliseconds());
   public final Histogram snapDbSaveSeconds =
       histogram(
           "etcd_snap_db_save_total_duration_seconds",
-          "How long saving a received snapshot took.",
+          "Latency of saving received snapshots.",
           doubling(0.1, 10));
 
   /** Time to rebalance the tree. This backend has none to rebalance, so nothing is observed. */
@@ -69,12 +62,12 @@ public final class DiskMetrics extends Series {
   public final Histogram snapSaveSeconds =
       histogram(
           "etcd_debugging_snap_save_total_duration_seconds",
-          "How long saving a snapshot took.",
+          "Latency of saving snapshots.",
           milliseconds());
   public final Histogram snapMarshalSeconds =
       histogram(
           "etcd_debugging_snap_save_marshalling_duration_seconds",
-          "How long encoding a snapshot took.",
+          "Latency of encoding snapshots.",
           milliseconds());
 
   DiskMetrics(CollectorRegistry registry) {
@@ -84,7 +77,7 @@ public final class DiskMetrics extends Series {
   private Histogram commitPart(String part) {
     return histogram(
         "etcd_debugging_disk_backend_commit_" + part + "_duration_seconds",
-        "How long the " + part + " part of the backend's commit took.",
+        "Latency of the " + part + " phase of backend commits.",
         milliseconds());
   }
 }

@@ -37,12 +37,12 @@ final class GoMetrics extends Collector {
     all.add(
         gauge(
             "go_memstats_heap_idle_bytes",
-            "Bytes of the heap that are held and free.",
+            "Heap bytes that are committed but unused.",
             heap.getCommitted() - heap.getUsed()));
     all.add(
         gauge(
             "go_memstats_heap_sys_bytes",
-            "Bytes of the heap, as the operating system gave them.",
+            "Heap bytes obtained from the operating system.",
             heap.getCommitted()));
     all.add(
         gauge(
@@ -57,7 +57,7 @@ final class GoMetrics extends Collector {
     all.add(
         descriptors(
             "os_fd_limit",
-            "File descriptors allowed.",
+            "Maximum number of file descriptors.",
             UnixOperatingSystemMXBean::getMaxFileDescriptorCount));
     all.add(collections());
     all.add(version());

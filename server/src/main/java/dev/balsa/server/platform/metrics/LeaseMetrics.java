@@ -14,10 +14,10 @@ public final class LeaseMetrics extends Series {
 
   /** Time to live of granted leases in seconds; a histogram, as in etcd. */
   public final Histogram ttlSeconds =
-      histogram("etcd_debugging_lease_ttl_total", "The granted times to live.", doubling(1, 24));
+      histogram("etcd_debugging_lease_ttl_total", "TTLs of granted leases.", doubling(1, 24));
 
   public final Counter expired =
-      counter("etcd_debugging_server_lease_expired_total", "Leases that ran out.");
+      counter("etcd_debugging_server_lease_expired_total", "Leases expired.");
 
   LeaseMetrics(CollectorRegistry registry) {
     super(registry);

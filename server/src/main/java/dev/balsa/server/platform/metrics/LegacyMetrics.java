@@ -21,8 +21,7 @@ final class LegacyMetrics extends Series {
     actions("writes_total", "Writes to the version 2 store.", WRITES);
     actions("writes_failed_total", "Failed writes to the version 2 store.", WRITES);
     counter("etcd_debugging_store_expires_total", "Expired keys of the version 2 store.");
-    counter(
-        "etcd_debugging_store_watch_requests_total", "Watches of the version 2 store asked for.");
+    counter("etcd_debugging_store_watch_requests_total", "Watch requests to the version 2 store.");
     gauge("etcd_debugging_store_watchers", "Watchers of the version 2 store.");
   }
 

@@ -25,15 +25,13 @@ public final class MvccMetrics extends Series {
   /** Seconds. */
   public final Histogram hashSeconds =
       histogram(
-          "etcd_mvcc_hash_duration_seconds",
-          "How long hashing the store took.",
-          doubling(0.01, 15));
+          "etcd_mvcc_hash_duration_seconds", "Latency of hashing the store.", doubling(0.01, 15));
 
   /** Seconds. */
   public final Histogram hashRevSeconds =
       histogram(
           "etcd_mvcc_hash_rev_duration_seconds",
-          "How long hashing the store up to a revision took.",
+          "Latency of hashing the store up to a revision.",
           doubling(0.01, 15));
 
   public final SampledGauge keys = sampled("etcd_debugging_mvcc_keys_total", "Keys in the store.");
@@ -56,20 +54,20 @@ public final class MvccMetrics extends Series {
 
   /** Watchers that are behind: unsynced ones and those whose stream is not ready. */
   public final SampledGauge slowWatchers =
-      sampled("etcd_debugging_mvcc_slow_watcher_total", "Watchers that are behind.");
+      sampled("etcd_debugging_mvcc_slow_watcher_total", "Unsynced (slow) watchers.");
 
   /** Whole milliseconds of each deletion batch, the sleep between batches not included. */
   public final Histogram compactionPauseMillis =
       histogram(
           "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-          "How long a batch of a compaction held the store.",
+          "Store pause per compaction batch.",
           doubling(1, 13));
 
   /** Milliseconds of a whole compaction. */
   public final Histogram compactionTotalMillis =
       histogram(
           "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-          "How long a compaction took in all.",
+          "Total duration of a compaction.",
           doubling(100, 14));
 
   public final Counter compactionKeys =
@@ -83,7 +81,7 @@ public final class MvccMetrics extends Series {
   public final Histogram indexCompactionPauseMillis =
       histogram(
           "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
-          "How long the index was held by a compaction.",
+          "Index pause per compaction.",
           doubling(0.5, 14));
 
   /** Seconds from having events to passing them to the stream. */
@@ -102,8 +100,8 @@ public final class MvccMetrics extends Series {
   public final Gauge revisionsToRewrite =
       gauge(
           "balsa_encryption_revisions_to_rewrite",
-          "Revisions not yet rewritten with the current encryption settings; 0 when all are, and"
-              + " the previous key is not needed any more.");
+          "Revisions not yet rewritten with the current encryption settings; at 0, the"
+              + " previous key is no longer needed.");
 
   MvccMetrics(CollectorRegistry registry) {
     super(registry);
@@ -129,7 +127,7 @@ public final class MvccMetrics extends Series {
   private Histogram sendLoop(String part, String suffix) {
     return histogram(
         "etcd_debugging_server_watch_send_loop_" + part + "_duration" + suffix + "_seconds",
-        "How long handing messages to a watch stream took.",
+        "Latency of passing messages to a watch stream.",
         milliseconds());
   }
 }

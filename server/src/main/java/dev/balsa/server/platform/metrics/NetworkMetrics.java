@@ -36,7 +36,7 @@ public final class NetworkMetrics extends Series {
   public final Histogram peerRoundTripSeconds =
       histogram(
           "etcd_network_peer_round_trip_time_seconds",
-          "Round trips between peers.",
+          "Round-trip time between peers.",
           doubling(0.0001, 16),
           "To");
 
@@ -62,17 +62,17 @@ public final class NetworkMetrics extends Series {
 
   /** Labels: To. */
   public final Counter snapshotSendFailures =
-      counter("etcd_network_snapshot_send_failures", "Snapshots not sent.", "To");
+      counter("etcd_network_snapshot_send_failures", "Failed snapshot sends.", "To");
 
   /** Labels: To. */
   public final Gauge snapshotSendInflights =
-      gauge("etcd_network_snapshot_send_inflights_total", "Snapshots on their way out.", "To");
+      gauge("etcd_network_snapshot_send_inflights_total", "Snapshot sends in progress.", "To");
 
   /** Seconds. Labels: To. */
   public final Histogram snapshotSendSeconds =
       histogram(
           "etcd_network_snapshot_send_total_duration_seconds",
-          "How long sending a snapshot took.",
+          "Latency of sending snapshots.",
           doubling(0.1, 10),
           "To");
 
@@ -82,17 +82,20 @@ public final class NetworkMetrics extends Series {
 
   /** Labels: From. */
   public final Counter snapshotReceiveFailures =
-      counter("etcd_network_snapshot_receive_failures", "Snapshots not received.", "From");
+      counter("etcd_network_snapshot_receive_failures", "Failed snapshot receives.", "From");
 
   /** Labels: From. */
   public final Gauge snapshotReceiveInflights =
-      gauge("etcd_network_snapshot_receive_inflights_total", "Snapshots on their way in.", "From");
+      gauge(
+          "etcd_network_snapshot_receive_inflights_total",
+          "Snapshot receives in progress.",
+          "From");
 
   /** Seconds. Labels: From. */
   public final Histogram snapshotReceiveSeconds =
       histogram(
           "etcd_network_snapshot_receive_total_duration_seconds",
-          "How long receiving a snapshot took.",
+          "Latency of receiving snapshots.",
           doubling(0.1, 10),
           "From");
 

@@ -42,9 +42,7 @@ public final class RocksMetrics extends Collector {
                 all.add(
                     new GaugeMetricFamily(
                         PREFIX + property.replace('-', '_'),
-                        "The storage engine's figure "
-                            + property
-                            + ", all column families together.",
+                        "RocksDB property " + property + ", over all column families.",
                         value)));
     return all;
   }

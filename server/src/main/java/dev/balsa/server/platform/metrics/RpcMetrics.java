@@ -114,7 +114,7 @@ public final class RpcMetrics extends Series {
         extensive
             ? histogram(
                 "grpc_server_handling_seconds",
-                "How long calls took.",
+                "Latency of gRPC calls.",
                 new double[] {.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10},
                 METHOD)
             : null;

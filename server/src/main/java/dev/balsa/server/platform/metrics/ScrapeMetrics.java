@@ -9,7 +9,7 @@ import java.util.List;
 public final class ScrapeMetrics extends Series {
 
   private final Gauge inFlight =
-      gauge("promhttp_metric_handler_requests_in_flight", "Scrapes being answered right now.");
+      gauge("promhttp_metric_handler_requests_in_flight", "Scrapes in progress.");
 
   private final Counter requests =
       counter("promhttp_metric_handler_requests_total", "Scrapes by HTTP status code.", "code");

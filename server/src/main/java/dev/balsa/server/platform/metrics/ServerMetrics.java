@@ -37,9 +37,9 @@ public final class ServerMetrics extends Series {
   public final Counter slowApply =
       counter("etcd_server_slow_apply_total", "Applies that took too long.");
   public final Counter slowReadIndexes =
-      counter("etcd_server_slow_read_indexes_total", "Linearizable rounds that were slow.");
+      counter("etcd_server_slow_read_indexes_total", "Slow ReadIndex requests.");
   public final Counter readIndexesFailed =
-      counter("etcd_server_read_indexes_failed_total", "Linearizable rounds that failed.");
+      counter("etcd_server_read_indexes_failed_total", "Failed ReadIndex requests.");
   public final SampledGauge snapshotApplyInProgress =
       sampled("etcd_server_snapshot_apply_in_progress_total", "1 while a snapshot is installed.");
   public final Counter learnerPromoteSuccesses =
@@ -47,7 +47,10 @@ public final class ServerMetrics extends Series {
 
   /** Labels: Reason. */
   public final Counter learnerPromoteFailures =
-      counter("etcd_server_learner_promote_failures", "Learners not promoted here.", "Reason");
+      counter(
+          "etcd_server_learner_promote_failures",
+          "Failed learner promotions on this member.",
+          "Reason");
 
   public final Counter healthSuccess =
       counter("etcd_server_health_success", "Health checks that passed.");
@@ -89,7 +92,7 @@ public final class ServerMetrics extends Series {
   public final Histogram applySeconds =
       histogram(
           "etcd_server_apply_duration_seconds",
-          "How long applying a request took.",
+          "Latency of applying requests.",
           tenthsOfMilliseconds(),
           "version",
           "op",
@@ -99,7 +102,7 @@ public final class ServerMetrics extends Series {
   public final Histogram rangeSeconds =
       histogram(
           "etcd_server_range_duration_seconds",
-          "How long a range took.",
+          "Latency of range requests.",
           tenthsOfMilliseconds(),
           "success");
 
@@ -107,7 +110,7 @@ public final class ServerMetrics extends Series {
   public final Histogram requestSeconds =
       histogram(
           "etcd_server_request_duration_seconds",
-          "How long a request took.",
+          "Latency of requests.",
           milliseconds(),
           "type",
           "success");
@@ -119,10 +122,7 @@ public final class ServerMetrics extends Series {
   /** Labels: server_id, alarm_type. */
   public final SampledFamily alarms =
       sampledFamily(
-          "etcd_debugging_server_alarms",
-          "Alarms in force: 1 when raised.",
-          "server_id",
-          "alarm_type");
+          "etcd_debugging_server_alarms", "Alarms: 1 if active.", "server_id", "alarm_type");
 
   ServerMetrics(CollectorRegistry registry) {
     super(registry);

@@ -40,7 +40,7 @@ final class CallerOrigin {
           ? null
           : "tls: \"" + host + "\" does not match any of DNSNames " + quoted(names);
     } catch (CertificateParsingException e) {
-      return "the names in the certificate cannot be read: " + e.getMessage();
+      return "failed to read the certificate's subject alternative names: " + e.getMessage();
     }
   }
 

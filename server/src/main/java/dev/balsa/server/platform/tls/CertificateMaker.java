@@ -72,7 +72,7 @@ final class CertificateMaker {
       write(key, "PRIVATE KEY", withPublicHalf(pair));
       write(certificate, "CERTIFICATE", made);
     } catch (GeneralSecurityException | OperatorCreationException e) {
-      throw new IOException("cannot make a certificate: " + e.getMessage(), e);
+      throw new IOException("failed to generate a certificate: " + e.getMessage(), e);
     }
   }
 

@@ -42,7 +42,7 @@ public final class HandshakeErrors {
           + TlsLibrary.REMEDY;
 
   private static final String BAD_RECORD = "local error: tls: bad record MAC";
-  private static final String CLOSED = "tls: the connection was closed in the handshake";
+  private static final String CLOSED = "tls: connection closed during handshake";
 
   /** Alerts with which a peer ends a connection without an error; the libraries' spellings. */
   private static final Set<String> CLOSING =

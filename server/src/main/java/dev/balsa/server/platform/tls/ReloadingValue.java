@@ -73,10 +73,10 @@ final class ReloadingValue<T> {
     T value = old.value();
     try {
       value = maker.make();
-      LOG.info("took over changed certificate files", "for", what, "files", names());
+      LOG.info("reloaded certificate files", "for", what, "files", names());
     } catch (IOException | RuntimeException e) {
       LOG.warn(
-          "cannot use changed certificate files; what they said before stays in force",
+          "failed to reload certificate files; keeping the previous certificates",
           "for",
           what,
           "files",

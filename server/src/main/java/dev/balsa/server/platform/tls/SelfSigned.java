@@ -37,8 +37,8 @@ public final class SelfSigned {
         CertificateMaker.make(certificate, key, hosts, years, now);
       } catch (NoClassDefFoundError e) {
         throw new IOException(
-            "certificates are made with BouncyCastle (org.bouncycastle:bcpkix-jdk18on), which is"
-                + " not on the class path",
+            "generating certificates requires BouncyCastle (org.bouncycastle:bcpkix-jdk18on),"
+                + " which is not on the class path",
             e);
       }
       LOG.warn("automatically generate certificates", "cert-file", certificate);

@@ -79,7 +79,7 @@ final class ServerContexts {
       own.checkValidity();
     } catch (CertificateException e) {
       LOG.warn(
-          "the certificate is not valid at present, so that others reject it",
+          "certificate is expired or not yet valid; clients and peers will reject it",
           "endpoint",
           plan.endpoint(),
           "file",
@@ -141,7 +141,7 @@ final class ServerContexts {
 
     private CallerChecks(
         X509ExtendedTrustManager authorities, TlsPlan plan, Set<BigInteger> revoked) {
-      super("this checks callers, not servers");
+      super("this trust manager verifies only client certificates");
       this.authorities = authorities;
       this.names = AllowedCertificateNames.of(plan);
       this.revoked = revoked;

@@ -29,7 +29,10 @@ public final class TracingSdk {
           e);
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          "--distributed-tracing-address: " + plan.address() + " is no address: " + e.getMessage(),
+          "--distributed-tracing-address: "
+              + plan.address()
+              + " is not a valid address: "
+              + e.getMessage(),
           e);
     }
   }

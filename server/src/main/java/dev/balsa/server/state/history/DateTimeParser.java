@@ -116,7 +116,7 @@ final class DateTimeParser {
       date(dayAndMonth(part.group(), number(part, 1), number(part, 3), number(part, 4)));
     } else if ((part = next(UNCLEAR)) != null) {
       throw new IllegalArgumentException(
-          part.group() + " may begin with the day or with the month: write 2026-12-20");
+          part.group() + " is ambiguous (day or month first): write 2026-12-20");
     } else if ((part = next(TIME)) != null) {
       int second = part.group(3) == null ? 0 : number(part, 3);
       time(LocalTime.of(hour(number(part, 1), part.group(4)), number(part, 2), second));
@@ -149,7 +149,7 @@ final class DateTimeParser {
       return LocalDate.of(year, first, second);
     }
     throw new IllegalArgumentException(
-        "%s may begin with the day or with the month: write %s or %s"
+        "%s is ambiguous (day or month first): write %s or %s"
             .formatted(
                 written, LocalDate.of(year, second, first), LocalDate.of(year, first, second)));
   }
@@ -249,7 +249,7 @@ final class DateTimeParser {
               .filter(id -> id.equalsIgnoreCase(word))
               .findFirst()
               .map(ZoneId::of)
-              .orElseThrow(() -> new IllegalArgumentException("there is no time zone " + word)));
+              .orElseThrow(() -> new IllegalArgumentException("unknown time zone " + word)));
       return;
     }
     if (time == null || !word.matches("[a-z]{3,5}")) {
@@ -275,7 +275,7 @@ final class DateTimeParser {
       throw new IllegalArgumentException(
           date == null && month == null
               ? "which " + weekday.name().toLowerCase(Locale.ROOT) + "? write the date"
-              : found + " is no " + weekday.name().toLowerCase(Locale.ROOT));
+              : found + " is not a " + weekday.name().toLowerCase(Locale.ROOT));
     }
     return found;
   }
@@ -285,7 +285,7 @@ final class DateTimeParser {
     ZonedDateTime there = zone == null ? now : now.withZoneSameInstant(zone);
     if (time.isAfter(there.toLocalTime())) {
       throw new IllegalArgumentException(
-          "that is still to come today: write \"yesterday " + time + "\" if you mean that");
+          "that time is later today: write \"yesterday " + time + "\" if you mean yesterday");
     }
     return there.toLocalDate();
   }
@@ -297,22 +297,22 @@ final class DateTimeParser {
       offsets = offsets.stream().filter(offset -> isCalled(written, offset, in)).toList();
       if (offsets.isEmpty()) {
         throw new IllegalArgumentException(
-            "the zone "
+            "the time zone "
                 + shortZone.toUpperCase(Locale.ROOT)
-                + " may be one of several: write an offset such as +01:00");
+                + " is ambiguous: write an offset such as +01:00");
       }
     }
     if (offsets.isEmpty()) {
       ZoneOffsetTransition jump = in.getRules().getTransition(written);
       throw new IllegalArgumentException(
-          "no clock showed that: it went from "
+          "that local time does not exist: clocks jumped from "
               + jump.getDateTimeBefore().toLocalTime()
               + " to "
               + jump.getDateTimeAfter().toLocalTime());
     }
     if (offsets.size() > 1) {
       throw new IllegalArgumentException(
-          "clocks showed that twice: add " + offsets.get(0) + " or " + offsets.get(1));
+          "that local time occurred twice: add " + offsets.get(0) + " or " + offsets.get(1));
     }
     return written.toInstant(offsets.get(0));
   }
@@ -325,6 +325,6 @@ final class DateTimeParser {
   }
 
   private static IllegalArgumentException unreadable() {
-    return new IllegalArgumentException("no moment; write " + Moment.EXAMPLES);
+    return new IllegalArgumentException("not a time or revision; write " + Moment.EXAMPLES);
   }
 }

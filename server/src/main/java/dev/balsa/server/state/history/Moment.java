@@ -52,7 +52,7 @@ public sealed interface Moment {
       }
       if (instant.isAfter(now.toInstant())) {
         throw new IllegalArgumentException(
-            "it lies in the future: now it is " + now.truncatedTo(ChronoUnit.SECONDS));
+            "it is in the future: the current time is " + now.truncatedTo(ChronoUnit.SECONDS));
       }
       return new Time(instant);
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {

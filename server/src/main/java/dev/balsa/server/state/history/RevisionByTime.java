@@ -30,7 +30,7 @@ public record RevisionByTime(RevisionTimes times) {
     if (moment.isAfter(now.plus(TOLERANCE))) {
       throw refusal(
           Status.INVALID_ARGUMENT,
-          "%s has not come yet: by the server's clock it is %s".formatted(text(moment), text(now)));
+          "%s is in the future: the server's time is %s".formatted(text(moment), text(now)));
     }
     long revision = Math.min(times.revisionAt(moment), view.revision());
     if (revision == 0) {
@@ -39,7 +39,10 @@ public record RevisionByTime(RevisionTimes times) {
           "the revision at %s is not known: times are known %s"
               .formatted(
                   text(moment),
-                  times.since().map(since -> "from " + text(since) + " on").orElse("of none yet")));
+                  times
+                      .since()
+                      .map(since -> "from " + text(since) + " on")
+                      .orElse("for no revision yet")));
     }
     if (revision < view.compactRevision()) {
       throw refusal(

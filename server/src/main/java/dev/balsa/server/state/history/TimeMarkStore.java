@@ -70,7 +70,7 @@ final class TimeMarkStore {
         all = all.with(revision, number);
       }
     } catch (IOException e) {
-      LOG.warn("some of what is known of revisions cannot be read", e, "from", firstRevision);
+      LOG.warn("failed to decode a record of revision metadata", e, "from", firstRevision);
     }
     records.add(new Stored(firstRevision, all.size() - before.size()));
     return all;
@@ -100,7 +100,7 @@ final class TimeMarkStore {
       }
       out.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("an array cannot be written to", e);
+      throw new UncheckedIOException("failed to write to a byte array", e);
     }
     store.putAux(Space.META, key(marks.revision(from)), bytes.toByteArray());
   }

@@ -67,7 +67,7 @@ final class AgeLibrary {
     } catch (IOException e) {
       boolean other = e.getCause() != null && e.getCause().getClass().getName().equals(NO_MATCH);
       throw other
-          ? new IOException("it is encrypted to another key than the one that was given", e)
+          ? new IOException("it is encrypted to a different key than the one provided", e)
           : e;
     }
   }
@@ -94,7 +94,7 @@ final class AgeLibrary {
     try {
       return find(name).getConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
-      throw new IOException("this release of Jagged is not known: " + e, e);
+      throw new IOException("unsupported version of Jagged: " + e, e);
     }
   }
 
@@ -113,7 +113,7 @@ final class AgeLibrary {
           ? io
           : new IOException(e.getCause().getMessage(), e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw new IOException("this release of Jagged is not known: " + e, e);
+      throw new IOException("unsupported version of Jagged: " + e, e);
     }
   }
 }

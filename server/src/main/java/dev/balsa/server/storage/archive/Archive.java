@@ -251,7 +251,7 @@ public final class Archive {
         .findFirst()
         .map(
             next ->
-                "the log from entry %d to %d is missing: %s is there, what precedes it is not"
+                "the log from entry %d to %d is missing: found %s, but not the segment before it"
                     .formatted(index + 1, next.name().firstIndex() - 1, next.name().text()))
         .orElse("");
   }

@@ -166,7 +166,7 @@ public final class ArchiveAgent implements Agent {
       // The member that started a lineage takes its first backup, unless it has stopped since.
       line.follows(found.line(), !based && found.writer() == member.memberId());
       unbasedSinceNanos = nowNanos;
-      LOG.info("the archive of the log goes on", "directory", plan.directory(), "index", archived);
+      LOG.info("resuming log archive", "directory", plan.directory(), "index", archived);
     } else if (isTurn(nowNanos, search.isAhead())) {
       begin(applied);
     }
@@ -192,7 +192,7 @@ public final class ArchiveAgent implements Agent {
     based = false;
     line.follows(id == 0 ? 1 : id, true);
     metrics.begun.inc();
-    LOG.info("an archive of the log begins", "directory", plan.directory(), "index", archived);
+    LOG.info("starting new log archive", "directory", plan.directory(), "index", archived);
     write(applied);
   }
 
@@ -284,7 +284,7 @@ public final class ArchiveAgent implements Agent {
 
   private void startOver(MemberLogReader.GapException why) throws IOException {
     LOG.warn(
-        "the archive of the log has a gap and begins anew, with a fresh backup",
+        "log archive has a gap; starting a new archive with a fresh backup",
         "reason",
         why.getMessage(),
         "directory",
@@ -310,7 +310,7 @@ public final class ArchiveAgent implements Agent {
     if (failing) {
       failing = false;
       metrics.failing.set(0);
-      LOG.info("the log is archived again", "directory", plan.directory());
+      LOG.info("log archiving recovered", "directory", plan.directory());
     }
   }
 
@@ -321,11 +321,7 @@ public final class ArchiveAgent implements Agent {
     if (!failing || nowNanos - nextWordNanos >= 0) {
       failing = true;
       nextWordNanos = nowNanos + TELL_NANOS;
-      LOG.error(
-          "the log cannot be archived; the member goes on, and tries again",
-          why,
-          "directory",
-          plan.directory());
+      LOG.error("failed to archive the log; will retry", why, "directory", plan.directory());
     }
   }
 
@@ -336,7 +332,10 @@ public final class ArchiveAgent implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
-    LOG.error("the log is archived no longer, the member goes on", cause);
+    LOG.error(
+        "log archiving stopped after an unexpected error; the member keeps running,"
+            + " restart it to resume",
+        cause);
   }
 
   /** Archives the remaining entries when the member shuts down. */
@@ -350,7 +349,7 @@ public final class ArchiveAgent implements Agent {
         write(applied);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("the end of the log is archived after the next start", e);
+      LOG.warn("failed to archive the last entries at shutdown; will retry at next start", e);
     }
   }
 

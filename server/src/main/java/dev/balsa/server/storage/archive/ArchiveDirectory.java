@@ -33,8 +33,8 @@ public final class ArchiveDirectory {
         environment.disk(),
         (directory, why) ->
             LOG.warn(
-                "the file system of the backup directory cannot sync directories; after a power"
-                    + " failure the newest files may be missing there",
+                "the backup directory's file system does not support directory fsync; the newest"
+                    + " files may be lost in a power failure",
                 "directory",
                 directory,
                 "error",

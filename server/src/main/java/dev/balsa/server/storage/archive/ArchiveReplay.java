@@ -112,7 +112,7 @@ public final class ArchiveReplay {
   private void apply(Entry next) {
     if (next.index() != index + 1) {
       throw new IllegalStateException(
-          "entry " + next.index() + " comes where " + (index + 1) + " is due");
+          "unexpected entry " + next.index() + "; expected " + (index + 1));
     }
     index = next.index();
     if (next.type() == EntryType.NORMAL && next.sizeBytes() > 0) {

@@ -93,13 +93,12 @@ public final class BackupCommand implements BackupUploader.FileUploader, AutoClo
         if (now - begin > limitNanos || (ends && now - endNanos > 0)) {
           process.descendants().forEach(ProcessHandle::destroyForcibly);
           process.destroyForcibly();
-          throw new IOException(
-              "%s took longer than it may with %s, and was ended".formatted(words.get(0), file));
+          throw new IOException("%s timed out for %s and was killed".formatted(words.get(0), file));
         }
       }
       if (process.exitValue() != 0) {
         throw new IOException(
-            "%s ended with %d for %s: %s"
+            "%s exited with status %d for %s: %s"
                 .formatted(words.get(0), process.exitValue(), file, lastOf(output)));
       }
     } catch (InterruptedException e) {

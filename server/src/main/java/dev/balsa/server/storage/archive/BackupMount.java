@@ -75,7 +75,8 @@ public interface BackupMount {
           && !mount.equals(Path.of(before[1]))
           && Path.of(before[1]).startsWith(mount)) {
         throw new IOException(
-            "no drive is mounted at %s, where the backups were: mount it, or delete %s if they shall lie on %s from now on"
+            ("no drive is mounted at %s, which held the backups: mount it, or delete %s to"
+                    + " store backups on %s from now on")
                 .formatted(before[1], file, mount));
       }
       boolean apart = mount.getParent() != null && !mount.equals(mountPointOf(dataDir));

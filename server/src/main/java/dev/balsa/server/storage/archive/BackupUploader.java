@@ -102,7 +102,7 @@ public final class BackupUploader implements Agent {
       metrics.deliveryFailing.set(1);
       nextNanos = environment.clock().nanoTime() + retryNanos;
       LOG.error(
-          "a backup file could not be delivered; it is tried again",
+          "failed to upload backup file; will retry",
           "error",
           e.getMessage(),
           "next-attempt-in",
@@ -149,7 +149,7 @@ public final class BackupUploader implements Agent {
       return directory.headers(piece).get(0).origin().memberId() == memberId;
     } catch (Chunk.DamagedException e) {
       metrics.undeliverable.inc();
-      LOG.error("a piece of the archived log is not delivered", "reason", e.getMessage());
+      LOG.error("skipping upload of damaged log segment", "reason", e.getMessage());
       return false;
     }
   }
@@ -177,7 +177,10 @@ public final class BackupUploader implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
-    LOG.error("backup files are delivered no longer, the member goes on", cause);
+    LOG.error(
+        "backup uploads stopped after an unexpected error; the member keeps running,"
+            + " restart it to resume",
+        cause);
   }
 
   @Override
@@ -187,7 +190,10 @@ public final class BackupUploader implements Agent {
         // also uploads the end of the log, which has just been written
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("the last backup files are delivered after the next start", "error", e.getMessage());
+      LOG.warn(
+          "failed to upload the last backup files at shutdown; will retry at next start",
+          "error",
+          e.getMessage());
     }
   }
 }

@@ -85,7 +85,7 @@ public record Chunk(ChunkHeader header, byte[] body) {
     }
     ByteBuffer sizes = ByteBuffer.wrap(prefix);
     if (prefix.length < PREFIX_BYTES || sizes.getLong() != MAGIC) {
-      throw new DamagedException("no chunk of a log begins where one should");
+      throw new DamagedException("invalid log chunk header");
     }
     byte[] head = part(in, sizes.getInt(), sizes.getInt());
     int bodyBytes = sizes.getInt();
@@ -93,7 +93,7 @@ public record Chunk(ChunkHeader header, byte[] body) {
     if (!skipBody) {
       body = part(in, bodyBytes, sizes.getInt());
     } else if (in.skip(bodyBytes) < bodyBytes) {
-      throw new DamagedException("the file ends early");
+      throw new DamagedException("the file is truncated");
     }
     try {
       return new Chunk(ChunkHeader.decode(head), body);
@@ -104,14 +104,14 @@ public record Chunk(ChunkHeader header, byte[] body) {
 
   private static byte[] part(InputStream in, int length, int crc) throws IOException {
     if (length < 0) {
-      throw new DamagedException("a chunk has an impossible length");
+      throw new DamagedException("invalid chunk length");
     }
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
-      throw new DamagedException("the file ends early");
+      throw new DamagedException("the file is truncated");
     }
     if (crc(bytes) != crc) {
-      throw new DamagedException("its content does not have the checksum that it was written with");
+      throw new DamagedException("checksum mismatch");
     }
     return bytes;
   }
@@ -136,7 +136,7 @@ public record Chunk(ChunkHeader header, byte[] body) {
         entries.add(new Entry(term, index, type, data));
       }
     } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException e) {
-      throw new DamagedException("the entries of a chunk cannot be read: " + e);
+      throw new DamagedException("failed to decode chunk entries: " + e);
     }
     return entries;
   }

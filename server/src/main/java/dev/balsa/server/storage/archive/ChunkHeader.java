@@ -157,7 +157,7 @@ public record ChunkHeader(
         | IndexOutOfBoundsException
         | NullPointerException
         | UnsupportedOperationException e) {
-      throw new IllegalArgumentException("the head of a chunk cannot be read", e);
+      throw new IllegalArgumentException("failed to decode chunk header", e);
     }
   }
 

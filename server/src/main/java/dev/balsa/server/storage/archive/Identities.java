@@ -43,7 +43,7 @@ public final class Identities {
     if (keys.isEmpty()) {
       throw new IOException(
           file
-              + " has no private key of age in it ("
+              + " contains no age private key ("
               + PREFIX
               + "…); keys made with age-keygen -pq are not supported yet");
     }
@@ -62,7 +62,7 @@ public final class Identities {
    */
   public ReadableByteChannel open(ReadableByteChannel source) throws IOException {
     if (keys.isEmpty()) {
-      throw new IOException("it is encrypted: name the file with the private key, --identity FILE");
+      throw new IOException("it is encrypted: specify the private key with --identity FILE");
     }
     return AgeLibrary.decrypting(source, keys);
   }

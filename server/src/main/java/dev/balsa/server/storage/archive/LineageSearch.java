@@ -61,7 +61,7 @@ final class LineageSearch {
     try {
       chunks = directory.headers(newest);
     } catch (Chunk.DamagedException e) {
-      LOG.warn("a piece of the archived log cannot be continued", "reason", e.getMessage());
+      LOG.warn("cannot resume the archive from a damaged log segment", "reason", e.getMessage());
       return null;
     }
     ChunkHeader end = chunks.get(chunks.size() - 1);

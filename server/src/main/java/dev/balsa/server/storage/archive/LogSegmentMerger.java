@@ -68,7 +68,8 @@ final class LogSegmentMerger {
     try {
       join(pieces);
     } catch (Chunk.DamagedException e) {
-      LOG.warn("pieces of the archived log stay as they are", "reason", e.getMessage());
+      LOG.warn(
+          "failed to merge archived log segments; leaving them unmerged", "reason", e.getMessage());
     }
     done = next;
   }

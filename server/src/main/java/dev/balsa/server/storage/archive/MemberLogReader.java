@@ -166,7 +166,7 @@ final class MemberLogReader implements Closeable {
     private static final long serialVersionUID = 1L;
 
     GapException(long index) {
-      super("the member's log has nothing that follows entry " + index + " any more");
+      super("the member's log no longer contains the entry after " + index);
     }
   }
 }

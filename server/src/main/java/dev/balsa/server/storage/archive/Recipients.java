@@ -58,14 +58,14 @@ public record Recipients(List<String> keys) {
       if (text.toUpperCase(Locale.ROOT).startsWith(Identities.ANY_PREFIX)) {
         throw new IOException(
             file
-                + " has a private key in it, which no member may have: give the public one, age1…,"
-                + " and take the file away");
+                + " contains a private key, which must not be stored on a member: specify the public"
+                + " key (age1…) and remove the file");
       } else if (!text.isEmpty() && !text.startsWith("#")) {
         keys.add(checked(text, " in " + file));
       }
     }
     if (keys.isEmpty()) {
-      throw new IOException(file + " has no recipient in it");
+      throw new IOException(file + " contains no recipient");
     }
     return keys;
   }
@@ -83,10 +83,10 @@ public record Recipients(List<String> keys) {
           shown
               + place
               + (key.regionMatches(true, 0, POST_QUANTUM, 0, POST_QUANTUM.length())
-                  ? " is a post-quantum key of age, which is not supported yet: take a key that"
-                      + " age-keygen makes without -pq"
-                  : " is no public key as age-keygen prints it, age1 and 58 characters; keys for"
-                      + " plugins of age, SSH keys and passphrases are not supported"),
+                  ? " is a post-quantum age key, which is not supported yet: generate a key with"
+                      + " age-keygen without -pq"
+                  : " is not an age public key (age1 followed by 58 characters); age plugin keys, SSH"
+                      + " keys and passphrases are not supported"),
           e);
     }
   }

@@ -202,7 +202,7 @@ public final class BackupAgent implements Agent {
     metrics.newestTimestampSeconds.set(name.at().toEpochMilli() / MILLIS_PER_SECOND);
     List<String> removed = removeOld();
     LOG.info(
-        "took a backup",
+        "backup completed",
         "file",
         plan.directory().resolve(name.text()),
         "size-bytes",
@@ -223,7 +223,7 @@ public final class BackupAgent implements Agent {
       line.unneeded(result.unneeded());
       return result.removed();
     } catch (IOException e) {
-      LOG.warn("old backups cannot be looked for", e, "directory", plan.directory());
+      LOG.warn("failed to scan for old backups to delete", e, "directory", plan.directory());
       return List.of();
     }
   }
@@ -236,7 +236,7 @@ public final class BackupAgent implements Agent {
     metrics.failed.inc();
     metrics.failing.set(1);
     LOG.error(
-        "no backup could be taken; the member goes on",
+        "backup failed; will retry",
         why,
         "directory",
         plan.directory(),
@@ -252,7 +252,11 @@ public final class BackupAgent implements Agent {
     try {
       writing.abandon();
     } catch (IOException e) {
-      LOG.warn("an unfinished backup stays until the next one", e, "directory", plan.directory());
+      LOG.warn(
+          "failed to delete incomplete backup; will retry at next backup",
+          e,
+          "directory",
+          plan.directory());
     } finally {
       writing.close();
       writing = null;
@@ -269,7 +273,10 @@ public final class BackupAgent implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
-    LOG.error("backups have ended, the member goes on", cause);
+    LOG.error(
+        "backups stopped after an unexpected error; the member keeps running, restart it"
+            + " to resume",
+        cause);
   }
 
   @Override

@@ -128,8 +128,9 @@ record BackupRetention(
             .count();
     if (count > 0 && present > count) {
       LOG.warn(
-          "no old backup is removed: the directory has backups of several clusters with a member of"
-              + " this ID, and the archived log does not show yet which ones are this member's",
+          "not deleting old backups: the directory has backups from several clusters with"
+              + " this member ID, and the archived log does not yet show which belong to this"
+              + " member",
           "directory",
           directory,
           "local-member-id",
@@ -163,7 +164,7 @@ record BackupRetention(
         disk.delete(file);
         removed.add(each.text());
       } catch (IOException e) {
-        LOG.warn("an old backup cannot be removed", e, "file", file);
+        LOG.warn("failed to delete old backup", e, "file", file);
       }
     }
     return removed;

@@ -54,7 +54,7 @@ final class BackupWriter implements AutoCloseable {
       this.sha256 = MessageDigest.getInstance("SHA-256");
       this.sealedSha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 

@@ -155,9 +155,10 @@ public final class DataEncryption implements FileKeys {
         byCommand ? EncryptionSettings.PREVIOUS_COMMAND : EncryptionSettings.PREVIOUS_KEY_FILE;
     throw new KeyException(
         given == null
-            ? "the data in %s is encrypted: give its key %s with %s"
+            ? "the data in %s is encrypted: provide its key %s with %s"
                 .formatted(config.dataDir(), needed, flag)
-            : "the data in %s is encrypted with the key %s, not with %s: give that key with %s, or with %s to replace it"
+            : ("the data in %s is encrypted with the key %s, not with %s: provide that key with"
+                    + " %s, or with %s to replace it")
                 .formatted(config.dataDir(), needed, given.id(), flag, previousFlag));
   }
 
@@ -237,7 +238,7 @@ public final class DataEncryption implements FileKeys {
   private DataKeys next() throws IOException {
     if (wrapper == null) {
       if (keys.current() != NONE) {
-        LOG.info("disables encryption; existing data is decrypted while the member runs");
+        LOG.info("disabling encryption; existing data is decrypted in the background");
         return keys.disabled();
       }
       return keys;
@@ -247,7 +248,7 @@ public final class DataEncryption implements FileKeys {
           Wal.exists(plainDisk, walDir) || plainDisk.exists(memberDir.resolve("store"));
       DataKeys first = DataKeys.withNew(null, hasData, random);
       LOG.info(
-          "enables encryption",
+          "enabling encryption",
           "key",
           wrapper.id(),
           "data-key",
@@ -262,7 +263,7 @@ public final class DataEncryption implements FileKeys {
     }
     DataKeys next = DataKeys.withNew(keys, keys.plainText(), random);
     LOG.info(
-        "replaces the encryption key; existing data is rewritten while the member runs",
+        "rotating the encryption key; existing data is re-encrypted in the background",
         "key",
         wrapper.id(),
         "data-key",
@@ -287,15 +288,15 @@ public final class DataEncryption implements FileKeys {
       if (keys.current() == NONE) {
         KeyRing.delete(plainDisk, walDir);
         KeyRing.delete(plainDisk, memberDir);
-        LOG.info("nothing is encrypted any more: the next start needs no encryption flags");
+        LOG.info("all data is decrypted; the next start needs no encryption flags");
       } else if (ring.keys().size() > 1 || ring.plainText()) {
         boolean replaced = ring.keys().size() > 1;
         ring = keys.forgetOld(ring);
         store(ring);
         LOG.info(
             replaced
-                ? "everything is encrypted with the new key; the previous one is not needed any more"
-                : "everything is encrypted",
+                ? "all data is encrypted with the new key; the previous key is no longer needed"
+                : "all data is encrypted",
             "key",
             ring.keys().get(0).wrappedBy());
       }

@@ -64,7 +64,7 @@ record DataKeys(long generation, int current, boolean plainText, Map<Integer, by
       // Only now, because a command may have a single slot, which each wrap overwrites.
       for (KeyRing.Wrapped key : wrapped) {
         if (!MessageDigest.isEqual(keys.get(key.id()), wrapper.unwrap(key.key()))) {
-          throw new KeyException("unwrap returned another key than wrap was given");
+          throw new KeyException("unwrap did not return the key that was passed to wrap");
         }
       }
     } catch (KeyException e) {

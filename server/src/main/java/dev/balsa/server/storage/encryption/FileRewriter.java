@@ -42,7 +42,10 @@ record FileRewriter(Disk plainDisk, EncryptedDisk disk, Path memberDir, Path wal
       }
     }
     if (!due.isEmpty()) {
-      LOG.info("rewrites the log", "files", due.size());
+      LOG.info(
+          "rewriting WAL and index files with the current encryption settings",
+          "files",
+          due.size());
     }
     for (Path file : due) {
       rewrite(file);
@@ -58,7 +61,9 @@ record FileRewriter(Disk plainDisk, EncryptedDisk disk, Path memberDir, Path wal
         throw e;
       }
       LOG.warn(
-          "deletes a damaged key index; the history is read instead", "reason", e.getMessage());
+          "deleting damaged key index; it will be rebuilt from the history",
+          "reason",
+          e.getMessage());
       plainDisk.delete(file);
       if (plainDisk.exists(temporary)) {
         plainDisk.delete(temporary);

@@ -19,7 +19,7 @@ final class Hmac {
       mac.init(new SecretKeySpec(key, NAME));
       return mac.doFinal(text);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM has no HMAC-SHA-256", e);
+      throw new IllegalStateException("HMAC-SHA-256 is not available in this JVM", e);
     }
   }
 

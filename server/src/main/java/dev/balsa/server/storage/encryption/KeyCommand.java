@@ -55,7 +55,7 @@ final class KeyCommand implements KeyWrapper {
       byte[] hash = digest.digest(String.join("\0", words).getBytes(StandardCharsets.UTF_8));
       this.id = "command:" + HexFormat.of().formatHex(hash, 0, 8);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM has no SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 
@@ -108,7 +108,7 @@ final class KeyCommand implements KeyWrapper {
       throw new KeyException("cannot run the encryption command: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new KeyException("interrupted while " + name + " ran", e);
+      throw new KeyException("interrupted while waiting for " + name, e);
     }
   }
 
@@ -131,14 +131,17 @@ final class KeyCommand implements KeyWrapper {
       }
     }
     if (!ended) {
-      throw new KeyException(name + " did not end within a minute, and was killed");
+      throw new KeyException(name + " timed out after one minute and was killed");
     }
     if (process.exitValue() != 0) {
       String text = errors.toString(StandardCharsets.UTF_8).strip();
       text = DATA_KEY.matcher(text).replaceAll("(key)");
       String shown = text.substring(0, Math.min(text.length(), MAX_SHOWN)).replace('\n', ' ');
       throw new KeyException(
-          name + " ended with " + process.exitValue() + (shown.isEmpty() ? "" : ": " + shown));
+          name
+              + " exited with status "
+              + process.exitValue()
+              + (shown.isEmpty() ? "" : ": " + shown));
     }
     return output.toByteArray();
   }

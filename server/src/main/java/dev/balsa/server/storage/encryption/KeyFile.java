@@ -33,7 +33,7 @@ final class KeyFile implements KeyWrapper {
   /** No key file is longer; another file was named by mistake. */
   private static final int MAX_BYTES = 10_000;
 
-  private static final String MAKE = "; make a key with: openssl rand -base64 32";
+  private static final String MAKE = "; generate a key with: openssl rand -base64 32";
   private static final Log LOG = Log.of(KeyFile.class);
 
   private final Path file;
@@ -79,9 +79,7 @@ final class KeyFile implements KeyWrapper {
     Set<PosixFilePermission> all = posix.readAttributes().permissions();
     if (all.contains(PosixFilePermission.OTHERS_READ)) {
       LOG.warn(
-          "every user of this machine may read the encryption key file: chmod 600 changes that",
-          "file",
-          file);
+          "the encryption key file is world-readable; restrict it with chmod 600", "file", file);
     }
   }
 
@@ -92,7 +90,7 @@ final class KeyFile implements KeyWrapper {
     }
     if (text == null) {
       throw new KeyException(
-          "the encryption key file %s has %d bytes that are no text; a key has %d%s"
+          "the encryption key file %s has %d bytes of binary data; a key has %d%s"
               .formatted(file, content.length, KEY_BYTES, MAKE));
     }
     List<String> lines =
@@ -110,7 +108,7 @@ final class KeyFile implements KeyWrapper {
       throw new KeyException(
           "the encryption key file "
               + file
-              + " has neither base64 nor hexadecimal digits in it"
+              + " contains neither base64 nor hexadecimal digits"
               + MAKE);
     }
     if (key.length != KEY_BYTES) {

@@ -117,7 +117,7 @@ final class StoreCipher implements RecordCipher {
   private byte[] nameKey(int key) {
     byte[] derived = keys.derive(key, NAMES);
     if (derived == null) {
-      throw new IllegalArgumentException("there is no key " + Integer.toHexString(key));
+      throw new IllegalArgumentException("unknown data key " + Integer.toHexString(key));
     }
     return derived;
   }
@@ -160,7 +160,7 @@ final class StoreCipher implements RecordCipher {
       try {
         return Cipher.getInstance("AES/GCM/NoPadding");
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this JVM has no AES-GCM", e);
+        throw new IllegalStateException("AES-GCM is not available in this JVM", e);
       }
     }
 

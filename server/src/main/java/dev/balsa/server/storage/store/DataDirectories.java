@@ -63,8 +63,8 @@ public final class DataDirectories {
       throw new StartException(
           "the data directory "
               + dataDir
-              + " belongs to an etcd, whose store has another format: balsautl migrate makes a data"
-              + " directory of Balsa from it, with all that it holds");
+              + " belongs to etcd, which uses a different storage format: convert it with balsautl"
+              + " migrate");
     }
     List<String> others = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(dataDir)) {
@@ -78,7 +78,7 @@ public final class DataDirectories {
     if (!others.isEmpty()) {
       others.sort(null);
       LOG.warn(
-          "the data directory also holds what no member put there; it is left alone",
+          "ignoring unexpected files in the data directory",
           "data-dir",
           dataDir,
           "names",

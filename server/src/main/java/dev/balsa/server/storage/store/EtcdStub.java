@@ -138,7 +138,7 @@ public final class EtcdStub {
       } catch (FileSystemException e) { // a mount point, for example
         unseal(disk, memberDir);
         LOG.warn(
-            "cannot remove etcd's directory; a copy of the file db in it is not a backup",
+            "failed to remove etcd's directory; do not use its db file as a backup",
             "directory",
             snap,
             "error",
@@ -164,7 +164,7 @@ public final class EtcdStub {
         Directories.createDurably(disk, keptFilesIn(memberDir));
         disk.rename(file, kept);
         disk.syncDirectory(keptFilesIn(memberDir));
-        LOG.warn("moved a file that is not etcd's", "from", file, "to", kept);
+        LOG.warn("moved a file that does not belong to etcd", "from", file, "to", kept);
       }
     }
     disk.delete(snap);

@@ -79,7 +79,7 @@ final class IndexFile implements SavedIndex {
   @Override
   public void refused(String reason) {
     LOG.warn(
-        "the saved key index is not used; the history is read instead",
+        "ignoring the saved key index; rebuilding it from the history",
         "file",
         directory.resolve(NAME),
         "reason",

@@ -69,7 +69,7 @@ final class ReceivedEtcdFile implements StoreLocation.Incoming {
         backend.close();
       }
     } catch (MvccException e) {
-      throw new IOException("an etcd's file cannot be read: " + e.getMessage(), e);
+      throw new IOException("failed to read etcd's snapshot file: " + e.getMessage(), e);
     }
     disk.delete(path);
     disk.syncDirectory(generations.path(directory));
@@ -114,8 +114,7 @@ final class ReceivedEtcdFile implements StoreLocation.Incoming {
         generations.remove(directory);
       }
     } catch (IOException e) {
-      LOG.warn(
-          "what came of a snapshot of the leader's store is removed at the next start only", e);
+      LOG.warn("failed to delete incomplete snapshot; will retry at next start", e);
     }
   }
 }

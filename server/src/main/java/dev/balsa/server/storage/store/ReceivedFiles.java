@@ -72,8 +72,8 @@ interface ReceivedFiles extends Closeable {
       public Target create(String name) throws IOException {
         if (name.endsWith(".sst")) {
           throw new IOException(
-              "this member encrypts its store, so it takes no files of a store in plain text;"
-                  + " the next attempt sends records");
+              "this member encrypts its store and cannot accept unencrypted store files; the"
+                  + " next attempt sends records");
         }
         ContentLogReader reader = name.endsWith(".log") ? new ContentLogReader(store) : null;
         return new Target() {
@@ -109,7 +109,7 @@ interface ReceivedFiles extends Closeable {
     try {
       read.run();
     } catch (MvccException e) {
-      throw new IOException("a snapshot cannot be written: " + e.getMessage(), e);
+      throw new IOException("failed to write snapshot: " + e.getMessage(), e);
     }
   }
 }

@@ -62,7 +62,7 @@ public final class ReencryptionAgent implements Agent {
         nextNanos = nowNanos + WAIT_NANOS;
         report(
             nowNanos,
-            "rewriting the store waits for free disk space, or for the end of a snapshot to a member",
+            "re-encryption is waiting for free disk space or for an outgoing snapshot to finish",
             work);
         return 1;
       }
@@ -75,15 +75,16 @@ public final class ReencryptionAgent implements Agent {
         report(
             nowNanos,
             progress == Progress.WAITING
-                ? "all records are rewritten; their old files are removed when no read needs them"
-                : "rewrites the store with the current encryption settings",
+                ? "all records are rewritten; waiting for open reads to finish before deleting the"
+                    + " old files"
+                : "rewriting the store with the current encryption settings",
             work);
       }
     } catch (MvccException e) {
       isOver = e.kind() == MvccException.Kind.CLOSED || e.kind() == MvccException.Kind.CORRUPT;
       nextNanos = nowNanos + RETRY_NANOS;
       if (e.kind() != MvccException.Kind.CLOSED) {
-        LOG.warn("cannot rewrite the store with the current encryption settings", e);
+        LOG.warn("failed to rewrite the store with the current encryption settings", e);
       }
     }
     return 1;
@@ -103,7 +104,7 @@ public final class ReencryptionAgent implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
-    LOG.error("rewriting the store has ended; the next start continues it", cause);
+    LOG.error("re-encryption stopped after an unexpected error; will resume at next start", cause);
   }
 
   @Override

@@ -68,7 +68,7 @@ final class SnapshotFileReceiver implements StoreLocation.Incoming {
   public void write(byte[] bytes) throws IOException {
     received += bytes.length;
     if (received > sizeBytes) {
-      throw new IOException("a snapshot is larger than was announced: " + sizeBytes + " bytes");
+      throw new IOException("snapshot exceeds its announced size of " + sizeBytes + " bytes");
     }
     ByteBuffer rest = ByteBuffer.wrap(bytes);
     while (rest.hasRemaining()) {
@@ -98,7 +98,7 @@ final class SnapshotFileReceiver implements StoreLocation.Incoming {
 
   private void readHeader(ByteBuffer rest) throws IOException {
     if (ended) {
-      throw new IOException("a snapshot goes on behind its end");
+      throw new IOException("unexpected data after the end of the snapshot");
     }
     header.put(rest.get());
     byte kind = header.get(0);
@@ -107,7 +107,8 @@ final class SnapshotFileReceiver implements StoreLocation.Incoming {
       return;
     }
     if (kind != SnapshotFileStream.FILE) {
-      throw new IOException("bytes that are no files of a store; the next attempt sends records");
+      throw new IOException(
+          "snapshot data is not in the store file format; the next attempt sends records");
     }
     if (header.position() < 1 + Short.BYTES) {
       return;
@@ -124,7 +125,7 @@ final class SnapshotFileReceiver implements StoreLocation.Incoming {
 
   private void begin(String name, long bytes) throws IOException {
     if (!name.matches(NAME) || bytes < 0) {
-      throw new IOException("a snapshot holds a file of the name " + name + ", which no store has");
+      throw new IOException("snapshot contains an invalid file name: " + name);
     }
     file = files.create(name);
     fileBytes = bytes;
@@ -136,7 +137,7 @@ final class SnapshotFileReceiver implements StoreLocation.Incoming {
   public PreparedStore finish() throws IOException {
     if (!ended || received != sizeBytes) {
       throw new IOException(
-          "a snapshot ended after " + received + " of the " + sizeBytes + " bytes announced");
+          "snapshot is truncated: received " + received + " of " + sizeBytes + " bytes");
     }
     files.close();
     disk.syncDirectory(generations.path(directory));
@@ -160,8 +161,7 @@ final class SnapshotFileReceiver implements StoreLocation.Incoming {
         generations.remove(directory);
       }
     } catch (IOException e) {
-      LOG.warn(
-          "what came of a snapshot of the leader's store is removed at the next start only", e);
+      LOG.warn("failed to delete incomplete snapshot; will retry at next start", e);
     }
   }
 }

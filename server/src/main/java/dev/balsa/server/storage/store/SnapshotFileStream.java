@@ -135,7 +135,7 @@ final class SnapshotFileStream implements StoreLocation.Outgoing {
     int wanted = (int) Math.min(part.remaining(), fileBytes - position);
     ByteBuffer target = part.slice().limit(wanted);
     if (wanted > 0 && file.read(target, position) < wanted) {
-      throw new IOException(file.path() + " ended early");
+      throw new IOException(file.path() + " is truncated");
     }
     part.position(part.position() + wanted);
     position += wanted;
@@ -157,7 +157,7 @@ final class SnapshotFileStream implements StoreLocation.Outgoing {
       }
       generations.remove(directory);
     } catch (IOException e) {
-      LOG.warn("a snapshot of the store that was sent is removed at the next start only", e);
+      LOG.warn("failed to delete outgoing snapshot; will retry at next start", e);
     }
   }
 }

@@ -126,7 +126,7 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
     try {
       cleanup.close();
     } catch (IOException e) {
-      LOG.warn("a snapshot of the store that was sent is removed at the next start only", e);
+      LOG.warn("failed to delete outgoing snapshot; will retry at next start", e);
     }
   }
 }

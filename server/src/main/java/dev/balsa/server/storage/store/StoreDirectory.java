@@ -360,7 +360,7 @@ public final class StoreDirectory implements StoreLocation {
         copy.close();
       }
       generations.remove(name);
-      throw new IOException("a snapshot cannot be used: " + e.getMessage(), e);
+      throw new IOException("unusable snapshot: " + e.getMessage(), e);
     }
   }
 
@@ -443,7 +443,7 @@ public final class StoreDirectory implements StoreLocation {
     try {
       file.save(source);
     } catch (IOException e) {
-      LOG.warn("the key index could not be saved; the next start reads the history instead", e);
+      LOG.warn("failed to save the key index; the next start will rebuild it from the history", e);
     }
   }
 
@@ -483,6 +483,6 @@ public final class StoreDirectory implements StoreLocation {
   }
 
   private static void warnOfMissingFlush(MvccException cause) {
-    LOG.warn("the store cannot be flushed; the log has what it lacks", cause);
+    LOG.warn("failed to flush the store; missing writes will be replayed from the WAL", cause);
   }
 }

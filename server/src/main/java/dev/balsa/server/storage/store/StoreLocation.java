@@ -70,7 +70,7 @@ public interface StoreLocation extends AutoCloseable {
    * @throws IOException if it cannot be received
    */
   default Incoming receiveEtcdFile(SnapshotMetadata mark) throws IOException {
-    throw new IOException("a snapshot of an etcd's store is not taken here");
+    throw new IOException("this store does not accept etcd snapshots");
   }
 
   /**

@@ -25,7 +25,7 @@ class ReplyLoopTest {
   }
 
   @Test
-  void aStepFromAnotherThreadWaitsForTheConnectionsOwn() {
+  void aTaskFromAnotherThreadRunsOnTheEventLoop() {
     ReplyLoop loop = new ReplyLoop(handedOver::add, () -> false, alarm);
     loop.run(() -> done.add("answered"));
     assertEquals(List.of(), done);
@@ -34,14 +34,14 @@ class ReplyLoopTest {
   }
 
   @Test
-  void aStepOnTheConnectionsOwnThreadRunsAtOnce() {
+  void aTaskOnTheEventLoopRunsImmediately() {
     new ReplyLoop(handedOver::add, () -> true, alarm).run(() -> done.add("answered"));
     assertEquals(List.of("answered"), done);
     assertEquals(List.of(), handedOver);
   }
 
   @Test
-  void aStepRunsWhereItIsWhenTheConnectionsThreadHasEnded() {
+  void aTaskRunsInlineAfterTheEventLoopHasStopped() {
     ReplyLoop ended = new ReplyLoop(step -> ended(), () -> false, (step, after) -> ended());
     assertFalse(ended.runLater(() -> done.add("late"), 5));
     ended.run(() -> done.add("ended"));
@@ -49,7 +49,7 @@ class ReplyLoopTest {
   }
 
   @Test
-  void aTransportWithoutAThreadOfItsOwnAnswersWhereItIs() {
+  void aTransportWithoutAnEventLoopRespondsInline() {
     ReplyLoop.of(Attributes.EMPTY).run(() -> done.add("answered"));
     assertEquals(List.of("answered"), done);
   }
@@ -70,7 +70,7 @@ class ReplyLoopTest {
   }
 
   @Test
-  void aStepForLaterWaitsForItsTime() {
+  void aScheduledTaskWaitsForItsDelay() {
     ReplyLoop loop = new ReplyLoop(Runnable::run, () -> true, alarm);
     assertTrue(loop.runLater(() -> done.add("late"), 5));
     assertEquals(List.of("set to 5"), done);
@@ -79,7 +79,7 @@ class ReplyLoopTest {
   }
 
   @Test
-  void aTransportWithoutAThreadOfItsOwnHasNoLater() {
+  void aTransportWithoutAnEventLoopCannotSchedule() {
     assertFalse(ReplyLoop.of(Attributes.EMPTY).runLater(() -> done.add("late"), 5));
     assertEquals(List.of(), done);
   }

@@ -56,7 +56,7 @@ final class SlowCallsTest {
   }
 
   @Test
-  void theThreadThatEndsACallDoesNotSpellItsRequestOut() {
+  void theThreadThatEndsACallDoesNotFormatItsRequest() {
     List<Runnable> tasks = new ArrayList<>();
     try (LogTap written = new LogTap("dev.balsa.server.api.services")) {
       tell(tasks::add);
@@ -71,7 +71,7 @@ final class SlowCallsTest {
   }
 
   @Test
-  void ofACrowdOfSlowCallsSomeAreToldInEverySecond() {
+  void samplesSlowCallsEverySecond() {
     SlowCalls slow = new SlowCalls(KVGrpc.getPutMethod(), LIMIT, SlowCallsTest::isFull);
     int told = 0;
     for (int i = 0; i < 16_000; i++) {
@@ -82,7 +82,7 @@ final class SlowCallsTest {
   }
 
   @Test
-  void quickCallsAreNotToldNorCounted() {
+  void fastCallsAreNeitherLoggedNorCounted() {
     SlowCalls slow = new SlowCalls(KVGrpc.getPutMethod(), LIMIT, SlowCallsTest::isFull);
     for (int i = 0; i < 1_000; i++) {
       assertFalse(slow.shouldLog(LIMIT, i));

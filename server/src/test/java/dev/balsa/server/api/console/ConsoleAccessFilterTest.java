@@ -15,12 +15,12 @@ class ConsoleAccessFilterTest {
   private final ConsoleAccessFilter accessFilter = new ConsoleAccessFilter(ConsoleSettings.DEFAULT);
 
   @Test
-  void programsThatAreNoBrowsersGetIn() {
+  void allowsNonBrowserClients() {
     assertNull(accessFilter.refusal(request("any.example:2379", null, false)));
   }
 
   @Test
-  void thisServersOwnPagesGetIn() {
+  void allowsSameOriginRequests() {
     assertNull(accessFilter.refusal(request("127.0.0.1:2379", "http://127.0.0.1:2379", false)));
     assertNull(accessFilter.refusal(request("[::1]:2379", "http://[::1]:2379", false)));
     assertNull(accessFilter.refusal(request("LocalHost:2379", "http://localhost:2379", false)));
@@ -28,7 +28,7 @@ class ConsoleAccessFilterTest {
   }
 
   @Test
-  void pagesOfOtherSitesDoNot() {
+  void rejectsCrossOriginRequests() {
     assertNotNull(accessFilter.refusal(request("127.0.0.1:2379", "http://site.example", false)));
     assertNotNull(accessFilter.refusal(request("127.0.0.1:2379", "http://127.0.0.1:8080", false)));
     assertNotNull(accessFilter.refusal(request("127.0.0.1:2379", "null", false)));
@@ -36,11 +36,11 @@ class ConsoleAccessFilterTest {
   }
 
   @Test
-  void aSiteWhoseNameLeadsHereIsNotThisServer() {
+  void rejectsDnsRebinding() {
     String refusal =
         accessFilter.refusal(request("site.example:2379", "http://site.example:2379", false));
     assertEquals(
-        "the console does not know this server as site.example: add it to --host-whitelist"
+        "the console does not accept the host name site.example: add it to --host-whitelist"
             + " (--host-whitelist='*,site.example' changes nothing else), or use TLS or the"
             + " server's address",
         refusal);
@@ -50,7 +50,7 @@ class ConsoleAccessFilterTest {
   }
 
   @Test
-  void whoeverRunsTheServerMaySayWhoElseGetsIn() {
+  void allowsConfiguredOriginsAndHosts() {
     ConsoleAccessFilter told =
         new ConsoleAccessFilter(
             new ConsoleSettings(
@@ -60,7 +60,7 @@ class ConsoleAccessFilterTest {
   }
 
   @Test
-  void readOnlyPagesAskForNoChange() {
+  void aReadOnlyConsoleRejectsChanges() {
     ConsoleAccessFilter strict =
         new ConsoleAccessFilter(new ConsoleSettings(true, Set.of(), Set.of(), "", ""));
     assertTrue(strict.isForbiddenChange(gateway("/v3/kv/put", "http://a:1")));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ConsoleAccessTest extends ConsoleFixture {
 
   @Test
-  void whereSomebodyHasToLogInTheySeeWhatTheirRolesOpen() throws Exception {
+  void loggedInUsersSeeWhatTheirRolesPermit() throws Exception {
     balsa.client().kv().put("mine/a", "1").await();
     balsa.client().kv().put("others/b", "2").await();
     open("access");
@@ -58,7 +58,7 @@ class ConsoleAccessTest extends ConsoleFixture {
   }
 
   @Test
-  void underANameThatTheServerDoesNotKnowThePageSaysSoAndStays() throws Exception {
+  void showsAnErrorForAHostNameThatIsNotAllowed() throws Exception {
     String address = balsa.endpoints().get(0).replace("127.0.0.1", "db.example");
     for (String page : List.of("keys", "cluster")) {
       browser.open("about:blank");
@@ -69,7 +69,7 @@ class ConsoleAccessTest extends ConsoleFixture {
   }
 
   @Test
-  void overTlsItIsTheSame() throws Exception {
+  void worksOverTls() throws Exception {
     start("auto-tls", "true");
     balsa.client().kv().put("private", "yes").await();
     open("live");
@@ -81,7 +81,7 @@ class ConsoleAccessTest extends ConsoleFixture {
   }
 
   @Test
-  void readOnlyPagesOfferNoChangeAndGetNone() throws Exception {
+  void aReadOnlyConsoleNeitherOffersNorAcceptsChanges() throws Exception {
     start("balsa-console", "read-only");
     balsa.client().kv().put("a", "1").await();
     open("keys?key=a");
@@ -99,7 +99,7 @@ class ConsoleAccessTest extends ConsoleFixture {
   }
 
   @Test
-  void pagesOfOtherSitesCanNeitherAskNorShowIt() throws Exception {
+  void otherSitesCanNeitherCallNorEmbedTheConsole() throws Exception {
     HttpServer site =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     site.createContext(

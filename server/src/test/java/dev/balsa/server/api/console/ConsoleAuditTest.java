@@ -77,7 +77,7 @@ class ConsoleAuditTest {
   }
 
   @Test
-  void theyCountAsReads() throws Exception {
+  void consoleCallsCountAsReads() throws Exception {
     assertEquals(List.of(), linesOf("writes", "top {}", "tree {}", "member {}"));
   }
 }

@@ -29,7 +29,7 @@ class ConsoleCallsTest {
   @AutoClose private final EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start();
 
   @Test
-  void aBrowserIsLedToTheConsoleAndAProgramGetsWhatEtcdSays() throws Exception {
+  void redirectsBrowsersToTheConsoleAndRespondsToOtherClientsLikeEtcd() throws Exception {
     HttpResponse<String> browser = get("/", "text/html,*/*;q=0.8");
     assertEquals(302, browser.statusCode());
     assertEquals("/console/", browser.headers().firstValue("location").orElseThrow());
@@ -65,7 +65,7 @@ class ConsoleCallsTest {
   }
 
   @Test
-  void levelsAndChangesAreCallsForPrograms() throws Exception {
+  void servesTreeLevelsAndChangesAsJson() throws Exception {
     balsa.client().kv().put("/a/b", "1").await();
     balsa.client().kv().put("/a/b", "22").await();
     balsa.client().kv().put("/a/c/d", "3").await();
@@ -86,7 +86,7 @@ class ConsoleCallsTest {
     assertEquals(
         "1", post("moment", "{\"time_ms\":\"" + first + "\"}").get("at_revision").getAsString());
     assertTrue(
-        refusal("moment", "{\"time_ms\":\"9000000000000\"}", "").contains("has not come yet"));
+        refusal("moment", "{\"time_ms\":\"9000000000000\"}", "").contains("is in the future"));
     assertEquals("3", post("moment", "{\"at\":\"rev 3\"}").get("moment").getAsString());
     assertEquals("4", post("moment", "{\"at\":\"now\"}").get("at_revision").getAsString());
     assertEquals(
@@ -104,28 +104,28 @@ class ConsoleCallsTest {
   }
 
   @Test
-  void whatCannotBeReadIsRefusedWithTheReason() throws Exception {
-    assertEquals("the body is no JSON object", refusal("tree", "[1", ""));
+  void rejectsInvalidArgumentsWithTheReason() throws Exception {
+    assertEquals("the body is not a JSON object", refusal("tree", "[1", ""));
     assertEquals("prefix: illegal base64 data", refusal("tree", "{\"prefix\":\"é\"}", ""));
     assertEquals(
-        "before is a revision, a whole number", refusal("changes", "{\"before\":\"x\"}", ""));
+        "before must be an integer (a revision)", refusal("changes", "{\"before\":\"x\"}", ""));
     assertEquals(
-        "time_ms is a time in milliseconds, a whole number",
+        "time_ms must be an integer (a time in milliseconds)",
         refusal("moment", "{\"time_ms\":\"noon\"}", ""));
-    assertEquals("limit is a count, a whole number", refusal("tree", "{\"limit\":\"x\"}", ""));
+    assertEquals("limit must be an integer (a count)", refusal("tree", "{\"limit\":\"x\"}", ""));
     assertEquals(
         "{\"code\":11,\"message\":\"revision 99 has not happened yet; the current one is"
             + " 1\",\"details\":[]}",
         post("tree", "{\"revision\":\"99\"}").toString());
     assertTrue(refusal("moment", "{\"at\":\"soon\"}", "").startsWith("\"soon\": "));
     assertEquals(
-        "zone: there is no time zone Moon",
+        "zone: unknown time zone Moon",
         refusal("moment", "{\"at\":\"10m\",\"zone\":\"Moon\"}", ""));
     assertEquals("Not Found", refusal("nothing", "", ""));
   }
 
   @Test
-  void permissionsCountAsTheyDoEverywhere() throws Exception {
+  void enforcesPermissions() throws Exception {
     balsa.client().kv().put("mine/a", "1").await();
     gateway("auth/user/add", "{\"name\":\"root\",\"password\":\"r\"}");
     gateway("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");

@@ -23,7 +23,7 @@ class ConsoleClusterTest {
   private final Browser browser = BROWSERS.get();
 
   @Test
-  void ofThreeMembersOneDiesAndTheOthersGoOnBeforeOnesEyes() throws Exception {
+  void showsOneOfThreeMembersFailingWhileTheOthersContinue() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().breakable().start()) {
       EmbeddedMember leader = balsa.leader().orElseThrow();
       EmbeddedMember other =
@@ -99,7 +99,7 @@ class ConsoleClusterTest {
   }
 
   @Test
-  void theLeaderHandsOverWhenItIsTold() throws Exception {
+  void transfersLeadership() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().start()) {
       EmbeddedMember leader = balsa.leader().orElseThrow();
       browser.open(leader.endpoint() + "/console/#/cluster");
@@ -113,7 +113,7 @@ class ConsoleClusterTest {
   }
 
   @Test
-  void aMemberIsAnnouncedAndRemovedAgain() throws Exception {
+  void addsAndRemovesAMember() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       open(balsa);
       browser.click("button", "Add a member");
@@ -163,7 +163,7 @@ class ConsoleClusterTest {
   }
 
   @Test
-  void anAlarmSaysWhatToDoAndIsLifted() throws Exception {
+  void explainsAndDisarmsAnAlarm() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       balsa.client().kv().put("a", "1").await();
       open(balsa);

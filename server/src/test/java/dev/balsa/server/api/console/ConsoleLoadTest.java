@@ -57,7 +57,7 @@ class ConsoleLoadTest extends ConsoleFixture {
   }
 
   @Test
-  void figuresOfAMemberThatNoLongerAnswersAreMarkedAsOld() throws Exception {
+  void marksMetricsOfAnUnresponsiveMemberAsStale() throws Exception {
     open("load");
     browser.see("This member in the last");
     balsa.close();

@@ -24,7 +24,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 class ConsolePagesTest extends ConsoleFixture {
 
   @Test
-  void whoTypesTheAddressFindsAKeyEditsItAndSeesWhatItWas() throws Exception {
+  void findsAndEditsAKeyAndShowsItsHistory() throws Exception {
     balsa.client().kv().put("/config/shop/currency", "{\"now\":\"EUR\"}").await();
     balsa.client().kv().put("/config/shop/limit", "5").await();
     balsa.client().kv().put("/services/a", "x").await();
@@ -59,7 +59,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void whatSomebodyElseHasChangedMeanwhileIsShownBeforeItIsOverwritten() throws Exception {
+  void showsAConcurrentChangeBeforeOverwritingIt() throws Exception {
     balsa.client().kv().put("a", "one").await();
     open("keys?key=a");
     browser.click("button", "Edit");
@@ -109,7 +109,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void aMomentOfThePastShowsItsOwnValuesAndCanOnlyBeRestored() throws Exception {
+  void aPastTimeShowsItsValuesAndAllowsOnlyRestoring() throws Exception {
     balsa.client().kv().put("shop/limit", "5").await();
     balsa.client().kv().put("shop/name", "corner").await();
     balsa.faults().advanceClock(Duration.ofHours(2));
@@ -150,7 +150,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void aRevisionAndALocalTimeAreMomentsToo() throws Exception {
+  void acceptsARevisionOrALocalTime() throws Exception {
     balsa.client().kv().put("a", "old").await();
     balsa.faults().advanceClock(Duration.ofHours(2));
     balsa.client().kv().put("a", "new").await();
@@ -169,7 +169,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void unsavedEditsAreNotLostWithoutAQuestion() throws Exception {
+  void asksBeforeDiscardingUnsavedEdits() throws Exception {
     balsa.client().kv().put("a", "one").await();
     balsa.client().kv().put("b", "two").await();
     open("keys?key=a");
@@ -218,7 +218,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void aLeaseIsRenewedAndEndedByHand() throws Exception {
+  void renewsAndRevokesALease() throws Exception {
     open("keys");
     browser.click("button", "Create the first key");
     browser.answer("Create", "input[name=key]", "session", "input[name=ttl]", "600");
@@ -237,7 +237,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void valuesAreShownAsWhatTheyAre() throws Exception {
+  void formatsValuesByType() throws Exception {
     byte[] type = message(1, "v1", 2, "Pod");
     byte[] meta = message(1, "web-1", 3, "shop");
     byte[] env = message(1, "DEBUG", 2, "true");
@@ -312,7 +312,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void whatOutlivedACompactionIsStillShown() throws Exception {
+  void showsVersionsThatSurvivedCompaction() throws Exception {
     balsa.client().kv().put("a", "old").await();
     balsa.client().kv().put("a", "kept").await();
     balsa.client().kv().put("b", "later").await();
@@ -325,7 +325,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void anExportedPrefixComesBackByteByByte() throws Exception {
+  void exportAndImportPreserveEveryByte() throws Exception {
     byte[] bytes = {0, 1, (byte) 0xff, '"', '\n'};
     balsa.client().kv().put("x/text", "grüße\n\"<b>\u2028").await();
     balsa.client().kv().put(Bytes.of(bytes), Bytes.of(bytes)).await();
@@ -351,7 +351,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
-  void whatKeysValuesAndNamesHoldStaysTextEverywhere() throws Exception {
+  void neverRendersKeysValuesOrNamesAsMarkup() throws Exception {
     String markup =
         "<img src=x onerror=hacked=1><script>hacked=1</script>\u202e\0\u0007&amp;</pre>";
     Lease lease = balsa.client().leases().grant(Duration.ofMinutes(10)).await();

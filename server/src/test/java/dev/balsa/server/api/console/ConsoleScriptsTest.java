@@ -39,7 +39,7 @@ class ConsoleScriptsTest {
           "es2022,dom,dom.iterable");
 
   @Test
-  void theirTypesAddUp() throws Exception {
+  void scriptsPassTheTypeCheck() throws Exception {
     Assumptions.assumeTrue(
         Arrays.stream(System.getenv("PATH").split(":"))
             .anyMatch(directory -> Files.isExecutable(Path.of(directory, "tsc"))),
@@ -54,7 +54,7 @@ class ConsoleScriptsTest {
   }
 
   @Test
-  void noneMakesMarkupOfTextOrAsksAnotherHost() throws IOException {
+  void noScriptTurnsTextIntoMarkupOrCallsAnotherHost() throws IOException {
     List<String> bad = new ArrayList<>();
     for (Path script : scripts()) {
       String text = Files.readString(script);

@@ -22,7 +22,7 @@ class KeyTreeTest {
   private static final byte[] SLASH = {'/'};
 
   @Test
-  void whateverTheKeysAreEveryOneIsFoundOnceWhereItBelongs() {
+  void listsEveryKeyOnceUnderItsParent() {
     for (long seed = 1; seed <= 400; seed++) {
       Random random = new Random(seed);
       TreeSet<String> keys = new TreeSet<>();

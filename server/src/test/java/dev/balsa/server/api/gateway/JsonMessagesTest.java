@@ -74,7 +74,7 @@ class JsonMessagesTest {
         "{\"key\":\"\\x\"} ~ invalid character 'x' in string escape code",
         "\ufeff{} ~ invalid character 'ï' looking for beginning of value",
       })
-  void refusesInEtcdsWords(String body, String words) {
+  void rejectsInvalidInputWithEtcdsErrors(String body, String words) {
     assertEquals(words, complaint(body, A));
   }
 
@@ -88,7 +88,7 @@ class JsonMessagesTest {
   }
 
   @Test
-  void refusesWhatATransactionCannotBe() {
+  void rejectsInvalidTransactions() {
     TxnRequest txn = TxnRequest.getDefaultInstance();
     assertEquals(
         "proto: (line 1:26): error parsing \"value\", oneof etcdserverpb.Compare.target_union is"
@@ -118,7 +118,7 @@ class JsonMessagesTest {
         "{\"x\":{\"key\":[1,{\"a\":\"}\\\"\"}]},\"key\":\"YQ==\",\"limit\":-0}",
         "{\"key\":\"YQ==\",\"limit\":0.0e5,\"serializable\":false,\"sortOrder\":0}",
       })
-  void takesWhatEtcdTakes(String body) {
+  void acceptsWhatEtcdAccepts(String body) {
     assertEquals(A, read(body, A));
   }
 
@@ -151,7 +151,7 @@ class JsonMessagesTest {
   }
 
   @Test
-  void writesErrorsAndAnswersAsEtcdDoes() {
+  void writesErrorsAndResponsesLikeEtcd() {
     assertEquals(
         "{\"code\":3,\"message\":\"say \\\"a\\\\b\\\" \\u0001\\n<ü>\"}",
         JsonMessages.error(Status.INVALID_ARGUMENT.withDescription("say \"a\\b\" \u0001\n<ü>")));
@@ -171,7 +171,7 @@ class JsonMessagesTest {
   }
 
   @Test
-  void whateverComesIsReadOrRefused() {
+  void parsesOrRejectsArbitraryInput() {
     long seed = Long.getLong("balsa.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     String[] parts = {

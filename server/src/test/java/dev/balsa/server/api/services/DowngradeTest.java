@@ -54,7 +54,7 @@ class DowngradeTest {
   }
 
   @Test
-  void aDowngradeIsEnabledOnceAndCanBeLeft() {
+  void aDowngradeIsEnabledOnceAndCanBeCancelled() {
     assertEquals("3.7", ask(DowngradeAction.CANCEL, ""), "there is nothing to leave");
     assertEquals("3.7", ask(DowngradeAction.ENABLE, "3.6.0"));
     StatusResponse status = status();

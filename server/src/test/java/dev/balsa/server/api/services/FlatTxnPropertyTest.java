@@ -33,12 +33,12 @@ class FlatTxnPropertyTest {
   private static final long OTHER = FlatTxn.OTHER;
 
   @Property(tries = 10_000)
-  void judgesUsualTransactionsAsAllOthersAreJudged(@ForAll long seed) throws IOException {
+  void agreesWithTheGeneralValidation(@ForAll long seed) throws IOException {
     assertAgrees(txn(new Random(seed)).toByteArray());
   }
 
   @Property(tries = 10_000)
-  void letsNothingPassThatIsBroken(@ForAll long seed) throws IOException {
+  void rejectsMalformedTransactions(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     byte[] message = txn(random).toByteArray();
     for (int i = random.nextInt(3); i >= 0 && message.length > 0; i--) {
@@ -78,7 +78,7 @@ class FlatTxnPropertyTest {
   }
 
   @Example
-  void knowsAnUpdate() {
+  void recognizesAnUpdate() {
     ByteString key = ByteString.copyFromUtf8("key");
     TxnRequest update =
         TxnRequest.newBuilder()

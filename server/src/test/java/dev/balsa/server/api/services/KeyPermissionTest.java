@@ -96,7 +96,7 @@ class KeyPermissionTest extends AuthEnabledFixture {
 
   /** CVE-2026-33343: permissions for nested transactions were not checked. */
   @Test
-  void aTransactionInsideATransactionNeedsWhatItHasInside() {
+  void aNestedTransactionNeedsPermissionForItsOperations() {
     for (RequestOp forbidden :
         List.of(
             RequestOp.newBuilder().setRequestRange(range("r", ONE)).build(),
@@ -159,14 +159,14 @@ class KeyPermissionTest extends AuthEnabledFixture {
 
   /** GHSA-xg4h-6gfc-h4m8: permission to read one key was enough to watch all keys after it. */
   @Test
-  void whoMayReadOneKeyMayNotWatchAllThatFollow() throws Exception {
+  void readPermissionOnOneKeyDoesNotAllowAnOpenEndedWatch() throws Exception {
     assertFalse(watch(reader, "r", ONE).getCanceled());
     watchDenied(
         reader, "r", TestUsers.OPEN, "PermissionDenied desc = etcdserver: permission denied");
   }
 
   @Test
-  void nobodyNoticesThatOthersComeWhileTheyWrite() throws Exception {
+  void addingUsersDoesNotDisturbConcurrentWrites() throws Exception {
     KVGrpc.KVFutureStub hers = KVGrpc.newFutureStub(people.as("alice"));
     for (int round = 0; round < 30; round++) {
       List<ListenableFuture<PutResponse>> puts = new ArrayList<>();

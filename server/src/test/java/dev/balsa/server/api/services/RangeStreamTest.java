@@ -36,7 +36,7 @@ class RangeStreamTest {
   }
 
   @Test
-  void saysHeaderMoreAndCountInTheLastPageAlone() {
+  void sendsHeaderMoreAndCountOnlyInTheLastPage() {
     putKeys();
     List<RangeResponse> pages = pages(allKeys().setLimit(30).build());
     assertEquals(30, keyValues(pages).size());
@@ -102,7 +102,7 @@ class RangeStreamTest {
   }
 
   @Test
-  void refusesWhatItCannotDo() {
+  void rejectsUnsupportedOptions() {
     fails(EtcdError.EMPTY_KEY, () -> pages(RangeRequest.getDefaultInstance()));
     fails(EtcdError.INVALID_SORT_OPTION, () -> pages(allKeys().setSortOrderValue(9).build()));
     fails(

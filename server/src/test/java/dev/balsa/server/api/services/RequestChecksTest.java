@@ -46,7 +46,7 @@ class RequestChecksTest {
   }
 
   @Test
-  void aDeleteFromAKeyOnIsNotLookedAt() {
+  void doesNotCheckOpenEndedDeletes() {
     assertNull(check(delete("a", "\0"), put("b")));
   }
 

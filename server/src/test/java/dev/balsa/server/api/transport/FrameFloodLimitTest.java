@@ -64,8 +64,7 @@ class FrameFloodLimitTest {
   }
 
   @Test
-  void thousandsOfRenewalsWhoseStreamsAreCancelledAfterTheAnswerLeaveTheConnectionInPeace()
-      throws InterruptedException {
+  void thousandsOfRenewalsCancelledAfterTheResponseAreNotThrottled() throws InterruptedException {
     try (ServerFixture server = new ServerFixture()) {
       CompletableFuture<Status> ended = new CompletableFuture<>();
       watch(server, ended);
@@ -106,8 +105,7 @@ class FrameFloodLimitTest {
   }
 
   @Test
-  void thousandsOfCallsWhoseShortTimeRunsOutLeaveTheConnectionInPeace()
-      throws InterruptedException {
+  void thousandsOfExpiredCallsAreNotThrottled() throws InterruptedException {
     try (ServerFixture server = new ServerFixture()) {
       CompletableFuture<Status> ended = new CompletableFuture<>();
       watch(server, ended);
@@ -131,7 +129,7 @@ class FrameFloodLimitTest {
   }
 
   @Test
-  void whoBreaksOffFasterThanAnybodyWhoWantsAnswersIsNotReadForAMoment() throws Http2Exception {
+  void pausesReadingDuringARapidResetFlood() throws Http2Exception {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.freezeTime();
     DefaultHttp2Connection connection = new DefaultHttp2Connection(true);

@@ -32,7 +32,7 @@ class FrameGathererTest {
   }
 
   @Test
-  void whatWasWrittenBeforeAFlushLeavesAsOnePieceAndItsWritersAreToldThen() {
+  void coalescesWritesUntilAFlushAndThenCompletesTheirPromises() {
     ByteBuf first = piece(9, 1);
     ByteBuf second = piece(40, 2);
     ChannelFuture one = channel.write(first);
@@ -49,7 +49,7 @@ class FrameGathererTest {
   }
 
   @Test
-  void aLargePiecePassesUncopiedAndInItsPlace() {
+  void aLargeBufferPassesUncopiedAndInOrder() {
     ByteBuf large = piece(FrameGatherer.MAX_PIECE_BYTES + 1, 3);
     channel.write(piece(5, 1));
     channel.write(large);
@@ -85,7 +85,7 @@ class FrameGathererTest {
   }
 
   @Test
-  void whoWroteWhatNeverLeftIsToldSo() {
+  void failsThePromisesOfUnsentWrites() {
     ChannelFuture lost = channel.write(piece(5, 1));
     channel.close();
     assertTrue(lost.cause() instanceof ClosedChannelException, () -> "" + lost.cause());

@@ -32,7 +32,7 @@ class Http2PagesTest {
   }
 
   @Test
-  void requestsWhoseAnswersNobodyReadsAreRefusedBeyondABound() throws IOException {
+  void rejectsRequestsBeyondTheUnreadResponseLimit() throws IOException {
     put("a", 1_000);
     try (FrameClient client = new FrameClient(server, 0)) {
       for (int i = 0; i < Http2Pages.MAX_REQUESTS + 1; i++) {
@@ -52,7 +52,7 @@ class Http2PagesTest {
   }
 
   @Test
-  void aRequestForAHeadIsAnsweredWithoutABody() throws Exception {
+  void aHeadResponseHasNoBody() throws Exception {
     try (FrameClient client = new FrameClient(server, 65_535)) {
       String[] paths = {"/health", "/metrics", "/version", "/nothing", "/v3/kv/range"};
       int[] statuses = {200, 200, 200, 404, 501};

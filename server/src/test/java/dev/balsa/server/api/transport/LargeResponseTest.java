@@ -48,7 +48,7 @@ class LargeResponseTest {
   }
 
   @Test
-  void eachTurnWritesOnePieceOfOneResponse() {
+  void eachTurnWritesOneChunkOfOneResponse() {
     ByteBuf first = respond("a", 2 * PIECE);
     respond("b", 2 * PIECE);
     assertEquals(List.of("a1"), turn());
@@ -62,7 +62,7 @@ class LargeResponseTest {
   }
 
   @Test
-  void whatAClientNoLongerWantsIsReleased() {
+  void releasesCancelledResponses() {
     ByteBuf message = respond("a", 3 * PIECE);
     assertEquals(List.of("a1"), turn());
     assertTrue(unsent.remove().tryFailure(new IllegalStateException("gone")));

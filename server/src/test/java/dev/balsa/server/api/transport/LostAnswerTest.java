@@ -140,7 +140,7 @@ class LostAnswerTest {
   }
 
   @Test
-  void anAnswerForWhichThereIsNoMemoryEndsItsCall() throws InterruptedException {
+  void aResponseThatCannotBeAllocatedEndsItsCall() throws InterruptedException {
     var answer =
         ClientCalls.futureUnaryCall(channel.newCall(ASK, CallOptions.DEFAULT), new byte[1]);
     ServerCall<byte[], byte[]> call = seen.take().call();
@@ -157,7 +157,7 @@ class LostAnswerTest {
   }
 
   @Test
-  void answersThatNobodyWaitsForLeaveNothingBehind() throws InterruptedException {
+  void releasesResponsesOfCancelledCalls() throws InterruptedException {
     long before = 0;
     for (int i = 0; i < 2 * CALLS; i++) {
       ClientCall<byte[], byte[]> call = channel.newCall(ASK, CallOptions.DEFAULT);

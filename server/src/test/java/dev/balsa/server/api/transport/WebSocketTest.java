@@ -103,7 +103,7 @@ class WebSocketTest {
   }
 
   @Test
-  void aMessageMayComeAsBytes() throws Exception {
+  void acceptsBinaryFrames() throws Exception {
     WebSocket watch = open("/v3/watch");
     byte[] request = "{\"create_request\":{\"key\":\"YQ==\"}}".getBytes(StandardCharsets.UTF_8);
     watch.sendBinary(ByteBuffer.wrap(request), true).join();
@@ -112,7 +112,7 @@ class WebSocketTest {
   }
 
   @Test
-  void whatIsNoMessageEndsTheConversationWithAnError() throws Exception {
+  void aMalformedMessageClosesTheSocketWithAnError() throws Exception {
     WebSocket watch = open("/v3beta/watch");
     watch.sendText("{\"create_request\":", true).join();
     assertTrue(frames.next().contains("\"code\":3"));
@@ -120,14 +120,14 @@ class WebSocketTest {
   }
 
   @Test
-  void anUnknownPathIsToldSo() throws Exception {
+  void reportsAnUnknownPath() throws Exception {
     open("/v3/nothing").request(1);
     assertTrue(frames.next().contains("\"code\":5"));
     assertEquals("closed 1000", frames.next());
   }
 
   @Test
-  void pagesBesideTheGatewayAreNoWebSockets() {
+  void doesNotUpgradePathsOutsideTheGateway() {
     assertThrows(CompletionException.class, () -> open("/version"));
   }
 }

@@ -24,7 +24,7 @@ class MessageBatchTest {
 
   /** Compared with frames written by the JDK's classes; a batch that was sent is reused. */
   @Property(tries = 200)
-  void isEveryMessageInAFrameOfItsOwn(@ForAll long seed) throws IOException {
+  void framesEachMessageSeparately(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     MessageBatch bundle = new MessageBatch();
     for (int use = 0; use < 3; use++) {

@@ -56,27 +56,27 @@ class MessageMarshallersTest {
   }
 
   @Test
-  void aNumberThatIsPaddedToTenBytesArrivesAsWhatItIs() throws InvalidProtocolBufferException {
+  void decodesAVarintPaddedToTenBytes() throws InvalidProtocolBufferException {
     RangeRequest request = RangeRequest.parseFrom(arrived("20 85 80 80 80 80 80 80 80 80 00"));
     assertEquals(5, request.getRevision());
   }
 
   @Test
-  void aNumberWithoutAnEndIsRefusedWhateverParserThereIs() {
+  void rejectsAnUnterminatedVarintWithAnyParser() {
     byte[] request = arrived("20 85 80 80 80 80 80 80 80 80 81 18 07");
     assertThrows(InvalidProtocolBufferException.class, () -> RangeRequest.parseFrom(request));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a", "a request of several frames"})
-  void aRequestIsAllThatArrivedWhetherItsLengthIsKnownOrNot(String text) throws IOException {
+  void readsAWholeRequestOfKnownOrUnknownLength(String text) throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     assertArrayEquals(bytes, MessageMarshallers.bytesOf(new Frames(bytes, 0)));
     assertArrayEquals(bytes, MessageMarshallers.bytesOf(new ByteArrayInputStream(bytes)));
   }
 
   @Test
-  void aRequestThatIsShorterThanItWasSaidToBeIsRefused() {
+  void rejectsATruncatedRequest() {
     assertThrows(EOFException.class, () -> MessageMarshallers.bytesOf(new Frames(new byte[5], 1)));
   }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SearchListTest {
 
   @Test
-  void aShortNameStandsForThoseThatTheMachineWouldTry() {
+  void expandsAShortNameWithTheSearchDomains() {
     SrvLookup.SearchList pod =
         SrvLookup.SearchList.parse(
             List.of(

@@ -187,21 +187,21 @@ final class DamagedSnapshotTest {
   }
 
   @Test
-  void whatIsDamagedOnItsWayIsRefusedAndTheNextCopyIsTaken() {
+  void rejectsACorruptedSnapshotAndAcceptsTheNext() {
     PeerMethods.SnapshotPart first = PeerMethods.SnapshotPart.first(ANNOUNCED, COPY.length);
     PeerMethods.SnapshotPart good = PeerMethods.SnapshotPart.of(COPY);
     assertRefused(
-        "a part of a snapshot was damaged on its way, behind byte 0",
+        "snapshot chunk was corrupted in transit after byte 0",
         first,
         new PeerMethods.SnapshotPart(null, 0, COPY, good.checksum() + 1, false));
     assertRefused(
-        "a snapshot of 17 bytes is not whole: 0 bytes came",
+        "snapshot is incomplete or corrupt: expected 17 bytes, received 0",
         first,
         last(COPY)); // a part is missing
     byte[] other = COPY.clone();
     other[3]++;
     assertRefused(
-        "a snapshot of 17 bytes is not whole: 17 bytes came",
+        "snapshot is incomplete or corrupt: expected 17 bytes, received 17",
         first,
         PeerMethods.SnapshotPart.of(other),
         last(COPY));
@@ -214,7 +214,7 @@ final class DamagedSnapshotTest {
   }
 
   @Test
-  void aCopyThatStopsComingIsGivenUp() throws Exception {
+  void abortsAStalledSnapshot() throws Exception {
     CompletableFuture<Status> end =
         send(
             PeerMethods.SnapshotPart.first(ANNOUNCED, COPY.length),
@@ -227,7 +227,7 @@ final class DamagedSnapshotTest {
       to.tick();
       assertFalse(pace.await(5, TimeUnit.MILLISECONDS));
     }
-    assertEquals("nothing came for 30 s", end.join().getDescription());
-    assertEquals("nothing came for 30 s", b.aborted);
+    assertEquals("no data received for 30 s", end.join().getDescription());
+    assertEquals("no data received for 30 s", b.aborted);
   }
 }

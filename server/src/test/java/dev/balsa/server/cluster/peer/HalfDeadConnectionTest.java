@@ -102,7 +102,7 @@ class HalfDeadConnectionTest {
   }
 
   @Test
-  void aConnectionInWhichPacketsVanishIsGivenUpAfterFiveElectionTimeouts() throws Exception {
+  void closesABlackholedConnectionAfterFiveElectionTimeouts() throws Exception {
     wire.hold();
     int ticks = ticksUntilGivenUp(); // the last answer may still have been in flight
     assertTrue(ticks <= 2 * PATIENCE * ELECTION_TICKS, "ticks " + ticks);
@@ -124,7 +124,7 @@ class HalfDeadConnectionTest {
   }
 
   @Test
-  void aConnectionOnWhichNothingIsSaidStaysOpen() throws Exception {
+  void anIdleConnectionStaysOpen() throws Exception {
     for (int i = 0; i < 2 * PATIENCE * ELECTION_TICKS; i++) {
       pass();
     }
@@ -164,7 +164,7 @@ class HalfDeadConnectionTest {
   }
 
   @Test
-  void whatWasCaughtInAnOldConnectionDoesNotComeAfterWhatWasSaidLater() throws Exception {
+  void messagesFromAnOldConnectionNeverFollowNewerOnes() throws Exception {
     wire.hold();
     from.send(List.of(message(MessageType.HEARTBEAT, List.of())));
     ticksUntilGivenUp();
@@ -185,7 +185,7 @@ class HalfDeadConnectionTest {
   }
 
   @Test
-  void proposalsThatFoundNoRoomInADeadConnectionComeBackAndMemoryHasABound() throws Exception {
+  void returnsProposalsThatOverflowADeadConnectionAndBoundsMemory() throws Exception {
     wire.hold();
     Entry large = new Entry(0, 0, EntryType.NORMAL, new byte[1 << 20]);
     int sent = 0;

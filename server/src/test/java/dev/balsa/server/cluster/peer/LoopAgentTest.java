@@ -92,7 +92,7 @@ final class LoopAgentTest {
   }
 
   @Test
-  void allThatWakesItWhileTheLoopIsBusyIsOneTurn() throws InterruptedException {
+  void coalescesWakeUpsWhileTheLoopIsBusy() throws InterruptedException {
     AgentHandle handle = new PeerEventLoops.LoopAgent(agent, clock, loop);
     CountDownLatch busy = new CountDownLatch(1);
     loop.execute(
@@ -123,7 +123,7 @@ final class LoopAgentTest {
   }
 
   @Test
-  void itGetsATurnAtItsDeadlineThoughNobodyWakesIt() throws InterruptedException {
+  void runsAtItsDeadlineWithoutAWakeUp() throws InterruptedException {
     agent.deadlineNanos = clock.nanoTime() + 20_000_000;
     AgentHandle handle = loops.start(agent, clock);
     agent.awaitTurns(2);
@@ -132,7 +132,7 @@ final class LoopAgentTest {
   }
 
   @Test
-  void closingGivesItALastTurnAndNoneAfterThat() throws InterruptedException {
+  void runsOneLastTimeOnClose() throws InterruptedException {
     AgentHandle handle = loops.start(agent, clock);
     agent.awaitTurns(1);
     handle.close();
@@ -146,7 +146,7 @@ final class LoopAgentTest {
   }
 
   @Test
-  void anAgentThatFailsIsToldAndClosedAndNotCalledAgain() throws InterruptedException {
+  void aFailedAgentIsNotifiedClosedAndNotCalledAgain() throws InterruptedException {
     agent.failsWith = new IllegalStateException("broken on purpose");
     AgentHandle handle = loops.start(agent, clock);
     assertSame(agent.failsWith, agent.failure.join());

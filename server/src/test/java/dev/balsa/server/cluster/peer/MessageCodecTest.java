@@ -42,7 +42,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void whatIsNoMessageIsRefused() throws Exception {
+  void rejectsInvalidMessages() throws Exception {
     byte[] cut = drain(anyMessage());
     byte[] half = java.util.Arrays.copyOf(cut, cut.length - 1);
     assertThrows(

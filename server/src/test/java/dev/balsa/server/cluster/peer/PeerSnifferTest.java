@@ -34,7 +34,7 @@ class PeerSnifferTest {
   }
 
   @Test
-  void whoeverAsksHalfAQuestionOrNothingIsCutOff() {
+  void closesConnectionsWithAnIncompleteRequest() {
     for (String sent : new String[] {"", "PR", "GET /members HTTP/1.1\r\n"}) {
       EmbeddedChannel connection = connection();
       send(connection, sent);
@@ -46,7 +46,7 @@ class PeerSnifferTest {
   }
 
   @Test
-  void aMemberStaysForAsLongAsItLikes() {
+  void aPeerConnectionHasNoTimeout() {
     EmbeddedChannel connection = connection();
     connection.pipeline().fireUserEventTriggered("negotiation");
     send(connection, "PRI * HTTP/2.0\r\n");
@@ -56,7 +56,7 @@ class PeerSnifferTest {
   }
 
   @Test
-  void moreThanThePortTakesAreClosedUntilOthersEnd() {
+  void rejectsConnectionsBeyondTheLimitUntilOthersClose() {
     EmbeddedChannel first = connection();
     for (int i = 1; i < PeerSniffer.Connections.MAX_OPEN; i++) {
       connections.admit();

@@ -129,7 +129,7 @@ class PeerStreamTest {
   }
 
   @Test
-  void aMemberThatIsAwayIsTriedAgainSoonAndOneThatRefusesThisOneNowAndThen() {
+  void retriesAnUnreachablePeerQuicklyAndARejectingPeerSlowly() {
     Status away = Status.UNAVAILABLE.withCause(new IOException("Connection refused"));
     Status stranger =
         Status.UNAVAILABLE.withCause(new IOException(new SSLHandshakeException("no TLS there")));
@@ -140,7 +140,7 @@ class PeerStreamTest {
   }
 
   @Test
-  void connectionsThatSucceedAndEndAtOnceAreOpenedEverMoreRarely() {
+  void backsOffIfConnectionsCloseImmediately() {
     Status taken = Status.ABORTED.withDescription("a newer stream is open");
     assertEquals(List.of(0, 1, 2, 4, 8, 16, 32, 50, 50), pauses(taken, true, 170));
   }
@@ -189,7 +189,7 @@ class PeerStreamTest {
   }
 
   @Test
-  void aMemberThatAnswersOnNoConnectionThatItOpenedIsDialledAgain() throws Exception {
+  void dialsAPeerAgainIfItsReverseConnectionsDoNotRespond() throws Exception {
     Refusing channel =
         new Refusing(Status.UNAVAILABLE.withCause(new IOException("Connection refused")), false);
     try (PeerEventLoops loops = new PeerEventLoops(PeerTls.NONE);

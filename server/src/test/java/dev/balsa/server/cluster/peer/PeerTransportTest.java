@@ -112,7 +112,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void whatIsSentArrivesInOrderOnEachOfTheTwoWays() throws Exception {
+  void deliversMessagesInOrderOnBothStreams() throws Exception {
     introduce(a, from, listen(to, 0));
     knock(from, b);
     while (!from.isConnected(B)) {
@@ -136,7 +136,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void aStrangerIsRefusedBeforeItsFirstMessage() throws Exception {
+  void rejectsAForeignPeerBeforeItsFirstMessage() throws Exception {
     StubHost stranger = new StubHost(A, CLUSTER + 1);
     PeerTransport strangers = join(stranger);
     introduce(stranger, strangers, listen(to, 0));
@@ -152,7 +152,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void whoCannotBeDialledIsReachedOverItsOwnConnectionsUntilItCanBe() throws Exception {
+  void usesReverseConnectionsUntilThePeerCanBeDialled() throws Exception {
     PeerTiming quick = PeerTiming.of(20_000_000L, 10, 5_000_000_000L);
     PeerTransport from = join(a, quick);
     PeerTransport to = join(b, quick);
@@ -169,7 +169,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void whoseAddressLeadsToAnotherMemberIsReachedAllTheSame() throws Exception {
+  void reachesAPeerWhoseAddressPointsToAnotherMember() throws Exception {
     PeerTiming quick = PeerTiming.of(20_000_000L, 10, 5_000_000_000L);
     PeerTransport from = join(a, quick);
     PeerTransport to = join(b, quick);
@@ -215,7 +215,7 @@ class PeerTransportTest {
       assertEquals(2, lines.size(), () -> "one line on each side: " + String.join("\n", lines));
     }
     assertTrue(
-        second.refusal(B).startsWith("another process runs as the same member"), second.refusal(B));
+        second.refusal(B).startsWith("another process with the same member ID"), second.refusal(B));
     assertTrue(from.isConnected(B));
     from.close();
     while (!second.isConnected(B)) {
@@ -224,7 +224,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void aBrokenConnectionIsToldAndOpensAgain() throws Exception {
+  void reportsABrokenConnectionAndReconnects() throws Exception {
     PeerPort port = listen(to, 0);
     introduce(a, from, port);
     knock(from, b);
@@ -236,7 +236,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void whereNobodyListensAnyMoreAfterABreakIsToldOnce() throws Exception {
+  void reportsOnceThatAPeerStoppedListening() throws Exception {
     PeerPort port = listen(to, 0);
     introduce(a, from, port);
     while (!from.isConnected(B)) {
@@ -272,7 +272,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void whoWasNeverThereOrIsThereAgainAtOnceIsNotToldToBeGone() throws Exception {
+  void doesNotReportAPeerAsGoneIfItNeverConnectedOrReconnectedAtOnce() throws Exception {
     PeerPort port = listen(to, 0);
     int nobodyListensAt = port.addresses().get(0).getPort();
     port.close(); // before the first connection, which introduce() opens
@@ -325,7 +325,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void aMemberWhoseCallCameBeforeTheNewsOfItIsCountedOnce() throws Exception {
+  void countsAPeerOnceIfItConnectedBeforeItsMembershipWasKnown() throws Exception {
     PeerPort port = listen(to, 0);
     String url = url(port);
     from.learn(new PeerHandshake(PeerHandshake.PROTOCOL, CLUSTER, B, A, List.of(url)));
@@ -349,7 +349,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void aPromotionWhoseAnswerIsLostMayHaveBeenCarriedOut() throws Exception {
+  void aPromotionWithALostResponseHasAnUnknownOutcome() throws Exception {
     CountDownLatch asked = new CountDownLatch(1);
     StubHost leader =
         new StubHost(B, CLUSTER) {
@@ -370,7 +370,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void aPromotionThatCannotBeAskedForIsRefused() throws Exception {
+  void rejectsAPromotionThatCannotBeForwarded() throws Exception {
     BlockingQueue<CommandOutcome> outcomes = new LinkedBlockingQueue<>();
     from.promote(B, 7, outcomes::add);
     assertEquals(new CommandOutcome.Failed(EtcdError.NO_LEADER), outcomes.take());
@@ -385,7 +385,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void leaseQuestionsAreAnsweredOrRefusedInTheLeadersWords() throws Exception {
+  void leaseRequestsReturnTheLeadersResponseOrError() throws Exception {
     introduce(a, from, listen(to, 0));
     BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
     LeaseReply reply =
@@ -409,7 +409,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void aMemberAnswersWithItsHashOrSaysWhyItHasNone() throws Exception {
+  void aMemberReturnsItsHashOrAnError() throws Exception {
     introduce(a, from, listen(to, 0));
     BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
     HashReply reply =
@@ -433,7 +433,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void anAddressThatDoesNotAnswerIsFollowedByTheNext() throws Exception {
+  void failsOverToTheNextAddress() throws Exception {
     PeerPort port = listen(to, 0);
     String good = url(port);
     List<String> urls = List.of("http://127.0.0.1:1", good);
@@ -443,7 +443,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void whoIsCalledByAStrangerOfItsClusterCanAnswer() throws Exception {
+  void canRespondToAnUnknownMemberOfTheSameCluster() throws Exception {
     PeerPort portOfA = listen(from, 0);
     PeerPort portOfB = listen(to, 0);
     String urlOfA = url(portOfA);

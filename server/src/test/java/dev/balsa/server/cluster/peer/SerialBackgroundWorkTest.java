@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class SerialBackgroundWorkTest {
 
   @Test
-  void workThatThrowsIsToldOnAndLookedAtAgainWhenItIsWoken() throws InterruptedException {
+  void reportsAFailureAndRunsAgainWhenWoken() throws InterruptedException {
     SystemEnvironment environment = new SystemEnvironment("test");
     IllegalStateException broken = new IllegalStateException("broken on purpose");
     CompletableFuture<RuntimeException> told = new CompletableFuture<>();

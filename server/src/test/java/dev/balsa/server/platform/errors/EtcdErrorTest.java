@@ -21,7 +21,7 @@ class EtcdErrorTest {
   private static final Pattern WORD = Pattern.compile("(?<!^)(?=[A-Z][a-z])|(?<=[a-z])(?=[A-Z])");
 
   @Test
-  void everyRowOfEtcdsTableIsAnErrorWithThatCodeAndTextAndNothingElseIs() throws IOException {
+  void errorsMatchEtcdsTableExactly() throws IOException {
     List<String> expected = tableRows();
     List<String> actual =
         Arrays.stream(EtcdError.values())

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CallerTest {
 
   @Test
-  void theFileAndTheLineAreThoseOfWhoSpeaks() {
+  void logsTheCallersFileAndLine() {
     try (LogTap seen =
         new LogTap(CallerTest.class.getName(), said -> LineHandler.lineOf(LineFormat.JSON, said))) {
       Log log = Log.of(CallerTest.class);

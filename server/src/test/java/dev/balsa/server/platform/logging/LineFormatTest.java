@@ -33,7 +33,7 @@ class LineFormatTest {
   }
 
   @Test
-  void valuesKeepTheirKind() {
+  void valuesKeepTheirType() {
     StringBuilder out = new StringBuilder();
     JsonText.value(
         out,
@@ -56,7 +56,7 @@ class LineFormatTest {
   }
 
   @Test
-  void aConsoleLineHasColumnsAndTheFieldsBehindThem() {
+  void aConsoleLineHasColumnsFollowedByFields() {
     LogEvent event = new LogEvent("done", null, "records", 5);
     assertEquals(
         "2026-01-02T03:04:05.000678Z\tinfo\twal/Wal\tdone\t{\"records\":5}\n",
@@ -64,7 +64,7 @@ class LineFormatTest {
   }
 
   @Test
-  void atATerminalAMessageIsASentenceAndItsFacts() {
+  void aTerminalLineHasTheMessageAndItsFields() {
     LogEvent event =
         new LogEvent("ready", new IllegalStateException("full"), "at", "a:1", "in", List.of("x"));
     String line = LineFormat.TERMINAL.line("warn", TIME, "wal/Wal", event);
@@ -77,14 +77,14 @@ class LineFormatTest {
   }
 
   @Test
-  void whatUsersWroteMovesNoCursorOfATerminal() {
+  void escapesTerminalControlCharactersInUserText() {
     LogEvent event = new LogEvent("a\u001b[2J", null, "key", "b\r\nc\u009b1m\u202e\ud800");
     String line = LineFormat.TERMINAL.line("info", TIME, "", event);
     assertTrue(line.endsWith(" a\\u001b[2J  key=b\\u000d\\u000ac\\u009b1m\\u202e\\ud800\n"), line);
   }
 
   @Test
-  void otherFrameworksSeeSentenceAndFacts() {
+  void otherFrameworksReceiveMessageAndFields() {
     LogEvent event =
         new LogEvent("cannot sync {0}", new IllegalStateException("full"), "file", "x");
     assertEquals(

@@ -30,7 +30,7 @@ class LineQueueTest {
   }
 
   @Test
-  void whoLogsNeverWaitsForAStuckReaderAndIsToldHowMuchWasLost() {
+  void loggingNeverBlocksOnAStuckReaderAndReportsDroppedLines() {
     StuckStream out = new StuckStream();
     LineQueue queue = new LineQueue(Channels.newChannel(out), dropped -> LOST + dropped + "\n");
     String line = "x".repeat(1 << 20) + "\n";
@@ -54,7 +54,7 @@ class LineQueueTest {
   }
 
   @Test
-  void aStreamThatRefusesForAWhileGetsTheNextLinesAndIsToldHowManyItLacks() {
+  void resumesAfterWriteFailuresAndReportsDroppedLines() {
     FullDisk out = new FullDisk();
     LineQueue queue = new LineQueue(Channels.newChannel(out), dropped -> LOST + dropped + "\n");
     for (int i = 0; i < 3; i++) {

@@ -47,7 +47,7 @@ class LogFileTest {
   }
 
   @Test
-  void aFileGoesOnWhereItEnded() throws IOException {
+  void appendsToAnExistingFile() throws IOException {
     try (LogFile file = open(Rotation.NEVER)) {
       line(file, "one");
     }
@@ -69,7 +69,7 @@ class LogFileTest {
   }
 
   @Test
-  void aFileThatWouldGrowTooLargeIsPutAsideWhole() throws IOException {
+  void rotatesAFileBeforeItExceedsItsLimit() throws IOException {
     try (LogFile file = open(SMALL)) {
       line(file, "123456");
       line(file, "abcdef");
@@ -80,7 +80,7 @@ class LogFileTest {
   }
 
   @Test
-  void aLogThatFewMayReadStaysSo() throws IOException {
+  void rotationKeepsRestrictivePermissions() throws IOException {
     Path log = Files.createFile(directory.resolve("balsa.log"));
     Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rw-r-----"));
     try (LogFile file = open(new Rotation(10, 0, 0, false, true))) {
@@ -125,7 +125,7 @@ class LogFileTest {
   }
 
   @Test
-  void aFilePutAsideIsCompressedIfThatIsWanted() throws IOException {
+  void compressesRotatedFilesIfConfigured() throws IOException {
     try (LogFile file = open(new Rotation(10, 0, 0, false, true))) {
       line(file, "12345678");
       line(file, "abcdefgh");
@@ -152,7 +152,7 @@ class LogFileTest {
   }
 
   @Test
-  void aFileThatCouldNotBePutAsideOrOpenedGoesOnAsSoonAsItCan() throws IOException {
+  void recoversFromAFailedRotationOrOpen() throws IOException {
     Path place = Files.createDirectory(directory.resolve("place"));
     try (LogFile file =
         new LogFile(place.resolve("balsa.log"), SMALL, () -> now, false, Runnable::run)) {
@@ -172,7 +172,7 @@ class LogFileTest {
   }
 
   @Test
-  void aFileThatCannotBeOpenedIsSaidAtOnce() {
+  void failsImmediatelyIfTheFileCannotBeOpened() {
     List<String> names = List.of(directory.resolve("no/such/place.log").toString());
     IOException refused =
         assertThrows(IOException.class, () -> LogTargets.open(names, Rotation.NEVER, () -> now));

@@ -23,7 +23,7 @@ final class SamplingTest {
   }
 
   @Test
-  void ofManyLinesTheFirstAreWrittenAndThenEveryHundredth() {
+  void writesTheFirstLinesAndThenEveryHundredth() {
     Sampling sampling = new Sampling();
     assertEquals(100, admitted(sampling, 100 + 99, 5));
     assertTrue(sampling.admits(5), "the two hundredth");
@@ -31,7 +31,7 @@ final class SamplingTest {
   }
 
   @Test
-  void everySecondBeginsAnew() {
+  void resetsEverySecond() {
     Sampling sampling = new Sampling();
     long now = Long.MAX_VALUE - SECOND / 2;
     assertEquals(100, admitted(sampling, 150, now));

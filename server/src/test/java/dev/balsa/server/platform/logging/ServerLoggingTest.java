@@ -37,7 +37,7 @@ class ServerLoggingTest {
   }
 
   @Test
-  void theLevelCountsFromTheNextMessageOn() {
+  void aLevelChangeAppliesToTheNextMessage() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Logger ours = Logger.getLogger(OURS);
     Logger library = Logger.getLogger("io.grpc.Some");
@@ -77,7 +77,7 @@ class ServerLoggingTest {
 
   /** gRPC logs a warning for every call in progress when a client disconnects. */
   @Test
-  void aClientThatGoesAwayWithItsCallsUnderWayIsWorthNoLine() {
+  void doesNotLogAClientThatDisconnectsWithCallsInFlight() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Logger streams = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
     try (ServerLogging logging =

@@ -180,7 +180,7 @@ class MetricsTest {
   }
 
   @Test
-  void countsTwoServersApart() throws IOException {
+  void keepsTheMetricsOfTwoServersSeparate() throws IOException {
     new Metrics().server.proposalsFailed.inc();
     assertTrue(lines().contains("etcd_server_proposals_failed_total 0"));
   }

@@ -33,7 +33,7 @@ class CalledMemberTest {
   }
 
   @Test
-  void aMemberThatIsCalledNeedsAnAllowedNameLikeOneThatCalls() throws Exception {
+  void checksAllowedNamesOnOutgoingConnectionsToo() throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "known");
     KeyFiles member = authority.issue("member", Wish.of("member", "127.0.0.1", "m.test"));
     KeyFiles guest = authority.issue("guest", Wish.of("guest", "127.0.0.1", "guest.test"));

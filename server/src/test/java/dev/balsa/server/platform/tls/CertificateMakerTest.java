@@ -32,7 +32,7 @@ class CertificateMakerTest {
 
   /** These may be the first files in a data directory, which is created for them. */
   @Test
-  void directoriesOfKeysAreForTheirOwnerAlone() throws Exception {
+  void keyDirectoriesAreOwnerOnly() throws Exception {
     Path data = directory.resolve("data");
     Path certificate = data.resolve("fixtures/cert.pem");
     CertificateMaker.make(

@@ -100,7 +100,7 @@ class CertificateRulesTest {
 
   @ParameterizedTest
   @EnumSource
-  void aServerJudgesClientsLikeEtcd(TlsLibrary first) throws Exception {
+  void aServerVerifiesClientsLikeEtcd(TlsLibrary first) throws Exception {
     // A server starts with the library that accepts its own certificate.
     KeyFiles own =
         first == TlsLibrary.BORING_SSL
@@ -120,7 +120,7 @@ class CertificateRulesTest {
   /** The context has no ALPN, like that for etcd's peer protocol. */
   @ParameterizedTest
   @EnumSource
-  void aClientJudgesServersLikeEtcd(TlsLibrary first) throws Exception {
+  void aClientVerifiesServersLikeEtcd(TlsLibrary first) throws Exception {
     assertVerdicts(
         rows,
         Shape::asServer,

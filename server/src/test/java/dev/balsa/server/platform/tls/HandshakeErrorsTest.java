@@ -25,12 +25,12 @@ class HandshakeErrorsTest {
           UNSUPPORTED_PROTOCOL                    | tls: client offered only unsupported versions
           PEER_DID_NOT_RETURN_A_CERTIFICATE       | tls: client didn't provide a certificate
           BAD_PACKET_LENGTH                       | local error: tls: bad record MAC
-          TLSV1_ALERT_USER_CANCELLED              | tls: the connection was closed in the handshake
+          TLSV1_ALERT_USER_CANCELLED              | tls: connection closed during handshake
           x509: unhandled critical extension      | tls: failed to verify certificate: x509: unhandled critical extension
-          io.netty.channel.StacklessClosedChannelException | tls: the connection was closed in the handshake
+          io.netty.channel.StacklessClosedChannelException | tls: connection closed during handshake
           Connection reset by peer                | Connection reset by peer
           """)
-  void namesTheReasonInEtcdsWords(String words, String reason) {
+  void usesEtcdsErrorMessages(String words, String reason) {
     assertEquals(reason, HandshakeErrors.textOf(words));
   }
 }

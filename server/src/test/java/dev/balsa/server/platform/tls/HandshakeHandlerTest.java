@@ -19,7 +19,7 @@ class HandshakeHandlerTest {
   @TempDir Path directory;
 
   @Test
-  void closesAConnectionWhoseHandshakeIsNotOverAfterTenSecondsAndNotSooner() throws Exception {
+  void timesOutAHandshakeAfterTenSeconds() throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "known");
     TlsPlan.KeyFiles own = authority.issue("server", Wish.of("server", "localhost"));
     TlsPlan plan = TestAuthority.plan(own, null);

@@ -71,7 +71,7 @@ class TracingTest {
   }
 
   @Test
-  void aCallOfARecordedClientIsASpanBelowItsOwnWithTheStagesAsEvents() throws Exception {
+  void aSampledCallIsAChildSpanWithItsStagesAsEvents() throws Exception {
     try (Collector collector = new Collector()) {
       try (EmbeddedBalsa balsa = traced(collector.address(), "0")) {
         call(
@@ -125,7 +125,7 @@ class TracingTest {
 
   /** The allowed deviation from the rate is seven standard deviations. */
   @Test
-  void theRateSaysHowManyCallsOfOthersAreRecorded() throws Exception {
+  void theSamplingRateAppliesToOtherCalls() throws Exception {
     assertEquals(0, recorded("0", 20));
     assertEquals(20, recorded("1000000", 20));
     int half = recorded("500000", 200);
@@ -152,7 +152,7 @@ class TracingTest {
   }
 
   @Test
-  void aServerWhoseCollectorIsNotThereServesAndEnds() throws Exception {
+  void servesAndStopsWithAnUnreachableCollector() throws Exception {
     String nobody;
     try (Collector collector = new Collector()) {
       nobody = collector.address();
@@ -164,7 +164,7 @@ class TracingTest {
   }
 
   @Test
-  void aRateBeyondAllAndAnAddressThatIsNoneAreRefused() {
+  void rejectsAnInvalidRateOrAddress() {
     RuntimeException rate =
         assertThrows(RuntimeException.class, () -> traced("[::1]:1", "1000001"));
     assertTrue(told(rate).contains("tracing sampling rate must be less than 1000000"), told(rate));

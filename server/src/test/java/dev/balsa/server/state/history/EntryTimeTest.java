@@ -16,7 +16,7 @@ class EntryTimeTest {
   private static final long SECOND = 3_000_000_000L;
 
   @Test
-  void whoDoesNotKnowTheTimeReadsTheSameRequest() throws Exception {
+  void aReaderThatIgnoresTheTimestampDecodesTheSameRequest() throws Exception {
     byte[] plain = put("key", "value").toByteArray();
     InternalRaftRequest read = InternalRaftRequest.parseFrom(EntryTime.with(plain, SECOND));
     assertEquals("value", read.getPut().getValue().toStringUtf8());
@@ -24,7 +24,7 @@ class EntryTimeTest {
   }
 
   @Test
-  void theLastTimeCounts() {
+  void theLastTimestampWins() {
     byte[] plain = put("key", "value").toByteArray();
     assertEquals(0, EntryTime.of(plain));
     byte[] once = EntryTime.with(plain, 5);
@@ -34,7 +34,7 @@ class EntryTimeTest {
   }
 
   @Test
-  void aValueThatLooksLikeATimeIsNone() {
+  void doesNotMistakeAValueForATimestamp() {
     byte[] time = EntryTime.with(new byte[0], SECOND);
     InternalRaftRequest request =
         InternalRaftRequest.newBuilder()
@@ -44,7 +44,7 @@ class EntryTimeTest {
   }
 
   @Test
-  void anyBytesAreReadWithoutHarm() {
+  void toleratesArbitraryBytes() {
     for (long seed = 1; seed <= 20_000; seed++) {
       Random random = new Random(seed);
       byte[] any = new byte[random.nextInt(30)];

@@ -24,7 +24,7 @@ class HistoryOfAClusterTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @Test
-  void everyMemberKnowsEveryHourWhateverHappenedToIt() {
+  void everyMemberKnowsRevisionTimesAfterFailures() {
     long seed = 1;
     Random random = new Random(seed);
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().breakable().start()) {
@@ -60,7 +60,7 @@ class HistoryOfAClusterTest {
   }
 
   @Test
-  void aMomentThatCannotBeReadIsRefusedWithTheCause() {
+  void rejectsAnInvalidTimeWithTheCause() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().breakable().start()) {
       BalsaClient client = balsa.client();
       Instant start = Instant.now();
@@ -91,7 +91,7 @@ class HistoryOfAClusterTest {
           assertThrows(
               InvalidRequestException.class,
               () -> client.history().revisionAt(start.plusSeconds(7_200)).await());
-      assertTrue(future.getMessage().contains("has not come yet"), future.getMessage());
+      assertTrue(future.getMessage().contains("is in the future"), future.getMessage());
     }
   }
 }

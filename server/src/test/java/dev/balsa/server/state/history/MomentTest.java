@@ -33,14 +33,14 @@ class MomentTest {
   }
 
   @Test
-  void aTimeAgoIsReadInAllItsSpellings() {
+  void parsesRelativeTimesInAllSpellings() {
     same("2026-12-20T08:50:00Z", "10m", "10M", " 10 min ", "-10m", "10 minutes ago", "600s");
     same("2026-12-20T07:30:00Z", "1h30m", "1h 30m", "1.5h", "1,5 hours", "1 hour, 30 mins");
     same("2026-12-18T09:00:00Z", "2d", "2 days ago", "48h");
   }
 
   @Test
-  void aTimeOfDayIsTodays() {
+  void aTimeOfDayMeansToday() {
     same("2026-12-20T08:30:00Z", "09:30", "9:30", "9:30 AM", "09:30:00", "today 09:30");
     same("2026-12-20T08:00:00Z", "9am", "09:00", "08:00Z", "08:00 UTC");
     same("2026-12-19T17:00:00Z", "yesterday 18:00", "Yesterday at 6pm", "2026-12-19 18:00");
@@ -107,23 +107,25 @@ class MomentTest {
   }
 
   @Test
-  void whatMayMeanTwoThingsOrNothingIsRefusedWithTheCause() {
+  void rejectsAmbiguousOrInvalidInputWithTheCause() {
     for (List<String> each :
         List.of(
             List.of(
                 "03/04/2026, 10:57",
-                "may begin with the day or with the month: write 2026-04-03 or 2026-03-04"),
-            List.of("3/4/26", "may begin with the day or with the month"),
+                "is ambiguous (day or month first): write 2026-04-03 or 2026-03-04"),
+            List.of("3/4/26", "is ambiguous (day or month first)"),
             List.of("13/13/2026", "there is no month 13"),
-            List.of("2026-10-25 02:30", "clocks showed that twice: add +02:00 or +01:00"),
-            List.of("2026-03-29 02:30", "no clock showed that: it went from 02:00 to 03:00"),
+            List.of("2026-10-25 02:30", "that local time occurred twice: add +02:00 or +01:00"),
+            List.of(
+                "2026-03-29 02:30",
+                "that local time does not exist: clocks jumped from 02:00 to 03:00"),
             List.of("2027-01-01", "in the future"),
             List.of("+10m", "in the future"),
             List.of("2026-02-30", "invalid date 'february 30'"),
             List.of("25:00", "there is no hour 25"),
-            List.of("Mon Dec 14 2026 IST", "no moment"),
+            List.of("Mon Dec 14 2026 IST", "not a time or revision"),
             List.of("2026-12-14 09:00 IST", "write an offset"),
-            List.of("Tue Dec 14 2026", "2026-12-14 is no tuesday"),
+            List.of("Tue Dec 14 2026", "2026-12-14 is not a tuesday"),
             List.of("monday 09:00", "which monday"),
             List.of("0", "no such revision"),
             List.of("99999999999999999999", "no such revision"),
@@ -136,7 +138,7 @@ class MomentTest {
   }
 
   @Test
-  void whatIsPrintedIsReadAgainInEveryZone() {
+  void printedTimesRoundTripInEveryZone() {
     List<String> patterns =
         List.of(
             "yyyy-MM-dd HH:mm:ss xxx",

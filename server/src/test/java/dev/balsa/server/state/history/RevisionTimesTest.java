@@ -103,7 +103,7 @@ class RevisionTimesTest {
   }
 
   @Test
-  void everyMomentAndEveryRevisionFindEachOtherAcrossRestartsAndCompactions() {
+  void mapsTimesAndRevisionsBothWaysAcrossRestartsAndCompactions() {
     for (long seed = 1; seed <= 8; seed++) {
       Random random = new Random(seed);
       Member member = new Member(RevisionTimeRecorder.MAX_MARKS);
@@ -153,7 +153,7 @@ class RevisionTimesTest {
   }
 
   @Test
-  void aClockThatWasWrongForAWhileMisleadsByTheShorterOfErrorAndWhileAtMost() {
+  void theErrorFromAWrongClockIsBoundedByItsOffsetAndDuration() {
     for (long seed = 1; seed <= 100; seed++) {
       Random random = new Random(seed);
       int from = 500 + random.nextInt(500);
@@ -186,7 +186,7 @@ class RevisionTimesTest {
   }
 
   @Test
-  void whatWasWrittenBeforeTheTimesWereKeptHasNone() {
+  void revisionsFromBeforeTimeTrackingHaveNoTime() {
     Member member = new Member(RevisionTimeRecorder.MAX_MARKS);
     member.store.beginBatch();
     member.store.apply(Op.Put.of(new byte[] {1}, new byte[] {2}));
@@ -202,7 +202,7 @@ class RevisionTimesTest {
   }
 
   @Test
-  void aLogThatTellsNoTimeIsDatedByTheMembersOwnClock() {
+  void usesTheLocalClockIfTheLogHasNoTimestamps() {
     Member member = new Member(RevisionTimeRecorder.MAX_MARKS);
     member.write(1);
     member.second += 100;

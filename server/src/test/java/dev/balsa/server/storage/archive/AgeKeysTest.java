@@ -37,26 +37,26 @@ class AgeKeysTest {
   }
 
   @Test
-  void aKeyThatDoesNotFitIsSaidToBeTheWrongOne() throws Exception {
+  void reportsAWrongKey() throws Exception {
     KeyPair right = pair();
     byte[] sealed =
         Recipients.parse(new String(right.getPublic().getEncoded(), US_ASCII)).seal(PLAIN);
     assertArrayEquals(PLAIN, identities(right).open(sealed));
     Identities wrong = identities(pair());
     String why = assertThrows(IOException.class, () -> wrong.open(sealed)).getMessage();
-    assertTrue(why.contains("encrypted to another key"), why);
+    assertTrue(why.contains("encrypted to a different key"), why);
   }
 
   @Test
-  void keysThatAreNotSupportedAreNamedAsSuch() throws Exception {
+  void reportsUnsupportedKeyTypes() throws Exception {
     String postQuantum = refusal("age1pq1" + "q".repeat(1_952));
-    assertTrue(postQuantum.contains("post-quantum key of age"), postQuantum);
+    assertTrue(postQuantum.contains("post-quantum age key"), postQuantum);
     assertTrue(postQuantum.length() < 250, postQuantum);
-    assertTrue(refusal("age1yubikey1qwerty").contains("plugins of age"));
+    assertTrue(refusal("age1yubikey1qwerty").contains("age plugin keys"));
     Path file = directory.resolve("private.txt");
     Files.writeString(file, "AGE-SECRET-KEY-PQ-1SECRET");
     String secret = refusal(file.toString());
-    assertTrue(secret.contains("has a private key in it"), secret);
+    assertTrue(secret.contains("contains a private key"), secret);
     assertFalse(secret.contains("1SECRET"), secret);
     String identity = assertThrows(IOException.class, () -> Identities.read(file)).getMessage();
     assertTrue(identity.contains("age-keygen -pq are not supported"), identity);

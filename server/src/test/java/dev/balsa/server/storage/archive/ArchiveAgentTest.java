@@ -217,7 +217,7 @@ class ArchiveAgentTest {
   }
 
   @Test
-  void whateverHappensToMembersTheArchiveHasTheLogAndMissesNoMoreThanTheLag() throws Exception {
+  void theArchiveStaysWithinItsLagUnderMemberFailures() throws Exception {
     for (int seed = 1; seed <= 8; seed++) {
       live(seed);
     }
@@ -281,7 +281,7 @@ class ArchiveAgentTest {
   }
 
   @Test
-  void aFollowerDoesItAsLongAsThereIsOne() throws IOException {
+  void aFollowerArchivesIfThereIsOne() throws IOException {
     SplittableRandom random = new SplittableRandom(7);
     commit(random, 1, SECOND);
     committed.add(new Entry(1, committed.size() + 1L, EntryType.NORMAL, new byte[] {1, 2, 3}));
@@ -305,7 +305,7 @@ class ArchiveAgentTest {
   }
 
   @Test
-  void theOnlyBackupIsFollowedByTheLogThoughNobodyHadWrittenForHoursBeforeIt() throws IOException {
+  void theArchiveContinuesTheOnlyBackupAfterHoursWithoutWrites() throws IOException {
     SplittableRandom random = new SplittableRandom(7);
     committed.add(new Entry(1, 1, EntryType.NORMAL, new byte[] {1, 2, 3}));
     Machine machine = new Machine(1, 1);
@@ -328,7 +328,7 @@ class ArchiveAgentTest {
   }
 
   @Test
-  void whileTheDriveIsMissingNothingIsWrittenAndAfterwardsTheSameLogGoesOn() throws IOException {
+  void pausesWhileTheDriveIsMissingAndResumesTheSameArchive() throws IOException {
     SplittableRandom random = new SplittableRandom(7);
     committed.add(new Entry(1, 1, EntryType.NORMAL, new byte[] {1, 2, 3}));
     Machine machine = new Machine(1, 1);

@@ -48,7 +48,7 @@ class BackupUploaderTest {
   }
 
   @Test
-  void aDamagedPieceKeepsBackNothingThatFollowsIt() throws IOException {
+  void aDamagedSegmentDoesNotBlockLaterUploads() throws IOException {
     LogSegmentName first = piece(1);
     LogSegmentName damaged = piece(2);
     LogSegmentName last = piece(3);
@@ -91,7 +91,7 @@ class BackupUploaderTest {
   }
 
   @Test
-  void aClockThatWasAheadHoldsBackNothingThatFollows() throws IOException {
+  void aClockThatWasAheadDoesNotBlockLaterUploads() throws IOException {
     Path ahead = backup("20990101T000000Z", 1);
     Path logAhead = directory.file(piece(1, 1, Instant.parse("2099-01-01T00:00:00Z")));
     assertEquals(List.of(ahead, logAhead), deliver());
@@ -112,7 +112,7 @@ class BackupUploaderTest {
   }
 
   @Test
-  void whatAnEarlyReleaseHasDeliveredIsNotDeliveredAgainButWhatItPassedOverIs() throws IOException {
+  void uploadsOnlyWhatAnEarlyReleaseSkipped() throws IOException {
     backup("20300101T000000Z", 1);
     Path ahead = backup("20990101T000000Z", 2);
     Path passedOver = backup("20300102T000000Z", 3);

@@ -82,7 +82,7 @@ class ClusterGroupingTest {
   }
 
   @Test
-  void aRunningMemberMayJoinPiecesWhileTheyAreLookedAt() throws IOException {
+  void toleratesSegmentsBeingMergedDuringTheScan() throws IOException {
     log(1, 0, 1, 20, 0, false);
     List<String> before = disk.list(BACKUPS);
     disk.delete(BACKUPS.resolve(before.get(0)));
@@ -99,7 +99,7 @@ class ClusterGroupingTest {
   }
 
   @Test
-  void backupsOfTheFirstReleaseWhichHasNoLogAreSortedByWhatIsInThem() throws IOException {
+  void groupsBackupsOfTheFirstReleaseByTheirContent() throws IOException {
     backup(1, 0, 10);
     backup(2, 1, 11);
     backup(3, 2, 10);

@@ -11,13 +11,13 @@ class BackgroundThrottleTest {
   private final BackgroundThrottle pace = new BackgroundThrottle();
 
   @Test
-  void itRestsTwiceAsLongAsItWorked() {
+  void pausesTwiceAsLongAsItWorked() {
     assertEquals(10 * MILLI, pace.worked(5 * MILLI));
     assertEquals(6 * MILLI, pace.worked(3 * MILLI));
   }
 
   @Test
-  void shortRestsAreSavedUp() {
+  void accumulatesShortPauses() {
     assertEquals(0, pace.worked(MILLI / 4));
     assertEquals(MILLI, pace.worked(MILLI / 4));
     assertEquals(0, pace.worked(MILLI / 4));

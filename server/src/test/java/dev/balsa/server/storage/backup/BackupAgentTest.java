@@ -146,7 +146,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void theNewestBackupsStayAndSoDoesWhateverElseIsThere() throws Exception {
+  void keepsTheNewestBackupsAndUnrelatedFiles() throws Exception {
     List<String> strangers =
         List.of(
             "balsa-abcd-20200101T000000Z-r1.db.old",
@@ -189,7 +189,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void backupsOfARemovedMemberGoOnceThisMemberHasAFullSetOfNewerOnes() throws Exception {
+  void deletesBackupsOfARemovedMemberOnceThereIsAFullSetOfNewerOnes() throws Exception {
     String removed = "balsa-dead-19700101T000000Z-r1.db";
     List<String> kept =
         List.of(
@@ -220,7 +220,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void itIsLoggedWhyOldBackupsStay() throws Exception {
+  void logsWhyOldBackupsAreKept() throws Exception {
     // An earlier backup with a higher revision: of another cluster, started with the same flags.
     strange("balsa-abcd-19700101T000000Z-r90.db");
     BackupAgent agent = agent(1);
@@ -230,7 +230,7 @@ class BackupAgentTest {
       assertEquals(2, backups().size());
       assertEquals(1, log.lines.size());
       String line = log.lines.get(0);
-      assertTrue(line.startsWith("no old backup is removed: the directory has backups of"), line);
+      assertTrue(line.startsWith("not deleting old backups: the directory has backups from"), line);
     }
   }
 
@@ -261,7 +261,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void aFullDiskIsToldAndTheNextAttemptSucceeds() throws Exception {
+  void reportsAFullDiskAndSucceedsOnRetry() throws Exception {
     BackupAgent agent = agent(7);
     disk.capacityBytes(4_096);
     run(agent);
@@ -275,7 +275,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void anOldBackupThatCannotBeRemovedMakesNoFurtherBackups() throws Exception {
+  void aFailedDeletionDoesNotTriggerExtraBackups() throws Exception {
     BackupAgent agent = agent(1);
     run(agent);
     undeletable = true;
@@ -296,8 +296,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void nothingIsWrittenWhereTheDriveIsNotMountedAndTheNextAttemptAfterItIsSucceeds()
-      throws Exception {
+  void writesNothingWhileTheDriveIsUnmountedAndSucceedsOnceItIsMounted() throws Exception {
     mount =
         () -> {
           throw new IOException("no drive is mounted");
@@ -314,7 +313,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void aFileSystemThatCannotSyncDirectoriesKeepsBackupsAllTheSame() throws Exception {
+  void worksOnAFileSystemWithoutDirectoryFsync() throws Exception {
     unsyncable = true;
     BackupAgent agent = agent(1);
     run(agent);
@@ -327,7 +326,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void aBackupLeavesTheProcessorToOthersTwiceAsLongAsItTakesIt() throws Exception {
+  void aBackupPausesTwiceAsLongAsItWorks() throws Exception {
     for (int i = 0; i < 1_000; i++) {
       put();
     }
@@ -348,7 +347,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void restartsInARowMakeNoBackupsInARow() throws Exception {
+  void repeatedRestartsDoNotTriggerRepeatedBackups() throws Exception {
     run(agent(7));
     environment.advance(INTERVAL_NANOS / 2);
     BackupAgent restarted = agent(7);
@@ -360,7 +359,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void aCrashAtAnyMomentLeavesWholeBackupsOnly() throws Exception {
+  void aCrashAtAnyPointLeavesOnlyCompleteBackups() throws Exception {
     boolean crashed = true;
     for (long moment = 1; crashed; moment++) {
       disk.crashAt(moment);

@@ -75,7 +75,7 @@ class StateFileTest {
   }
 
   @Test
-  void aFileForTheVersionThatIsServedSaysSo() throws IOException {
+  void recordsTheServedVersion() throws IOException {
     Path file = write("3.7.2");
     assertEquals("3.7.0", value(file, "meta", "storageVersion"));
     assertEquals("3.7.0", value(file, "cluster", "clusterVersion"));
@@ -87,7 +87,7 @@ class StateFileTest {
   }
 
   @Test
-  void anOlderEtcdFindsNothingInAFileForItThatIsNewerThanItself() throws IOException {
+  void aFileForAnOlderEtcdContainsNoNewerFields() throws IOException {
     Path file = write("3.5.0");
     assertNull(value(file, "meta", "storageVersion"));
     assertEquals("3.5.0", value(file, "cluster", "clusterVersion"));
@@ -95,7 +95,7 @@ class StateFileTest {
   }
 
   @Test
-  void whatOnlyThisStoreUnderstandsStaysOut() throws IOException {
+  void omitsBalsaSpecificData() throws IOException {
     assertNull(value(write("3.7.0"), "meta", "balsaState"));
     assertNull(value(write("3.7.0"), "meta", "balsaFormat"));
   }

@@ -91,7 +91,7 @@ class KeyCommandTest {
   }
 
   @Test
-  void aChangedCommandThatCannotWrapIsWarnedOf() throws IOException {
+  void warnsIfAChangedCommandCannotWrap() throws IOException {
     List<Integer> keys = start(command("old", ROT13, ROT13), "");
     try (LogTap log = new LogTap(DataEncryption.class.getName())) {
       assertEquals(keys, start(command("new", "exit 1", ROT13), ""));

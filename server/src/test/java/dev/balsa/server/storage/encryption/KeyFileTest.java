@@ -33,7 +33,7 @@ class KeyFileTest {
   }
 
   @Test
-  void everyUsualFormOfTheSameKeyIsTheSameKey() throws IOException {
+  void allKeyFormatsYieldTheSameKey() throws IOException {
     String base64 = Base64.getEncoder().encodeToString(KEY);
     String hex = HexFormat.of().formatHex(KEY);
     List<String> typed =
@@ -64,13 +64,13 @@ class KeyFileTest {
   }
 
   @Test
-  void whatIsNoKeyIsRefusedWithItsCause() throws IOException {
+  void rejectsInvalidKeysWithTheCause() throws IOException {
     assertRefused("", "is empty");
     assertRefused(" \r\n", "is empty");
     assertRefused("correct horse battery", "neither base64 nor hexadecimal");
     assertRefused(Base64.getEncoder().encodeToString(new byte[16]), "has 128 bits, not 256");
     assertRefused("AAAA\nBBBB\n", "has 2 lines");
-    assertRefused("\u0001\u0002", "2 bytes that are no text");
+    assertRefused("\u0001\u0002", "2 bytes of binary data");
     assertRefused("x".repeat(20_000), "too long");
     Path missing = temp.resolve("missing");
     assertMessage(missing, "no such file");

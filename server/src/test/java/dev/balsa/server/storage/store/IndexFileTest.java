@@ -78,7 +78,7 @@ class IndexFileTest {
   }
 
   @Test
-  void whereverTheMachineStopsThereIsAnIndexThatFits() throws IOException {
+  void aCrashAtAnyPointLeavesAConsistentIndex() throws IOException {
     long seed = new Random().nextLong();
     int crashes = 0;
     int fresh = 0;
@@ -138,7 +138,7 @@ class IndexFileTest {
   }
 
   @Test
-  void savingIsDueByTheRevisionsBehindWhatWasSaved() throws IOException {
+  void savingDependsOnRevisionsSinceTheLastSave() throws IOException {
     SimulatedDisk disk = new SimulatedDisk(new Random(1));
     Store store = Store.open(new MemoryBackend(), SMALL);
     IndexFile file = file(emptyDisk(disk));

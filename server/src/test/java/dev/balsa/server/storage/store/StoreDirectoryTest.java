@@ -96,7 +96,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void aCopySaysWhereItStandsAndWhoTheMembersAreWhileWritesGoOn() throws IOException {
+  void aSnapshotReportsItsPositionAndMembersDuringWrites() throws IOException {
     try (StoreLocation.Outgoing copy = leader.copy()) {
       putUpTo(leaderStore, COPY_INDEX + 5);
       assertEquals(COPY_INDEX, copy.mark().index());
@@ -114,7 +114,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void aCopyTakesTheStoresPlaceAndItsUsualNameAtTheNextStart() throws IOException {
+  void aSnapshotReplacesTheStoreAndIsRenamedAtTheNextStart() throws IOException {
     StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
     Store store = follower.open(0);
     putUpTo(store, 5);
@@ -135,7 +135,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void aCopyThatIsNotNeededGoes() throws IOException {
+  void deletesAnUnusedSnapshot() throws IOException {
     StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
     Store store = follower.open(0);
     putUpTo(store, 5);
@@ -160,7 +160,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void bytesThatAreNoCopyAreRefused() throws IOException {
+  void rejectsInvalidSnapshotData() throws IOException {
     StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
     putUpTo(follower.open(0), 5);
     try (StoreLocation.Outgoing copy = leader.copy();
@@ -182,7 +182,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void aStoreThatHasNotReachedTheLogsMarkIsRefusedWhereNoneHas() throws IOException {
+  void failsIfNoStoreHasReachedTheLogsSnapshotIndex() throws IOException {
     StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
     putUpTo(follower.open(0), 5);
     PreparedStore unused = transfer(leader, follower);
@@ -199,7 +199,7 @@ class StoreDirectoryTest {
    * point as in production: after the copy is prepared, before it is installed.
    */
   @Test
-  void whereverTheProcessEndsTheNextStartFindsTheStoreThatFitsTheLog() throws IOException {
+  void recoversTheStoreThatMatchesTheLogAfterACrashAtAnyPoint() throws IOException {
     int killed = 0;
     for (long operations = 0; ; operations++) {
       String name = "follower-" + operations;
@@ -259,7 +259,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void whatNoMemberPutThereIsLeftAlone() throws IOException {
+  void leavesUnrelatedFilesAlone() throws IOException {
     Path dataDir = root.resolve("shared");
     Path member = dataDir.resolve("member");
     List<Path> others =
@@ -287,7 +287,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void aDirectoryOfAnEtcdOrAnUnfinishedOneIsRefusedWithTheWayOut() throws IOException {
+  void rejectsAnEtcdOrUnfinishedDirectoryAndNamesTheFix() throws IOException {
     Files.createDirectories(root.resolve("etcd/member/snap"));
     Files.createFile(root.resolve("etcd/member/snap/db"));
     assertRefused("etcd", "balsautl migrate");
