@@ -2,7 +2,7 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.wal.Wal;
@@ -72,10 +72,10 @@ final class DirectoryCheck {
   }
 
   /** Checks that a member that was founded alone and still is does not pose as one of several. */
-  static void afterStart(BalsaConfig config, Replica replica) throws StartException {
-    boolean foundedAlone = replica.clusterId() == MemberIds.clusterId(List.of(replica.memberId()));
+  static void afterStart(BalsaConfig config, ClusterView cluster) throws StartException {
+    boolean foundedAlone = cluster.clusterId() == MemberIds.clusterId(List.of(cluster.memberId()));
     if (foundedAlone
-        && replica.members().size() == 1
+        && cluster.members().size() == 1
         && config.initialCluster().peerUrls().size() > 1) {
       throw new StartException(
           config.dataDir()

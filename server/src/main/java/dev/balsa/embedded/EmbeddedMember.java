@@ -3,7 +3,7 @@ package dev.balsa.embedded;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerPlatform;
 import dev.balsa.server.config.BalsaConfig;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.wal.Wal;
 import io.grpc.ManagedChannelBuilder;
@@ -60,7 +60,7 @@ public final class EmbeddedMember {
    * while.
    */
   public boolean isLeader() {
-    return isRunning() && server.replica().status().leader();
+    return isRunning() && server.memberApi().cluster().status().leader();
   }
 
   /** Returns the member's id in the cluster; 0 if it has never run. */
@@ -132,7 +132,7 @@ public final class EmbeddedMember {
       place.vacate();
       throw e;
     }
-    id = server.replica().memberId();
+    id = server.memberApi().cluster().memberId();
   }
 
   private BalsaServer launch(BalsaConfig current, CompletableFuture<?> cancelled)
@@ -152,7 +152,7 @@ public final class EmbeddedMember {
           : e;
     }
     try {
-      DirectoryCheck.afterStart(current, started.replica());
+      DirectoryCheck.afterStart(current, started.memberApi().cluster());
     } catch (StartException e) {
       started.close();
       throw e;
@@ -230,12 +230,12 @@ public final class EmbeddedMember {
    *
    * @throws IllegalStateException if the member is stopped
    */
-  Replica replica() {
+  MemberApi memberApi() {
     BalsaServer running = server;
     if (running == null) {
       throw new IllegalStateException(name() + " is stopped");
     }
-    return running.replica();
+    return running.memberApi();
   }
 
   @Override

@@ -145,7 +145,8 @@ public final class Faults {
   private long newestRevision() {
     CompletableFuture<Long> revision = new CompletableFuture<>();
     someone()
-        .replica()
+        .memberApi()
+        .reads()
         .linearize(
             ReadReply.of(
                 view -> revision.complete(view.revision()),
@@ -155,7 +156,10 @@ public final class Faults {
 
   private CommandOutcome propose(CommandKind kind, MessageLite request) {
     CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
-    someone().replica().propose(kind, request.toByteArray(), Caller.SERVER, outcome::complete);
+    someone()
+        .memberApi()
+        .writes()
+        .propose(kind, request.toByteArray(), Caller.SERVER, outcome::complete);
     return outcome.join();
   }
 

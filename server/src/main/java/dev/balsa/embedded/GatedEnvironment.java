@@ -65,11 +65,6 @@ final class GatedEnvironment implements Environment {
   }
 
   @Override
-  public boolean executeBulkRead(Runnable task) {
-    return world.executeBulkRead(() -> behindTheGate(task));
-  }
-
-  @Override
   public boolean maintain(BackgroundTask kind, Runnable task) {
     return world.maintain(kind, () -> behindTheGate(task));
   }

@@ -5,8 +5,9 @@ import dev.balsa.server.bootstrap.ClientEndpoints;
 import dev.balsa.server.bootstrap.ServerComponents;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberRemovedException;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.node.Replica;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
@@ -160,9 +161,22 @@ public final class BalsaServer implements AutoCloseable {
     return clientEndpoints.endpoints();
   }
 
-  /** Returns the running member, for embedding applications. */
+  /**
+   * Returns the running member.
+   *
+   * @deprecated use a client, such as {@code BalsaClient}
+   */
+  @Deprecated
   public Replica replica() {
-    return member.replica();
+    return new ReplicaAdapter(member.api());
+  }
+
+  /**
+   * Returns the member's internal interfaces, for Balsa's own packages; they may change in any
+   * release.
+   */
+  public MemberApi memberApi() {
+    return member.api();
   }
 
   /** Blocks until the server has stopped, through {@link #close()} or because it failed. */
@@ -229,7 +243,7 @@ public final class BalsaServer implements AutoCloseable {
     int extensions = 0;
     while (!clientEndpoints.drain()
         && member.pendingRequests() > 0
-        && replica().status().hasLeader()
+        && member.api().cluster().status().hasLeader()
         && extensions < MAX_DRAIN_EXTENSIONS) {
       extensions++;
     }

@@ -160,7 +160,7 @@ class NothingIsLeftTest {
     references.add(new WeakReference<>(balsa.client()));
     for (EmbeddedMember member : balsa.members()) {
       references.add(new WeakReference<>(member));
-      references.add(new WeakReference<>(member.replica()));
+      references.add(new WeakReference<>(member.memberApi()));
       assertNotNull(references.get(references.size() - 1).get());
     }
     balsa.close();

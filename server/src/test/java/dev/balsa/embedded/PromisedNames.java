@@ -11,6 +11,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.Settings;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.FileDisk;
 import dev.balsa.wal.disk.MemoryDisk;
@@ -44,7 +45,7 @@ final class PromisedNames {
    * the types in those, which are most of the server's internals.
    */
   private static final List<String> BOUNDARY =
-      List.of("dev.balsa.server.member.Replica", "dev.balsa.server.ServerPlatform");
+      List.of("dev.balsa.server.node.Replica", "dev.balsa.server.ServerPlatform");
 
   private final SortedSet<String> classes = new TreeSet<>();
 
@@ -60,8 +61,11 @@ final class PromisedNames {
     }
     names.addFromPackageOf(BalsaConfig.class, "\\w*Settings");
     names.add(BalsaServer.class, BalsaConfig.class);
+    names.add("dev.balsa.server.node.ReplicaStatus");
     NEEDED.forEach(names::add);
-    PublicNames.of(names.classes).forEach(System.out::println);
+    PublicNames.of(names.classes).stream()
+        .filter(name -> !name.contains(MemberApi.class.getName()))
+        .forEach(System.out::println);
     flags().forEach(System.out::println);
   }
 
@@ -101,6 +105,7 @@ final class PromisedNames {
   /** Adds a class and all that it exposes, except for generated messages, which follow etcd. */
   private void add(String className) {
     if (className.startsWith("dev.balsa.")
+        && !className.equals(MemberApi.class.getName())
         && !className.startsWith("dev.balsa.api.")
         && classes.add(className)
         && !BOUNDARY.contains(className)) {

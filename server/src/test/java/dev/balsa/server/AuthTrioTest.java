@@ -122,7 +122,7 @@ class AuthTrioTest extends ServerTrio {
     for (int i = 0; i < SIZE; i++) {
       assertTrue(authRevision(i) > 0); // answered by a member that has caught up
       List<String> records = new ArrayList<>();
-      try (BackendSnapshot pinned = servers[i].replica().pin()) {
+      try (BackendSnapshot pinned = servers[i].memberApi().maintenance().pin()) {
         for (Space space : List.of(Space.AUTH, Space.AUTH_USERS, Space.AUTH_ROLES)) {
           collect(pinned, space, records);
         }

@@ -116,7 +116,7 @@ class CorruptionTest extends ServerTrio {
     List<AlarmMember> alarms = awaitAlarm();
     assertEquals(1, alarms.size());
     assertEquals(AlarmType.CORRUPT, alarms.get(0).getAlarm());
-    assertEquals(servers[victim].replica().memberId(), alarms.get(0).getMemberID());
+    assertEquals(servers[victim].memberApi().cluster().memberId(), alarms.get(0).getMemberID());
   }
 
   private Status putRefused(int i) {
@@ -130,7 +130,7 @@ class CorruptionTest extends ServerTrio {
 
   private void assertCorruptEverywhere() throws Exception {
     for (int i = 0; i < SIZE; i++) {
-      while (servers[i].replica().alarms().isEmpty()) {
+      while (servers[i].memberApi().cluster().alarms().isEmpty()) {
         assertTrue(!pace.await(20, TimeUnit.MILLISECONDS));
       }
       assertEquals(Status.Code.DATA_LOSS, putRefused(i).getCode());
@@ -144,7 +144,7 @@ class CorruptionTest extends ServerTrio {
     checkTime = Duration.ofMillis(300);
     int victim = corruptOne();
     start(victim);
-    long victimId = servers[victim].replica().memberId();
+    long victimId = servers[victim].memberApi().cluster().memberId();
     List<AlarmMember> alarms = awaitAlarm();
     assertEquals(1, alarms.size());
     assertEquals(victimId, alarms.get(0).getMemberID());
@@ -157,7 +157,9 @@ class CorruptionTest extends ServerTrio {
       stop(i);
     }
     restartAll();
-    assertEquals(List.of(new Alarm(victimId, Alarm.CORRUPT)), servers[victim].replica().alarms());
+    assertEquals(
+        List.of(new Alarm(victimId, Alarm.CORRUPT)),
+        servers[victim].memberApi().cluster().alarms());
     assertCorruptEverywhere();
 
     MaintenanceGrpc.newBlockingStub(channels[0])
@@ -179,7 +181,7 @@ class CorruptionTest extends ServerTrio {
       put(i % SIZE, "k" + i % 10, "v" + i);
     }
     for (int i = 0; i < SIZE; i++) {
-      assertEquals(List.of(), servers[i].replica().alarms());
+      assertEquals(List.of(), servers[i].memberApi().cluster().alarms());
     }
   }
 

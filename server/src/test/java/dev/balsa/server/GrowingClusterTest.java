@@ -100,7 +100,7 @@ class GrowingClusterTest extends ServerTrio {
     assertTrue(promoted.stream().noneMatch(Member::getIsLearner));
     assertEquals(2, countedPromotions(0) + countedPromotions(1));
     put(2, "b", "b");
-    long first = servers[0].replica().memberId();
+    long first = servers[0].memberApi().cluster().memberId();
     MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(first).build();
     assertEquals(2, patiently(() -> cluster(1).memberRemove(remove)).getMembersCount());
     servers[0].awaitTermination();

@@ -86,7 +86,7 @@ class LostDisksTest extends ServerTrio {
   @Test
   void aRemovedOrRebuiltMemberThatStartsAsAFounderIsRefusedAndCanStillJoin() throws Exception {
     form();
-    long id = servers[2].replica().memberId();
+    long id = servers[2].memberApi().cluster().memberId();
     wipe(2);
     ClusterGrpc.ClusterBlockingStub cluster = ClusterGrpc.newBlockingStub(channels[0]);
     put(0, "key", "value");
@@ -106,7 +106,7 @@ class LostDisksTest extends ServerTrio {
   void theLastCopyIsKeptWhenTheOthersHaveFoundedTheClusterAgain() throws Exception {
     form();
     put(2, "key", "old");
-    long id = servers[2].replica().memberId();
+    long id = servers[2].memberApi().cluster().memberId();
     stop(2);
     wipe(0);
     wipe(1);

@@ -16,7 +16,7 @@ class MemberStatusTest extends ServerTrio {
   void aMemberTellsTheOthersHowItIsUntilItIsGone() throws Exception {
     form();
     put(0, "a", "1");
-    long asked = servers[1].replica().memberId();
+    long asked = servers[1].memberApi().cluster().memberId();
     StatusResponse told = ask(asked);
     assertEquals("3.7.0", told.getVersion());
     assertEquals(status(0).getLeader(), told.getLeader());
@@ -29,7 +29,7 @@ class MemberStatusTest extends ServerTrio {
 
   private StatusResponse ask(long memberId) throws Exception {
     CompletableFuture<StatusResponse> answer = new CompletableFuture<>();
-    servers[0].replica().statusOf(memberId, answer::complete);
+    servers[0].memberApi().membership().queriesTo(memberId).status(answer::complete);
     return answer.get(30, TimeUnit.SECONDS);
   }
 }

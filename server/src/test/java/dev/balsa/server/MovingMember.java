@@ -103,8 +103,8 @@ final class MovingMember {
         .mapToObj(i -> CompletableFuture.runAsync(() -> start(i, "127.0.0." + (10 + i)), starters))
         .toList()
         .forEach(CompletableFuture::join);
-    int follower = servers[0].replica().status().leader() ? 1 : 0;
-    int other = servers[2].replica().status().leader() ? 2 : 1 - follower;
+    int follower = servers[0].memberApi().cluster().status().leader() ? 1 : 0;
+    int other = servers[2].memberApi().cluster().status().leader() ? 2 : 1 - follower;
     try (BalsaClient client = connect(host(follower));
         BalsaClient writer = connect(host(other))) {
       client.kv().put("a", "0").await();

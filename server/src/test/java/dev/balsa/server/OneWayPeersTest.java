@@ -72,7 +72,7 @@ class OneWayPeersTest extends ServerTrio {
     form();
     put(UNREACHABLE, "a", "1");
     assertEquals("1", get(0, "a"));
-    long id = servers[UNREACHABLE].replica().memberId();
+    long id = servers[UNREACHABLE].memberApi().cluster().memberId();
     patiently(
         () ->
             MaintenanceGrpc.newBlockingStub(channels[leader()])

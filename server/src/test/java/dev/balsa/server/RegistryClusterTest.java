@@ -118,7 +118,7 @@ class RegistryClusterTest extends ServerTrio {
   }
 
   private Map<String, String> membersOfTheTrio() {
-    return servers[0].replica().members().stream()
+    return servers[0].memberApi().cluster().members().stream()
         .collect(
             Collectors.toMap(
                 member -> Long.toHexString(member.id()),

@@ -202,7 +202,7 @@ abstract class ServerTrio {
 
   int leader() {
     for (int i = 0; i < SIZE; i++) {
-      if (servers[i] != null && servers[i].replica().status().leader()) {
+      if (servers[i] != null && servers[i].memberApi().cluster().status().leader()) {
         return i;
       }
     }

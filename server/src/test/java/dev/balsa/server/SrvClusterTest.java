@@ -69,7 +69,10 @@ class SrvClusterTest extends ServerTrio {
       get(i, "a"); // the member has caught up after this read
       assertEquals(
           List.of("m0", "m1", "m2"),
-          servers[i].replica().members().stream().map(MemberInfo::name).sorted().toList());
+          servers[i].memberApi().cluster().members().stream()
+              .map(MemberInfo::name)
+              .sorted()
+              .toList());
     }
   }
 

@@ -135,10 +135,10 @@ class StartupOrderTest {
       try (BalsaServer server = BalsaServer.start(moved)) {
         String command =
             "member update %x --peer-urls %s"
-                .formatted(server.replica().memberId(), Ports.url(ports[1]));
+                .formatted(server.memberApi().cluster().memberId(), Ports.url(ports[1]));
         assertLogged(log, "--force-new-cluster keeps the stored peer URLs", command);
 
-        new AddressCheck(moved, server.replica()).withoutLeader();
+        new AddressCheck(moved, server.memberApi().cluster()).withoutLeader();
         assertLogged(log, "only the list counts", Ports.url(ports[0]), Ports.url(ports[1]));
       }
     }

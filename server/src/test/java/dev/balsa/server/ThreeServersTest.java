@@ -45,7 +45,7 @@ class ThreeServersTest extends ServerTrio {
       leaders.add(status.getLeader());
       clusters.add(status.getHeader().getClusterId());
       put(i, "key-" + i, "value-" + i);
-      assertEquals(3, servers[i].replica().members().size());
+      assertEquals(3, servers[i].memberApi().cluster().members().size());
     }
     assertEquals(1, leaders.size());
     assertNotEquals(Set.of(0L), leaders);
@@ -62,7 +62,7 @@ class ThreeServersTest extends ServerTrio {
     HttpResponse<String> members = HttpCalls.get(peerPort + "/members");
     assertEquals(200, members.statusCode());
     assertEquals(
-        Long.toHexString(servers[i].replica().clusterId()),
+        Long.toHexString(servers[i].memberApi().cluster().clusterId()),
         members.headers().firstValue("X-Etcd-Cluster-ID").orElse(""));
     JsonArray each = JsonParser.parseString(members.body()).getAsJsonArray();
     assertEquals(SIZE, each.size());

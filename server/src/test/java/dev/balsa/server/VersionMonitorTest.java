@@ -38,7 +38,9 @@ class VersionMonitorTest extends ServerTrio {
       // version.
       assertEquals("", get(i, "k"));
       assertEquals(
-          new Downgrade(true, "3.6.0"), servers[i].replica().downgrade(), "before member " + i);
+          new Downgrade(true, "3.6.0"),
+          servers[i].memberApi().cluster().downgrade(),
+          "before member " + i);
       stop(i);
       start(i);
       await(i, "3.6.0", true);
@@ -50,7 +52,8 @@ class VersionMonitorTest extends ServerTrio {
     version = "3.7.0";
     for (int i = 0; i < SIZE; i++) {
       assertEquals("", get(i, "k"));
-      assertEquals("3.6.0", servers[i].replica().clusterVersion(), "before member " + i);
+      assertEquals(
+          "3.6.0", servers[i].memberApi().cluster().clusterVersion(), "before member " + i);
       stop(i);
       start(i);
     }
@@ -84,9 +87,9 @@ class VersionMonitorTest extends ServerTrio {
       throws InterruptedException {
     BooleanSupplier there =
         () ->
-            clusterVersion.equals(servers[member].replica().clusterVersion())
+            clusterVersion.equals(servers[member].memberApi().cluster().clusterVersion())
                 && ((member == SIZE - 1 && underWay)
-                    || servers[member].replica().downgrade().enabled() == underWay);
+                    || servers[member].memberApi().cluster().downgrade().enabled() == underWay);
     synchronized (this) {
       for (int i = 0; i < 6_000 && !there.getAsBoolean(); i++) {
         wait(10); // there is no notification: polls every ten milliseconds

@@ -2,7 +2,7 @@ package dev.balsa.jepsen.sim;
 
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.Message;
-import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.ConsensusStatus;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -35,7 +35,7 @@ final class Invariants {
   private final Map<Long, Long> hashes = new HashMap<>();
 
   /** The last observed status of each running member; null for the others. */
-  private final ReplicaStatus[] seen;
+  private final ConsensusStatus[] seen;
 
   /** The comparison is as expensive as a restart of the member, so it is rare. */
   private static final long SAMPLE_ONE_IN = 2_000;
@@ -45,7 +45,7 @@ final class Invariants {
   Invariants(SimWorld world) {
     this.world = world;
     this.samples = SimRandom.of(world.seed, "samples");
-    this.seen = new ReplicaStatus[world.capacity()];
+    this.seen = new ConsensusStatus[world.capacity()];
   }
 
   void sent(Machine sender, Message message) {
@@ -56,8 +56,8 @@ final class Invariants {
 
   /** Checks a member after an event. */
   void look(Machine machine) {
-    ReplicaStatus now = machine.replica().status();
-    ReplicaStatus before = seen[machine.place];
+    ConsensusStatus now = machine.api().cluster().status();
+    ConsensusStatus before = seen[machine.place];
     if (now.equals(before)) {
       return;
     }
@@ -112,7 +112,7 @@ final class Invariants {
     }
   }
 
-  static String text(ReplicaStatus status, View view) {
+  static String text(ConsensusStatus status, View view) {
     String role = status.leader() ? "leader" : status.learner() ? "learner" : "follower";
     return "%s term %d leader %d commit %d applied %d revision %d"
         .formatted(

@@ -83,7 +83,7 @@ record LastCopy(SeedRun run, SimWorld world) {
         Kind.CLIENT,
         () -> {
           if (machine.store().view().revision() <= writes) {
-            machine.replica().propose(CommandKind.PUT, put, outcome -> write(machine, writes));
+            machine.api().writes().propose(CommandKind.PUT, put, outcome -> write(machine, writes));
           }
         });
   }

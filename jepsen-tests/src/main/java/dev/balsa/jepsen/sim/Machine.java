@@ -4,10 +4,10 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.member.HistoryMismatchException;
 import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.NodeConfig;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.member.maintenance.Upkeep;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.MemberIds;
@@ -118,16 +118,16 @@ final class Machine {
 
   /** Whether the member was added as an observer and has not been promoted, as far as it knows. */
   boolean observes() {
-    return MemberIds.isObserver(self.id()) && (!isUp() || replica().status().learner());
+    return MemberIds.isObserver(self.id()) && (!isUp() || api().cluster().status().learner());
   }
 
   /** Whether the member believes that it is the leader. */
   boolean leads() {
-    return member != null && member.replica().status().leader();
+    return member != null && member.api().cluster().status().leader();
   }
 
-  Replica replica() {
-    return member.replica();
+  MemberApi api() {
+    return member.api();
   }
 
   /** The clients' access to the member. */
@@ -310,7 +310,7 @@ final class Machine {
       store = member.store();
       counter = world.injectionPoints.counter(this, environment.clock());
       if (world.settings.has(SimFeature.BACKUPS)) {
-        SimBackups.start(environment, member.replica());
+        SimBackups.start(environment, member.api());
       }
     } catch (SimulatedCrash crash) {
       losePower(crash.getMessage());

@@ -65,7 +65,7 @@ class MemberServices {
     CallObservers observers = new CallObservers(null, machine.world.audit.logOf(machine));
     ApiSettings settings = ApiSettings.DEFAULT.withSlowCallNanos(0);
     for (ServerServiceDefinition service :
-        new ApiServices(machine.replica(), settings, new Metrics(), clock, observers).services()) {
+        new ApiServices(machine.api(), settings, new Metrics(), clock, observers).services()) {
       for (var method : ServerInterceptors.useInputStreamMessages(service).getMethods()) {
         methods.put(
             method.getMethodDescriptor().getFullMethodName(),

@@ -8,9 +8,9 @@ import dev.balsa.jepsen.history.RecordedReply;
 import dev.balsa.jepsen.history.Request;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberChange;
 import dev.balsa.server.member.ReadReply;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
@@ -85,7 +85,11 @@ final class Operator {
     asked.after(
         0,
         Kind.MEMBER,
-        () -> asked.replica().propose(CommandKind.FINISH_MOVE, new byte[0], Caller.SERVER, reply));
+        () ->
+            asked
+                .api()
+                .writes()
+                .propose(CommandKind.FINISH_MOVE, new byte[0], Caller.SERVER, reply));
     world.schedule.after(1_000 * MILLI, () -> finishMove(chance));
   }
 
@@ -129,7 +133,7 @@ final class Operator {
   private void look() {
     start();
     Machine asked = dice.pick(world.members());
-    if (asked.state() == Machine.State.RUNNING && !asked.replica().alarms().isEmpty()) {
+    if (asked.state() == Machine.State.RUNNING && !asked.api().cluster().alarms().isEmpty()) {
       asked.after(0, Kind.MEMBER, () -> makeRoom(asked));
     }
     if (asked.state() == Machine.State.RUNNING && dice.oneIn(MISTAKE_ONE_IN)) {
@@ -148,13 +152,14 @@ final class Operator {
         Kind.MEMBER,
         () ->
             asked
-                .replica()
+                .api()
+                .reads()
                 .linearize(
                     new ReadReply() {
                       @Override
                       public void ready(View view) {
                         looking = false;
-                        act(asked, asked.replica().members());
+                        act(asked, asked.api().cluster().members());
                       }
 
                       @Override
@@ -190,31 +195,33 @@ final class Operator {
 
   /** Handles a full store: compacts old revisions, then disarms the alarms. */
   private void makeRoom(Machine asked) {
-    Replica replica = asked.replica();
-    long revision = replica.view().revision();
+    MemberApi memberApi = asked.api();
+    long revision = memberApi.reads().view().revision();
     HistoryRecorder.Call record =
         world.recorder.invoke(CLIENT, "m" + (asked.place + 1), new Request.Compact(revision));
     CompactionRequest compaction =
         CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
     // Before the compaction is complete, the alarm would be raised again immediately; so wait for
     // it.
-    replica.propose(
-        CommandKind.COMPACTION,
-        compaction.toByteArray(),
-        Caller.SERVER,
-        outcome -> {
-          if (outcome instanceof CommandOutcome.Compacted compacted) {
-            record.answered(new RecordedReply.Compact(compacted.revision()));
-          } else if (outcome instanceof CommandOutcome.Failed failed) {
-            record.failed(failed.error().text());
-          }
-          for (Alarm alarm : replica.alarms()) {
-            disarm(replica, alarm);
-          }
-        });
+    memberApi
+        .writes()
+        .propose(
+            CommandKind.COMPACTION,
+            compaction.toByteArray(),
+            Caller.SERVER,
+            outcome -> {
+              if (outcome instanceof CommandOutcome.Compacted compacted) {
+                record.answered(new RecordedReply.Compact(compacted.revision()));
+              } else if (outcome instanceof CommandOutcome.Failed failed) {
+                record.failed(failed.error().text());
+              }
+              for (Alarm alarm : memberApi.cluster().alarms()) {
+                disarm(memberApi, alarm);
+              }
+            });
   }
 
-  private void disarm(Replica replica, Alarm alarm) {
+  private void disarm(MemberApi memberApi, Alarm alarm) {
     if (alarm.type() != Alarm.NOSPACE) {
       throw BrokenPromiseException.safety(
           "alarm", "member " + alarm.memberId() + " calls its data corrupt");
@@ -226,7 +233,9 @@ final class Operator {
             .setMemberID(alarm.memberId())
             .setAlarm(AlarmType.NOSPACE)
             .build();
-    replica.propose(CommandKind.ALARM, request.toByteArray(), Caller.SERVER, outcome -> {});
+    memberApi
+        .writes()
+        .propose(CommandKind.ALARM, request.toByteArray(), Caller.SERVER, outcome -> {});
   }
 
   /** Takes the next step that the member list requires; the list is read again afterwards. */
@@ -240,7 +249,7 @@ final class Operator {
     for (MemberInfo member : members) {
       int place = placeOf(member);
       if (place == world.machines.size()) {
-        world.join(member, asked.replica().clusterId());
+        world.join(member, asked.api().cluster().clusterId());
         return;
       }
       if (member.learner() && MemberIds.isObserver(member.id())) {
@@ -282,6 +291,6 @@ final class Operator {
 
   private void change(Machine asked, MemberChange change) {
     world.trace.line(Kind.MEMBER, asked.place, "is asked to " + change);
-    asked.replica().changeMembers(change, outcome -> {});
+    asked.api().membership().changeMembers(change, outcome -> {});
   }
 }

@@ -8,7 +8,7 @@ import dev.balsa.jepsen.history.RunHistory;
 import dev.balsa.jepsen.history.StateReading;
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.View;
-import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.ConsensusStatus;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -215,7 +215,7 @@ final class SeedRun {
       if (!machine.isUp()) {
         return false;
       }
-      ReplicaStatus status = machine.replica().status();
+      ConsensusStatus status = machine.api().cluster().status();
       if (status.leaderId() == 0 || (leader != 0 && leader != status.leaderId())) {
         return false;
       }
@@ -230,7 +230,7 @@ final class SeedRun {
       if (!machine.isUp()) {
         return false;
       }
-      ReplicaStatus status = machine.replica().status();
+      ConsensusStatus status = machine.api().cluster().status();
       if (status.appliedIndex() != status.committedIndex()
           || (applied >= 0 && applied != status.appliedIndex())) {
         return false;

@@ -1,7 +1,7 @@
 package dev.balsa.jepsen.sim;
 
 import dev.balsa.raft.Entry;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -41,7 +41,7 @@ final class SimBackups {
   private SimBackups() {}
 
   /** Starts both agents, which end with the process. */
-  static void start(Environment environment, Replica replica) {
+  static void start(Environment environment, MemberApi memberApi) {
     Metrics metrics = new Metrics();
     BackupCoordination coordination = new BackupCoordination();
     BackupPlan plan =
@@ -52,7 +52,7 @@ final class SimBackups {
             new ArchivePlan(DIRECTORY, Machine.WAL, LAG_NANOS, Recipients.NONE, BackupMount.NONE),
             environment,
             metrics.archive,
-            new Source(replica),
+            new Source(memberApi),
             coordination);
     AgentHandle backups =
         environment.start(
@@ -60,9 +60,9 @@ final class SimBackups {
                 plan,
                 environment,
                 metrics.backup,
-                replica.memberId(),
-                replica::pin,
-                () -> replica.view().revision(),
+                memberApi.cluster().memberId(),
+                memberApi.maintenance()::pin,
+                () -> memberApi.reads().view().revision(),
                 coordination));
     coordination.onBackupWanted(backups::wake);
     var unused = environment.start(archive);
@@ -116,20 +116,20 @@ final class SimBackups {
   }
 
   /** A member with a backup directory of its own, which need not wait for others. */
-  private record Source(Replica replica) implements ArchiveSource {
+  private record Source(MemberApi memberApi) implements ArchiveSource {
     @Override
     public long memberId() {
-      return replica.memberId();
+      return memberApi.cluster().memberId();
     }
 
     @Override
     public long minLeaseSeconds() {
-      return replica.minLeaseTtlSeconds();
+      return memberApi.leases().minLeaseTtlSeconds();
     }
 
     @Override
     public long index() {
-      return replica.status().appliedIndex();
+      return memberApi.cluster().status().appliedIndex();
     }
 
     @Override

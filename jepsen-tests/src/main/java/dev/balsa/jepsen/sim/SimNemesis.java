@@ -233,7 +233,8 @@ final class SimNemesis {
     if (machine.state() == Machine.State.RUNNING) {
       long target = victim().id();
       note(machine, "is told to let " + target + " lead");
-      machine.after(0, Kind.FAULT, () -> machine.replica().moveLeader(target, outcome -> {}));
+      machine.after(
+          0, Kind.FAULT, () -> machine.api().membership().moveLeader(target, outcome -> {}));
     }
   }
 

@@ -246,7 +246,7 @@ final class SimNetwork {
     if (!manners.passesOn(place) || world.machine(place).leads()) {
       return false;
     }
-    long leaderId = world.machine(place).replica().status().leaderId();
+    long leaderId = world.machine(place).api().cluster().status().leaderId();
     int leader = world.placeOf(leaderId);
     if (leader >= 0 && leader != place && !wires[place][leader].cut) {
       Message passed = PeerQuirks.passedOn(message, leaderId);

@@ -5,7 +5,7 @@ import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthRoleAddRequest;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.AuthUserGrantRoleRequest;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthConfig;
@@ -39,34 +39,36 @@ final class SimUsers {
         0,
         Kind.MEMBER,
         () -> {
-          Replica replica = machine.replica();
-          String hash = replica.authority().hash(PASSWORD);
+          MemberApi memberApi = machine.api();
+          String hash = memberApi.authority().hash(PASSWORD);
           propose(
-              replica, CommandKind.AUTH_ROLE_ADD, AuthRoleAddRequest.newBuilder().setName(NAME));
+              memberApi, CommandKind.AUTH_ROLE_ADD, AuthRoleAddRequest.newBuilder().setName(NAME));
           propose(
-              replica,
+              memberApi,
               CommandKind.AUTH_USER_ADD,
               AuthUserAddRequest.newBuilder()
                   .setName(NAME)
                   .setHashedPassword(hash)
-                  .setPassword(replica.isEtcdLog() ? PASSWORD : ""));
+                  .setPassword(memberApi.cluster().isEtcdLog() ? PASSWORD : ""));
           propose(
-              replica,
+              memberApi,
               CommandKind.AUTH_USER_GRANT_ROLE,
               AuthUserGrantRoleRequest.newBuilder().setUser(NAME).setRole(NAME));
-          propose(replica, CommandKind.AUTH_ENABLE, AuthEnableRequest.newBuilder());
+          propose(memberApi, CommandKind.AUTH_ENABLE, AuthEnableRequest.newBuilder());
         });
     world.schedule.after(RETRY_NANOS + world.settings.electionNanos(), this::enable);
   }
 
-  private void propose(Replica replica, CommandKind kind, MessageLite.Builder request) {
-    replica.propose(
-        kind,
-        request.build().toByteArray(),
-        Caller.ANONYMOUS,
-        outcome ->
-            enabled |=
-                kind == CommandKind.AUTH_ENABLE && !(outcome instanceof CommandOutcome.Failed));
+  private void propose(MemberApi memberApi, CommandKind kind, MessageLite.Builder request) {
+    memberApi
+        .writes()
+        .propose(
+            kind,
+            request.build().toByteArray(),
+            Caller.ANONYMOUS,
+            outcome ->
+                enabled |=
+                    kind == CommandKind.AUTH_ENABLE && !(outcome instanceof CommandOutcome.Failed));
   }
 
   boolean isEnabled() {

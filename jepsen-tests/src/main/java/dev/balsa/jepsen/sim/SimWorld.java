@@ -173,7 +173,7 @@ final class SimWorld {
       text.append('m').append(machine.place + 1).append(' ').append(machine.state());
       if (machine.isUp()) {
         text.append(' ')
-            .append(Invariants.text(machine.replica().status(), machine.store().view()));
+            .append(Invariants.text(machine.api().cluster().status(), machine.store().view()));
       }
       text.append("; ");
     }

@@ -3,7 +3,7 @@ package dev.balsa.server.bootstrap;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.UnsafeSettings;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.net.URI;
@@ -13,13 +13,13 @@ import java.util.List;
  * Warns where the peer URLs in the flags differ from those in the member list. After the first
  * start only the list counts, which surprises an operator whose machines have new addresses.
  */
-public record AddressCheck(BalsaConfig config, Replica replica) {
+public record AddressCheck(BalsaConfig config, ClusterView cluster) {
 
   private static final Log LOG = Log.of(AddressCheck.class);
 
   /** Compares the URLs of all members, for a member that finds no leader. */
   public void withoutLeader() {
-    for (MemberInfo member : replica.members()) {
+    for (MemberInfo member : cluster.members()) {
       List<String> flagged = flagged(member);
       if (differ(flagged, member)) {
         LOG.warn(
@@ -38,8 +38,8 @@ public record AddressCheck(BalsaConfig config, Replica replica) {
 
   /** Compares this member's own URLs, once its member list is up to date. */
   void whenReady() {
-    for (MemberInfo member : replica.members()) {
-      if (member.id() == replica.memberId() && differ(flagged(member), member)) {
+    for (MemberInfo member : cluster.members()) {
+      if (member.id() == cluster.memberId() && differ(flagged(member), member)) {
         LOG.warn(
             (config.get(UnsafeSettings.FORCE_NEW_CLUSTER)
                     ? "--force-new-cluster keeps the stored peer URLs"
@@ -58,7 +58,7 @@ public record AddressCheck(BalsaConfig config, Replica replica) {
   /** The URLs that the flags give a member; empty if they give none. */
   private List<String> flagged(MemberInfo member) {
     List<URI> urls = List.of();
-    if (member.id() == replica.memberId()) {
+    if (member.id() == cluster.memberId()) {
       if (config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)) {
         urls = config.initialAdvertisePeerUrls();
       }

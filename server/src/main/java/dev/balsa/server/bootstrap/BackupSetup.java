@@ -4,7 +4,7 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.EncryptionSettings;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
@@ -42,7 +42,7 @@ public final class BackupSetup implements AutoCloseable {
   }
 
   static BackupSetup start(
-      BalsaConfig config, Environment environment, Metrics metrics, Replica replica) {
+      BalsaConfig config, Environment environment, Metrics metrics, MemberApi memberApi) {
     Path target = Path.of(config.get(BackupSettings.DIRECTORY));
     BackupMount mount = BackupMount.of(target, config.dataDir());
     tellWhere(target, config);
@@ -67,7 +67,7 @@ public final class BackupSetup implements AutoCloseable {
                 mount),
             environment,
             metrics.archive,
-            new Owner(replica),
+            new Owner(memberApi),
             line);
     AgentHandle backups =
         environment.start(
@@ -75,9 +75,9 @@ public final class BackupSetup implements AutoCloseable {
                 plan,
                 environment,
                 metrics.backup,
-                replica.memberId(),
-                replica::pin,
-                () -> replica.view().revision(),
+                memberApi.cluster().memberId(),
+                memberApi.maintenance()::pin,
+                () -> memberApi.reads().view().revision(),
                 line));
     line.onBackupWanted(backups::wake);
     List<AgentHandle> agents = new ArrayList<>(List.of(backups, environment.start(archive)));
@@ -93,7 +93,7 @@ public final class BackupSetup implements AutoCloseable {
             new BackupUploader(
                 environment,
                 metrics.archive,
-                replica.memberId(),
+                memberApi.cluster().memberId(),
                 target,
                 config.memberDir().resolve("uploaded-backups"),
                 command,
@@ -164,34 +164,34 @@ public final class BackupSetup implements AutoCloseable {
   }
 
   /** The member whose log is archived. */
-  private record Owner(Replica replica) implements ArchiveSource {
+  private record Owner(MemberApi memberApi) implements ArchiveSource {
 
     @Override
     public long memberId() {
-      return replica.memberId();
+      return memberApi.cluster().memberId();
     }
 
     @Override
     public long minLeaseSeconds() {
-      return replica.minLeaseTtlSeconds();
+      return memberApi.leases().minLeaseTtlSeconds();
     }
 
     @Override
     public long index() {
-      return replica.status().appliedIndex();
+      return memberApi.cluster().status().appliedIndex();
     }
 
     @Override
     public boolean leadsOthers() {
-      return replica.status().leader() && replica.members().size() > 1;
+      return memberApi.cluster().status().leader() && memberApi.cluster().members().size() > 1;
     }
 
     @Override
     public int place() {
-      long leader = replica.status().leaderId();
-      long self = replica.memberId();
+      long leader = memberApi.cluster().status().leaderId();
+      long self = memberApi.cluster().memberId();
       return (int)
-          replica.members().stream()
+          memberApi.cluster().members().stream()
               .filter(other -> other.id() != self && other.id() != leader)
               .filter(other -> self == leader || Long.compareUnsigned(other.id(), self) < 0)
               .count();

@@ -2,7 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.HistorySettings;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MaintenanceApi;
 import dev.balsa.server.platform.logging.Log;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,14 +18,14 @@ final class BootstrapDefrag {
   private BootstrapDefrag() {}
 
   /** Blocks until the store is defragmented. */
-  static void run(BalsaConfig config, Replica replica) {
+  static void run(BalsaConfig config, MaintenanceApi maintenance) {
     long threshold =
         config.get(HistorySettings.BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES) << MEGABYTE_BITS;
     if (threshold == 0) {
       return;
     }
-    long size = replica.storeSizeBytes();
-    long inUse = replica.storeSizeInUseBytes();
+    long size = maintenance.storeSizeBytes();
+    long inUse = maintenance.storeSizeInUseBytes();
     String verdict = size - inUse < threshold ? "Skipping defragmentation" : "defragmenting";
     LOG.info(
         verdict,
@@ -39,13 +39,15 @@ final class BootstrapDefrag {
       return;
     }
     CompletableFuture<Throwable> done = new CompletableFuture<>();
-    replica.defragment(done::complete);
+    maintenance.defragment(done::complete);
     Throwable failure = done.join();
     if (failure != null) {
       LOG.warn("cannot defragment", failure);
     } else {
       LOG.info(
-          "finished defragmenting directory", "current-db-size-bytes", replica.storeSizeBytes());
+          "finished defragmenting directory",
+          "current-db-size-bytes",
+          maintenance.storeSizeBytes());
     }
   }
 }

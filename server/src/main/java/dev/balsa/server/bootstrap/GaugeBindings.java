@@ -3,7 +3,7 @@ package dev.balsa.server.bootstrap;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.Member;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.metrics.SampledFamily.Reading;
 import java.util.List;
@@ -14,39 +14,39 @@ final class GaugeBindings {
   private GaugeBindings() {}
 
   static void connect(Metrics metrics, Member member, BalsaConfig config) {
-    Replica replica = member.replica();
+    MemberApi memberApi = member.api();
     Store store = member.store();
-    metrics.server.hasLeader.from(() -> replica.status().hasLeader() ? 1 : 0);
-    metrics.server.isLeader.from(() -> replica.status().leader() ? 1 : 0);
-    metrics.server.isLearner.from(() -> replica.status().learner() ? 1 : 0);
-    metrics.server.proposalsCommitted.from(() -> replica.status().committedIndex());
-    metrics.server.proposalsApplied.from(() -> replica.status().appliedIndex());
+    metrics.server.hasLeader.from(() -> memberApi.cluster().status().hasLeader() ? 1 : 0);
+    metrics.server.isLeader.from(() -> memberApi.cluster().status().leader() ? 1 : 0);
+    metrics.server.isLearner.from(() -> memberApi.cluster().status().learner() ? 1 : 0);
+    metrics.server.proposalsCommitted.from(() -> memberApi.cluster().status().committedIndex());
+    metrics.server.proposalsApplied.from(() -> memberApi.cluster().status().appliedIndex());
     metrics.server.proposalsPending.from(member::pendingRequests);
     metrics.server.quotaBackendBytes.from(config::quotaBytes);
-    metrics.server.id.only(Long.toHexString(replica.memberId()));
+    metrics.server.id.only(Long.toHexString(memberApi.cluster().memberId()));
     metrics.server.version.only(config.apiVersion());
     metrics.server.goVersion.only("java" + System.getProperty("java.version"));
-    metrics.server.clusterVersion.from(() -> clusterVersion(replica));
+    metrics.server.clusterVersion.from(() -> clusterVersion(memberApi));
     metrics.server.featureEnabled.from(() -> features(config));
-    metrics.server.alarms.from(() -> alarms(replica));
+    metrics.server.alarms.from(() -> alarms(memberApi));
     metrics.rocks.from(member::engineFigures);
     metrics.mvcc.dbOpenReadTransactions.from(
         () -> member.engineFigures().getOrDefault("num-snapshots", 0L));
     metrics.server.snapshotApplyInProgress.from(() -> member.isInstalling() ? 1 : 0);
     metrics.mvcc.dbTotalSizeBytes.from(store::sizeBytes);
     metrics.mvcc.dbTotalSizeInUseBytes.from(store::sizeInUseBytes);
-    metrics.mvcc.keys.from(() -> replica.view().keyCount());
-    metrics.mvcc.currentRevision.from(() -> replica.view().revision());
-    metrics.mvcc.compactRevision.from(() -> replica.view().compactRevision());
-    metrics.server.authRevision.from(() -> replica.authority().snapshot().revision());
+    metrics.mvcc.keys.from(() -> memberApi.reads().view().keyCount());
+    metrics.mvcc.currentRevision.from(() -> memberApi.reads().view().revision());
+    metrics.mvcc.compactRevision.from(() -> memberApi.reads().view().compactRevision());
+    metrics.server.authRevision.from(() -> memberApi.authority().snapshot().revision());
     metrics.mvcc.watchers.from(() -> member.watchStats().watchers());
     metrics.mvcc.watchStreams.from(() -> member.watchStats().streams());
     metrics.mvcc.pendingEvents.from(() -> member.watchStats().pendingEvents());
     metrics.mvcc.slowWatchers.from(() -> member.watchStats().slowWatchers());
   }
 
-  private static List<Reading> clusterVersion(Replica replica) {
-    String version = replica.clusterVersion();
+  private static List<Reading> clusterVersion(MemberApi memberApi) {
+    String version = memberApi.cluster().clusterVersion();
     return version == null
         ? List.of()
         : List.of(new Reading(List.of(version.substring(0, version.lastIndexOf('.'))), 1));
@@ -58,8 +58,8 @@ final class GaugeBindings {
         .toList();
   }
 
-  private static List<Reading> alarms(Replica replica) {
-    return replica.alarms().stream()
+  private static List<Reading> alarms(MemberApi memberApi) {
+    return memberApi.cluster().alarms().stream()
         .map(alarm -> new Reading(List.of(Long.toHexString(alarm.memberId()), alarm.typeName()), 1))
         .toList();
   }

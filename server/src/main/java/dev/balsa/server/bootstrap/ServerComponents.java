@@ -26,9 +26,9 @@ import dev.balsa.server.config.TracingSettings;
 import dev.balsa.server.etcdcompat.takeover.EtcdTakeover;
 import dev.balsa.server.member.JoinedCluster;
 import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.member.maintenance.Upkeep;
 import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
@@ -133,13 +133,14 @@ public final class ServerComponents implements AutoCloseable {
 
     lockDirectories(config);
     startMember(config, metrics);
-    Replica replica = member.replica();
+    MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
-    BootstrapDefrag.run(config, replica);
+    BootstrapDefrag.run(config, memberApi.maintenance());
 
     // Health checks and metrics are served while the member waits for a majority.
     ApiSettings settings = apiSettings(config);
-    pages = new HttpPages(replica, settings, metrics, platform.logLevel(), config.showsProfiles());
+    pages =
+        new HttpPages(memberApi, settings, metrics, platform.logLevel(), config.showsProfiles());
     List<Listener> watched = ListenAddresses.forMonitoring(config);
     if (platform.listens() && !watched.isEmpty()) {
       monitoring = HttpPort.forMonitoring(watched, tls, pages.forMonitoring(() -> serving));
@@ -148,7 +149,8 @@ public final class ServerComponents implements AutoCloseable {
     if (standalone && peerPort != null) {
       openOptionalPeerPort();
     }
-    StartupMonitor wait = new StartupMonitor(member, new AddressCheck(config, replica), givenUp);
+    StartupMonitor wait =
+        new StartupMonitor(member, new AddressCheck(config, memberApi.cluster()), givenUp);
     wait.untilReady();
     if (config.initialCorruptCheck()) {
       wait.untilCompared();
@@ -156,12 +158,12 @@ public final class ServerComponents implements AutoCloseable {
 
     ApiServices api =
         new ApiServices(
-            replica, settings, metrics, environment.clock(), new CallObservers(tracing, audit));
+            memberApi, settings, metrics, environment.clock(), new CallObservers(tracing, audit));
     if (platform.listens() && hasConsole(config)) {
       pages.show(
           Console.open(
               ConsoleSettings.of(config, Versions.balsa()),
-              replica,
+              memberApi,
               metrics,
               api.usage(),
               audit,
@@ -171,10 +173,10 @@ public final class ServerComponents implements AutoCloseable {
         ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
     startReencryption(metrics);
     if (!config.get(BackupSettings.DIRECTORY).isEmpty()) {
-      backups = BackupSetup.start(config, environment, metrics, replica);
+      backups = BackupSetup.start(config, environment, metrics, memberApi);
     }
     serving = true;
-    tellReady(replica);
+    tellReady(memberApi);
   }
 
   /** Several single members on one machine often share the default address. */
@@ -331,10 +333,10 @@ public final class ServerComponents implements AutoCloseable {
     }
   }
 
-  private void tellReady(Replica replica) {
-    String memberId = Long.toHexString(replica.memberId());
-    String clusterId = Long.toHexString(replica.clusterId());
-    long revision = replica.view().revision();
+  private void tellReady(MemberApi memberApi) {
+    String memberId = Long.toHexString(memberApi.cluster().memberId());
+    String clusterId = Long.toHexString(memberApi.cluster().clusterId());
+    long revision = memberApi.reads().view().revision();
     for (String endpoint : clientEndpoints.endpoints()) {
       LOG.info(
           "ready to serve client requests",

@@ -1,8 +1,8 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberRemovedException;
-import dev.balsa.server.member.ReplicaStatus;
 import dev.balsa.server.member.maintenance.StartupHashCheck;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
@@ -50,13 +50,13 @@ final class StartupMonitor {
     boolean addressesChecked = false;
     try {
       while (!isOver()) {
-        if (!addressesChecked && !member.replica().status().hasLeader()) {
+        if (!addressesChecked && !member.api().cluster().status().hasLeader()) {
           addresses.withoutLeader();
           addressesChecked = true;
         }
         LOG.warn(
             reason(
-                member.replica().status(),
+                member.api().cluster().status(),
                 member.unreachable(),
                 member::refusalBy,
                 member.unableToConnect(),
@@ -88,11 +88,10 @@ final class StartupMonitor {
    */
   void untilCompared() throws IOException {
     LOG.info("starting initial corruption check");
-    String self = Long.toHexString(member.replica().memberId());
+    String self = Long.toHexString(member.api().cluster().memberId());
     List<Long> different;
     try {
-      CompletableFuture<List<Long>> compared =
-          StartupHashCheck.of(member.replica(), member.peers());
+      CompletableFuture<List<Long>> compared = StartupHashCheck.of(member.api(), member.peers());
       CompletableFuture.anyOf(compared, givenUp).get();
       if (!compared.isDone()) {
         throw new StartException("given up while starting");
@@ -126,8 +125,8 @@ final class StartupMonitor {
 
   /** Returns the peer URLs under which the others try to reach this member. */
   private String advertised() {
-    return member.replica().members().stream()
-        .filter(each -> each.id() == member.replica().memberId())
+    return member.api().cluster().members().stream()
+        .filter(each -> each.id() == member.api().cluster().memberId())
         .flatMap(each -> each.peerUrls().stream())
         .collect(Collectors.joining(" "));
   }
@@ -140,7 +139,7 @@ final class StartupMonitor {
    * @param advertised the URLs under which the others try to reach it
    */
   static String reason(
-      ReplicaStatus status,
+      ConsensusStatus status,
       List<MemberInfo> missing,
       Function<MemberInfo, String> refusal,
       List<MemberInfo> unheard,

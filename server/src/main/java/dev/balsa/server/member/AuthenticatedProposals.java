@@ -3,6 +3,7 @@ package dev.balsa.server.member;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.CallIdentity;
 import dev.balsa.server.state.auth.Caller;
 
@@ -13,7 +14,7 @@ import dev.balsa.server.state.auth.Caller;
  * because its caller was authorized at an old revision. This member knows the new revision by then,
  * authorizes the caller again and retries; the client does not notice.
  */
-public record AuthenticatedProposals(Replica replica, CallIdentity identity) {
+public record AuthenticatedProposals(WriteApi writes, Authority authority, CallIdentity identity) {
 
   /** If users and roles change faster than that, the client gets the error. */
   private static final int MAX_ATTEMPTS = 5;
@@ -29,7 +30,7 @@ public record AuthenticatedProposals(Replica replica, CallIdentity identity) {
       reply.done(new CommandOutcome.Failed(EtcdError.INVALID_AUTH_TOKEN));
       return;
     }
-    replica.propose(
+    writes.propose(
         kind,
         body,
         caller,
@@ -55,6 +56,6 @@ public record AuthenticatedProposals(Replica replica, CallIdentity identity) {
   }
 
   private Caller currentCaller() {
-    return identity.callerAt(replica.authority().snapshot());
+    return identity.callerAt(authority.snapshot());
   }
 }

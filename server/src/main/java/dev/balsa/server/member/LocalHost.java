@@ -86,7 +86,7 @@ final class LocalHost implements PeerHost {
 
   @Override
   public StatusResponse status() {
-    return MemberStatus.of(replica, version());
+    return MemberStatus.of(replica, replica, version());
   }
 
   @Override
@@ -229,7 +229,7 @@ final class LocalHost implements PeerHost {
       reply.failed(EtcdError.NO_LEADER);
     } else if (!hashing.compareAndSet(false, true)) {
       reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-    } else if (!self.execute(() -> answer(self, revision, reply))) {
+    } else if (!self.api().background().execute(() -> answer(self, revision, reply))) {
       hashing.set(false);
       reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }

@@ -27,10 +27,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * The running member's {@link Replica}: turns calls of the member's own services into work for the
- * agents, and refuses what exceeds a limit.
+ * The running member's {@link MemberApi}: turns calls of the member's own services into work for
+ * the agents, and refuses what exceeds a limit.
  */
-final class LocalReplica implements Replica {
+final class LocalReplica
+    implements ClusterView, WriteApi, ReadApi, WatchApi, LeaseApi, MembershipApi, MaintenanceApi {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -60,6 +61,7 @@ final class LocalReplica implements Replica {
       OwnCommandListener ownCommands) {}
 
   private final Parts parts;
+  private final MemberApi api;
   private final RequestIds requestIds;
   private final MembershipRequests membership;
   private final QuotaGuard quota;
@@ -80,6 +82,9 @@ final class LocalReplica implements Replica {
             parts.environment().clock(),
             parts.memberId(),
             parts.config().quotaBytes());
+    this.api =
+        new MemberApi(
+            this, this, this, this, this, this, this, parts.authority(), parts.environment());
   }
 
   /** Refuses all further calls. */
@@ -113,12 +118,12 @@ final class LocalReplica implements Replica {
   }
 
   @Override
-  public ReplicaStatus status() {
+  public ConsensusStatus status() {
     // Applied is read before committed: committed never falls, so the pair keeps applied <=
     // committed.
     long applied = parts.apply().appliedIndex();
     Node.Status status = parts.consensus().get();
-    return new ReplicaStatus(
+    return new ConsensusStatus(
         status.term(),
         status.leaderId(),
         Math.max(applied, status.committedIndex()),
@@ -140,7 +145,7 @@ final class LocalReplica implements Replica {
 
   @Override
   public boolean admits(long costBytes) {
-    return quota.admits(costBytes, this);
+    return quota.admits(costBytes, this, this);
   }
 
   @Override
@@ -148,9 +153,9 @@ final class LocalReplica implements Replica {
     propose(kind, body, caller, NodeInbox.Proposal.ANY_TERM, reply);
   }
 
-  @Override
-  public Authority authority() {
-    return parts.authority();
+  /** The interfaces for the services. */
+  MemberApi api() {
+    return api;
   }
 
   /**
@@ -160,7 +165,7 @@ final class LocalReplica implements Replica {
    */
   void propose(CommandKind kind, byte[] body, Caller caller, long leaderTerm, CommandReply answer) {
     CommandReply reply =
-        caller.equals(Caller.SERVER) ? parts.ownCommands().hearing(kind, body, answer) : answer;
+        caller.equals(Caller.SERVER) ? parts.ownCommands().wrap(kind, body, answer) : answer;
     if (applyLag() > parts.config().maxApplyLag()) {
       reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS));
       return;
@@ -380,7 +385,7 @@ final class LocalReplica implements Replica {
   private void inBackground(Consumer<EtcdError> refuse, Runnable task) {
     if (stopped) {
       refuse.accept(EtcdError.STOPPED);
-    } else if (!execute(task)) {
+    } else if (!parts.environment().execute(task)) {
       refuse.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
@@ -480,20 +485,5 @@ final class LocalReplica implements Replica {
     } else {
       parts.inbox().tell(new NodeInbox.Event.HandOver(target, whenDone));
     }
-  }
-
-  @Override
-  public boolean execute(Runnable task) {
-    return !stopped && parts.environment().execute(task);
-  }
-
-  @Override
-  public boolean executeLongRead(Runnable task) {
-    return !stopped && parts.environment().executeLongRead(task);
-  }
-
-  @Override
-  public boolean executeBulkRead(Runnable task) {
-    return !stopped && parts.environment().executeBulkRead(task);
   }
 }

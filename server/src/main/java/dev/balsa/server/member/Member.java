@@ -103,7 +103,7 @@ public final class Member implements AutoCloseable {
       Metrics metrics,
       PeerLink.Network network,
       PeriodicTask.Plan duties,
-      Replica.OwnCommandListener ownCommands)
+      OwnCommandListener ownCommands)
       throws IOException {
     Bootstrap.Start start =
         new Bootstrap(
@@ -131,7 +131,7 @@ public final class Member implements AutoCloseable {
       Metrics metrics,
       PeerLink.Network network,
       PeriodicTask.Plan duties,
-      Replica.OwnCommandListener ownCommands,
+      OwnCommandListener ownCommands,
       Bootstrap.Start start) {
     this.start = start;
     Store store = start.store();
@@ -248,7 +248,7 @@ public final class Member implements AutoCloseable {
     host.serve(replica, new SnapshotProvider(replica, copier, environment, peers));
     RaftCore core = core(node, etcdMode, environment);
     List<PeriodicTask> tasks =
-        new ArrayList<>(duties.of(replica, peers, version, node, environment.clock()));
+        new ArrayList<>(duties.of(replica.api(), peers, version, node, environment.clock()));
     tasks.add(new EtcdLogCutoff(core, etcdMode));
     SnapshotSender delivery = new SnapshotSender(core, copier, environment, peers, inbox);
     WalAgent walAgent = new WalAgent(start.wal(), metrics, environment, nodeWaker::wake, onFailure);
@@ -278,6 +278,7 @@ public final class Member implements AutoCloseable {
                 config.clientUrls(),
                 version,
                 cluster,
+                replica,
                 replica,
                 () -> becomeReady(etcdMode.isOn() && !config.membership().observer())),
             new Snapshots(
@@ -383,9 +384,9 @@ public final class Member implements AutoCloseable {
         .toList();
   }
 
-  /** The member's interface for its services. */
-  public Replica replica() {
-    return replica;
+  /** The member's interfaces for its services. */
+  public MemberApi api() {
+    return replica.api();
   }
 
   /** What recovery had to cut off the log's end, for the operator; usually nothing. */

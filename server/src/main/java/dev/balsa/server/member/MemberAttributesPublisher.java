@@ -25,7 +25,8 @@ final class MemberAttributesPublisher {
   private final List<String> clientUrls;
   private final String clusterVersion;
   private final ClusterState cluster;
-  private final Replica replica;
+  private final ClusterView self;
+  private final WriteApi writes;
   private final Runnable whenReady;
 
   /**
@@ -51,14 +52,16 @@ final class MemberAttributesPublisher {
       List<String> clientUrls,
       String clusterVersion,
       ClusterState cluster,
-      Replica replica,
+      ClusterView self,
+      WriteApi writes,
       Runnable whenReady) {
     this.memberId = memberId;
     this.name = name;
     this.clientUrls = List.copyOf(clientUrls);
     this.clusterVersion = clusterVersion;
     this.cluster = cluster;
-    this.replica = replica;
+    this.self = self;
+    this.writes = writes;
     this.whenReady = whenReady;
   }
 
@@ -77,11 +80,11 @@ final class MemberAttributesPublisher {
     String wanted =
         facts.downgrade().enabled()
             ? facts.downgrade().targetVersion()
-            : replica.etcdMode().version(clusterVersion);
+            : self.etcdMode().version(clusterVersion);
     if (status.leader() && !versionUnderWay && mustChange(facts, wanted)) {
       versionUnderWay = true;
       byte[] body = ClusterVersionSetRequest.newBuilder().setVer(wanted).build().toByteArray();
-      replica.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> versionUnderWay = false);
+      writes.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> versionUnderWay = false);
     }
     if (published || !isMember(facts) || (underWay && waitedTicks < RETRY_TICKS)) {
       return;
@@ -94,7 +97,7 @@ final class MemberAttributesPublisher {
             .setMemberAttributes(Attributes.newBuilder().setName(name).addAllClientUrls(clientUrls))
             .build()
             .toByteArray();
-    replica.propose(CommandKind.CLUSTER_MEMBER_ATTR_SET, body, this::attributesDone);
+    writes.propose(CommandKind.CLUSTER_MEMBER_ATTR_SET, body, this::attributesDone);
   }
 
   /**

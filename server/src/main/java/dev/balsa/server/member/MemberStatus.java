@@ -16,12 +16,12 @@ public final class MemberStatus {
    *
    * @param version the version that it runs; null if unknown
    */
-  public static StatusResponse of(Replica replica, String version) {
-    ReplicaStatus status = replica.status();
+  public static StatusResponse of(ClusterView cluster, MaintenanceApi maintenance, String version) {
+    ConsensusStatus status = cluster.status();
     StatusResponse.Builder answer =
         StatusResponse.newBuilder()
-            .setDbSize(replica.storeSizeBytes())
-            .setDbSizeInUse(replica.storeSizeInUseBytes())
+            .setDbSize(maintenance.storeSizeBytes())
+            .setDbSizeInUse(maintenance.storeSizeInUseBytes())
             .setLeader(status.leaderId())
             .setRaftTerm(status.term())
             .setRaftIndex(status.committedIndex())
@@ -31,7 +31,7 @@ public final class MemberStatus {
       answer.setVersion(version);
     }
     if (status.servesClients()) {
-      ZoneLabel.add(answer, replica.zone());
+      ZoneLabel.add(answer, cluster.zone());
     }
     return answer.build();
   }

@@ -166,7 +166,7 @@ final class MembershipRequests {
     return votes ? EtcdError.MEMBER_NOT_LEARNER : strictFault(promote);
   }
 
-  /** See {@link Replica#refusalOf}. Only the leader judges a promotion. */
+  /** See {@link MembershipApi#refusalOf}. Only the leader judges a promotion. */
   EtcdError refusalOf(MemberChange change) {
     EtcdError fault = change instanceof MemberChange.Promote ? null : strictFault(change);
     if (fault != null) {

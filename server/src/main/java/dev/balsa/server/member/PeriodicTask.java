@@ -20,7 +20,7 @@ public interface PeriodicTask {
      * @param version the version that the member runs, as {@code 3.6.0}
      */
     List<PeriodicTask> of(
-        Replica self, PeerLink peers, String version, NodeConfig config, Clock clock);
+        MemberApi memberApi, PeerLink peers, String version, NodeConfig config, Clock clock);
   }
 
   /**

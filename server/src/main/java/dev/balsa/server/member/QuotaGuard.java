@@ -58,7 +58,7 @@ final class QuotaGuard {
    * Whether there is room for this many bytes; if not, an alarm is proposed through {@code
    * replica}, one at a time.
    */
-  boolean admits(long costBytes, Replica replica) {
+  boolean admits(long costBytes, ClusterView cluster, WriteApi writes) {
     if (quotaBytes <= 0 || costBytes == 0) {
       return true;
     }
@@ -76,17 +76,17 @@ final class QuotaGuard {
       addedBytes.addAndGet(costBytes);
       return true;
     }
-    raise(replica);
+    raise(cluster, writes);
     return false;
   }
 
-  private void raise(Replica replica) {
+  private void raise(ClusterView cluster, WriteApi writes) {
     if (!raising.compareAndSet(false, true)) {
       return;
     }
     Alarm alarm = new Alarm(memberId, Alarm.NOSPACE);
     long now = clock.nanoTime();
-    if (now - warnedNanos >= WARNING_INTERVAL_NANOS && !replica.alarms().contains(alarm)) {
+    if (now - warnedNanos >= WARNING_INTERVAL_NANOS && !cluster.alarms().contains(alarm)) {
       warnedNanos = now;
       LOG.warn(
           "the store has reached its quota: the cluster refuses writes until you compact the"
@@ -97,6 +97,6 @@ final class QuotaGuard {
           quotaBytes);
     }
     byte[] request = alarm.request(AlarmRequest.AlarmAction.ACTIVATE);
-    replica.propose(CommandKind.ALARM, request, Caller.SERVER, outcome -> raising.set(false));
+    writes.propose(CommandKind.ALARM, request, Caller.SERVER, outcome -> raising.set(false));
   }
 }

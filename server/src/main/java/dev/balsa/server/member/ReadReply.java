@@ -5,7 +5,7 @@ import dev.balsa.server.platform.errors.EtcdError;
 import java.util.function.Consumer;
 
 /**
- * Receives the answer to {@link Replica#linearize}. Exactly one method is called, once; neither may
+ * Receives the answer to {@link ReadApi#linearize}. Exactly one method is called, once; neither may
  * block.
  */
 public interface ReadReply extends QueuedRequest {

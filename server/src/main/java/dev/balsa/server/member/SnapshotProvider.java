@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 final class SnapshotProvider {
 
-  private final Replica replica;
+  private final ReadApi reads;
   private final SnapshotSender.Copier copier;
   private final Environment environment;
   private final PeerLink peers;
@@ -25,8 +25,8 @@ final class SnapshotProvider {
   private record Delivery(Message message, Consumer<Message> whenOver) {}
 
   SnapshotProvider(
-      Replica replica, SnapshotSender.Copier copier, Environment environment, PeerLink peers) {
-    this.replica = replica;
+      ReadApi reads, SnapshotSender.Copier copier, Environment environment, PeerLink peers) {
+    this.reads = reads;
     this.copier = copier;
     this.environment = environment;
     this.peers = peers;
@@ -47,7 +47,7 @@ final class SnapshotProvider {
       whenOver.accept(null);
       return;
     }
-    replica.linearize(
+    reads.linearize(
         ReadReply.of(
             view -> {
               if (!environment.execute(() -> copyAndSend(request, whenOver))) {

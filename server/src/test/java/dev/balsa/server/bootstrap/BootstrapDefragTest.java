@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.config.CommandLine;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MaintenanceApi;
 import dev.balsa.server.platform.logging.LogTap;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -17,11 +17,11 @@ class BootstrapDefragTest {
 
   private int defragmented;
 
-  private final Replica replica =
-      (Replica)
+  private final MaintenanceApi replica =
+      (MaintenanceApi)
           Proxy.newProxyInstance(
-              Replica.class.getClassLoader(),
-              new Class<?>[] {Replica.class},
+              MaintenanceApi.class.getClassLoader(),
+              new Class<?>[] {MaintenanceApi.class},
               (self, method, arguments) ->
                   switch (method.getName()) {
                     case "storeSizeBytes" -> 9L << 20;

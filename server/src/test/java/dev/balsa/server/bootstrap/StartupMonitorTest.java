@@ -2,7 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,8 +14,8 @@ class StartupMonitorTest {
 
   private static final String URL = "http://10.0.0.1:2380";
 
-  private static ReplicaStatus status(long leaderId) {
-    return new ReplicaStatus(2, leaderId, 10, 3, false, false);
+  private static ConsensusStatus status(long leaderId) {
+    return new ConsensusStatus(2, leaderId, 10, 3, false, false);
   }
 
   @Test

@@ -42,18 +42,19 @@ class BusyMembersTest {
     byte[] grant = LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600).build().toByteArray();
     cluster
         .replica(leader)
+        .writes()
         .propose(CommandKind.LEASE_GRANT, grant, outcome -> answers.add("granted"));
     cluster.turnUntil(() -> !answers.isEmpty() && cluster.isEven(), "a lease");
     answers.clear();
-    term = cluster.replica(leader).status().term();
+    term = cluster.replica(leader).cluster().status().term();
     for (int i = 0; i < cluster.size(); i++) {
-      Replica replica = cluster.replica(i);
+      MemberApi replica = cluster.replica(i);
       for (int read = 0; read <= NodeInbox.MAX_READS; read++) {
-        replica.linearize(ReadReply.of(view -> {}, error -> refusedReads++));
+        replica.reads().linearize(ReadReply.of(view -> {}, error -> refusedReads++));
       }
       for (int put = 0; put < WRITES; put++) {
         byte[] body = SimulatedMember.put("busy" + put, "v".repeat(400)).toByteArray();
-        replica.propose(CommandKind.PUT, body, new BusyReply());
+        replica.writes().propose(CommandKind.PUT, body, new BusyReply());
       }
     }
     assertTrue(refusedReads >= cluster.size(), "every member has as many reads as it takes");
@@ -75,7 +76,7 @@ class BusyMembersTest {
   private void finishWithoutElection() throws Exception {
     cluster.turnUntil(() -> written == cluster.size() * WRITES && cluster.isEven(), "all answers");
     assertEquals(leader, cluster.leader());
-    assertEquals(term, cluster.replica(leader).status().term());
+    assertEquals(term, cluster.replica(leader).cluster().status().term());
   }
 
   @Test
@@ -104,7 +105,7 @@ class BusyMembersTest {
   @Test
   void renewLeasesBeforeTheyServeTheirQueues() throws Exception {
     for (int i = 0; i < cluster.size(); i++) {
-      cluster.replica(i).keepAlive(LEASE, new RenewalReply());
+      cluster.replica(i).leases().keepAlive(LEASE, new RenewalReply());
     }
     cluster.turnUntil(() -> answers.size() == cluster.size(), "renewals");
     assertEquals(List.of("600 s", "600 s", "600 s"), answers);

@@ -49,12 +49,13 @@ class ClusterTest {
   @Test
   void threeFreshMembersFormOneClusterAndKnowEachOther() throws Exception {
     for (int i = 0; i < 3; i++) {
-      Replica replica = cluster.replica(i);
-      assertEquals(cluster.replica(0).clusterId(), replica.clusterId());
+      MemberApi replica = cluster.replica(i);
+      assertEquals(cluster.replica(0).cluster().clusterId(), replica.cluster().clusterId());
       assertEquals(
-          List.of("m0", "m1", "m2"), replica.members().stream().map(m -> m.name()).toList());
-      assertTrue(replica.members().stream().noneMatch(m -> m.clientUrls().isEmpty()));
-      assertEquals("3.7.0", replica.clusterVersion());
+          List.of("m0", "m1", "m2"),
+          replica.cluster().members().stream().map(m -> m.name()).toList());
+      assertTrue(replica.cluster().members().stream().noneMatch(m -> m.clientUrls().isEmpty()));
+      assertEquals("3.7.0", replica.cluster().clusterVersion());
     }
   }
 
@@ -91,7 +92,7 @@ class ClusterTest {
         };
     for (int i = 0; i < 90; i++) {
       assertInstanceOf(CommandOutcome.Executed.class, put(i % 3, "k" + i));
-      cluster.replica(i / 3 % 3).linearize(passing);
+      cluster.replica(i / 3 % 3).reads().linearize(passing);
       assertEquals(i + 2L, answer());
     }
   }
@@ -101,7 +102,7 @@ class ClusterTest {
     int follower = follower();
     long leaderId = cluster.ids.get(cluster.leader());
     cluster.network.cut(cluster.ids.get(follower), leaderId);
-    cluster.replica(follower).linearize(heard);
+    cluster.replica(follower).reads().linearize(heard);
     cluster.turns(300);
     assertTrue(answers.isEmpty());
     cluster.network.heal();
@@ -113,7 +114,7 @@ class ClusterTest {
     int follower = follower();
     long leaderId = cluster.ids.get(cluster.leader());
     cluster.network.cut(cluster.ids.get(follower), leaderId);
-    cluster.replica(follower).linearize(heard);
+    cluster.replica(follower).reads().linearize(heard);
     assertInstanceOf(EtcdError.class, answer());
   }
 
@@ -127,25 +128,27 @@ class ClusterTest {
     assertInstanceOf(CommandOutcome.Executed.class, answer());
     long waitedNanos = cluster.machine(follower).environment.clock().nanoTime() - beforeNanos;
     assertTrue(waitedNanos < 5_000_000_000L, "waited " + waitedNanos);
-    assertEquals(2, cluster.replica(follower).view().revision());
+    assertEquals(2, cluster.replica(follower).reads().view().revision());
   }
 
   @Test
   void leadershipMovesToTheMemberThatWasAskedForWithinOneTerm() throws Exception {
     int target = follower();
-    long term = cluster.replica(target).status().term();
+    long term = cluster.replica(target).cluster().status().term();
     cluster
         .replica(cluster.leader())
+        .membership()
         .moveLeader(cluster.ids.get(target), failure -> answers.add(String.valueOf(failure)));
     assertEquals("null", answer());
     cluster.turnUntil(() -> cluster.leader() == target, "the target leads");
-    assertEquals(term + 1, cluster.replica(target).status().term());
+    assertEquals(term + 1, cluster.replica(target).cluster().status().term());
   }
 
   @Test
   void aFollowerCannotMoveLeadership() throws Exception {
     cluster
         .replica(follower())
+        .membership()
         .moveLeader(cluster.ids.get(follower()), failure -> answers.add(failure));
     assertEquals(EtcdError.NOT_LEADER, answer());
   }
@@ -153,22 +156,25 @@ class ClusterTest {
   @Test
   void aLeaderThatStopsHandsOverFirst() throws Exception {
     int old = cluster.leader();
-    long term = cluster.replica(old).status().term();
+    long term = cluster.replica(old).cluster().status().term();
     CompletableFuture<Void> done = cluster.machine(old).member.handOver();
     cluster.turnUntil(done::isDone, "somebody else leads");
     cluster.turnUntil(cluster::isUnited, "all follow");
     assertNotEquals(old, cluster.leader());
-    assertEquals(term + 1, cluster.replica(old).status().term());
+    assertEquals(term + 1, cluster.replica(old).cluster().status().term());
   }
 
   @Test
   void aFollowerRenewsLeasesThroughTheLeader() throws Exception {
     LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setID(5).setTTL(10).build();
-    cluster.replica(follower()).propose(CommandKind.LEASE_GRANT, grant.toByteArray(), answers::add);
+    cluster
+        .replica(follower())
+        .writes()
+        .propose(CommandKind.LEASE_GRANT, grant.toByteArray(), answers::add);
     assertInstanceOf(CommandOutcome.LeaseGranted.class, answer());
-    cluster.replica(follower()).keepAlive(5, heard);
+    cluster.replica(follower()).leases().keepAlive(5, heard);
     assertEquals(10L, answer());
-    cluster.replica(follower()).timeToLive(5, false, heard);
+    cluster.replica(follower()).leases().timeToLive(5, false, heard);
     assertNotEquals(-1L, answer());
   }
 
@@ -186,19 +192,22 @@ class ClusterTest {
     int[] answered = {0};
     for (int i = 0; i < 20; i++) {
       byte[] put = SimulatedMember.put("key", "value " + i).toByteArray();
-      cluster.replica(cluster.leader()).propose(CommandKind.PUT, put, outcome -> answered[0]++);
+      cluster
+          .replica(cluster.leader())
+          .writes()
+          .propose(CommandKind.PUT, put, outcome -> answered[0]++);
     }
     cluster.turnUntil(() -> answered[0] == 20, "all puts answered; seed " + seed);
     cluster.turnUntil(
         () -> {
           for (int i = 0; i < 3; i++) {
-            if (cluster.replica(i).view().compactRevision() < 21) {
+            if (cluster.replica(i).reads().view().compactRevision() < 21) {
               return false;
             }
           }
           return true;
         },
         "the first 20 revisions are forgotten everywhere; seed " + seed);
-    assertEquals(1, cluster.replica(0).view().keyCount());
+    assertEquals(1, cluster.replica(0).reads().view().keyCount());
   }
 }

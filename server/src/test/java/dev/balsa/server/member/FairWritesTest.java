@@ -48,12 +48,12 @@ class FairWritesTest {
   }
 
   private void put(SimulatedMember machine, String client, int number) {
-    put(machine.member.replica(), client, number);
+    put(machine.member.api(), client, number);
   }
 
-  private void put(Replica replica, String client, int number) {
+  private void put(MemberApi replica, String client, int number) {
     byte[] body = SimulatedMember.put(client + number, VALUE).toByteArray();
-    replica.propose(CommandKind.PUT, body, reply(client, number));
+    replica.writes().propose(CommandKind.PUT, body, reply(client, number));
   }
 
   @Test
@@ -73,7 +73,7 @@ class FairWritesTest {
             found.add(CommandCodec.bodyOf(entry));
           }
         };
-    machine.member.replica().propose(CommandKind.PUT, body, reply);
+    machine.member.api().writes().propose(CommandKind.PUT, body, reply);
     assertEquals(List.of(), answered);
     assertArrayEquals(body, found.get(0));
   }
@@ -150,7 +150,7 @@ class FairWritesTest {
         };
     IntStream.range(0, 100).forEach(i -> put(machine, "busy", i));
     long writes = machine.disk.writes();
-    WatchSession session = machine.member.replica().openWatch(sink, () -> fail("overloaded"));
+    WatchSession session = machine.member.api().watches().openWatch(sink, () -> fail("overloaded"));
     assertTrue(session.create(WatchRequest.of(new byte[] {'w'}, new byte[0])));
     machine.turnUntil(() -> answered.size() == 100, "the writes");
     assertEquals(List.of(writes), writesAtFlush);
@@ -217,8 +217,8 @@ class FairWritesTest {
   void aClientOfAFollowerDelaysThoseOfTheLeaderByItsShareAlone() throws Exception {
     SimulatedCluster cluster = SimulatedCluster.formed(4, 3);
     int batch = (int) (ProposalPacer.PORTION / VALUE.length());
-    Replica leader = cluster.replica(cluster.leader());
-    Replica follower = cluster.replica((cluster.leader() + 1) % 3);
+    MemberApi leader = cluster.replica(cluster.leader());
+    MemberApi follower = cluster.replica((cluster.leader() + 1) % 3);
     whenAnswered = () -> put(follower, "busy", 1_000 + answered.size());
     IntStream.range(0, 1_000).forEach(i -> put(follower, "busy", i));
     for (int i = 0; i < 6; i++) {
@@ -237,7 +237,7 @@ class FairWritesTest {
   void aClientOfAFollowerWaitsForASmallPartOfAQueueOnThatFollower() throws Exception {
     SimulatedCluster cluster = SimulatedCluster.formed(5, 3);
     int batch = (int) (ProposalPacer.PORTION / VALUE.length());
-    Replica follower = cluster.replica((cluster.leader() + 1) % 3);
+    MemberApi follower = cluster.replica((cluster.leader() + 1) % 3);
     whenAnswered = () -> put(follower, "busy", 3_000 + answered.size());
     IntStream.range(0, 3_000).forEach(i -> put(follower, "busy", i));
     for (int i = 0; i < 6; i++) {

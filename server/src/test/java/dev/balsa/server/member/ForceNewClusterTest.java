@@ -52,7 +52,8 @@ class ForceNewClusterTest {
     machine.membership =
         new MemberConfig.Membership(true, 1, true, List.of("http://localhost:2380"));
     cluster.boot(survivor);
-    cluster.turnUntil(() -> cluster.replica(survivor).status().leader(), "the survivor leads");
+    cluster.turnUntil(
+        () -> cluster.replica(survivor).cluster().status().leader(), "the survivor leads");
     List<CommandOutcome> again = put(cluster, survivor, "again");
     cluster.turnUntil(() -> isDone(again), "a write succeeds");
     assertAlone(cluster, survivor);
@@ -71,7 +72,7 @@ class ForceNewClusterTest {
   }
 
   private static void assertAlone(SimulatedCluster cluster, int survivor) {
-    List<MemberInfo> members = cluster.replica(survivor).members();
+    List<MemberInfo> members = cluster.replica(survivor).cluster().members();
     assertEquals(List.of(cluster.ids.get(survivor)), members.stream().map(MemberInfo::id).toList());
   }
 }

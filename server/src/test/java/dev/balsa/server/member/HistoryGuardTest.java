@@ -34,11 +34,11 @@ class HistoryGuardTest {
     write("old", oldWrites);
     cluster.agree();
     String oldId = id(LAST);
-    long revision = cluster.replica(LAST).view().revision();
+    long revision = cluster.replica(LAST).reads().view().revision();
     foundAgain();
     write("new", newWrites);
     int leader = cluster.leader();
-    long term = cluster.replica(leader).status().term();
+    long term = cluster.replica(leader).cluster().status().term();
 
     String message = lastCopyStops();
 
@@ -46,8 +46,8 @@ class HistoryGuardTest {
     assertTrue(message.contains("has history " + oldId), message);
     assertTrue(message.contains("runs history " + id(leader)), message);
     write("after", 1);
-    assertEquals(term, cluster.replica(leader).status().term());
-    assertEquals(2 + newWrites, cluster.replica(leader).view().revision());
+    assertEquals(term, cluster.replica(leader).cluster().status().term());
+    assertEquals(2 + newWrites, cluster.replica(leader).reads().view().revision());
     assertContinuesAloneAt(revision);
   }
 
@@ -55,7 +55,7 @@ class HistoryGuardTest {
   @ValueSource(longs = {6, 7})
   void aLeaderThatWasPausedDoesNotStopTheNewCluster(long seed) throws Exception {
     form(seed);
-    cluster.replica(cluster.leader()).moveLeader(cluster.ids.get(LAST), outcome -> {});
+    cluster.replica(cluster.leader()).membership().moveLeader(cluster.ids.get(LAST), outcome -> {});
     cluster.turnUntil(() -> cluster.leader() == LAST, "the third member leads");
     write("old", 3);
     cluster.agree();
@@ -120,12 +120,16 @@ class HistoryGuardTest {
     form(seed);
     write("old", oldWrites);
     cluster.agree();
-    long revision = cluster.replica(LAST).view().revision();
-    long term = cluster.replica(LAST).status().term();
+    long revision = cluster.replica(LAST).reads().view().revision();
+    long term = cluster.replica(LAST).cluster().status().term();
     foundAgain();
-    while (cluster.replica(0).status().term() < term) { // else the old data win the next election
+    while (cluster.replica(0).cluster().status().term()
+        < term) { // else the old data win the next election
       int next = 1 - cluster.leader();
-      cluster.replica(cluster.leader()).moveLeader(cluster.ids.get(next), outcome -> {});
+      cluster
+          .replica(cluster.leader())
+          .membership()
+          .moveLeader(cluster.ids.get(next), outcome -> {});
       cluster.turnUntil(() -> cluster.leader() == next, "another leader");
     }
     forgetId(LAST);

@@ -36,6 +36,7 @@ class LeaderChangeTest {
     var kvs =
         cluster
             .replica(at)
+            .reads()
             .view()
             .range(Op.Range.of(KeyRange.single(key.getBytes(UTF_8)), 0))
             .kvs();
@@ -51,7 +52,7 @@ class LeaderChangeTest {
     for (int move = 0; move < 6; move++) {
       int leader = cluster.leader();
       long target = cluster.ids.get((leader + 1 + move % 2) % 3);
-      cluster.replica(leader).moveLeader(target, failure -> {});
+      cluster.replica(leader).membership().moveLeader(target, failure -> {});
       for (int i = 0; i < 30; i++) {
         String key = "k" + proposed++;
         cluster.put(proposed % 3, key, outcome -> outcomes.put(key, outcome));
@@ -101,7 +102,7 @@ class LeaderChangeTest {
     int old = cluster.leader();
     int survivor = (old + 1) % 3;
     List<Object> transferred = new ArrayList<>();
-    cluster.replica(old).moveLeader(0, transferred::add);
+    cluster.replica(old).membership().moveLeader(0, transferred::add);
     int proposed = 0;
     while (transferred.isEmpty()) {
       cluster.put((old + 1 + proposed % 2) % 3, "k" + proposed++, answers::add);
@@ -160,7 +161,7 @@ class LeaderChangeTest {
     int old = cluster.leader();
     int follower = (old + 1) % 3;
     cluster.crash(old);
-    cluster.turnUntil(() -> !cluster.replica(follower).status().hasLeader(), "no leader");
+    cluster.turnUntil(() -> !cluster.replica(follower).cluster().status().hasLeader(), "no leader");
     cluster.put(follower, "k", answers::add);
     cluster.turnUntil(() -> !answers.isEmpty(), "an answer");
     assertInstanceOf(CommandOutcome.Executed.class, answers.get(0));
@@ -171,10 +172,10 @@ class LeaderChangeTest {
     SimulatedCluster cluster = formed(7);
     int old = cluster.leader();
     int follower = (old + 1) % 3;
-    cluster.replica(follower).linearize(heard);
+    cluster.replica(follower).reads().linearize(heard);
     cluster.crash(old);
-    cluster.turnUntil(() -> !cluster.replica(follower).status().hasLeader(), "no leader");
-    cluster.replica(follower).linearize(heard);
+    cluster.turnUntil(() -> !cluster.replica(follower).cluster().status().hasLeader(), "no leader");
+    cluster.replica(follower).reads().linearize(heard);
     cluster.turnUntil(() -> answers.size() == 2, "answers");
     assertEquals(List.of(1L, 1L), answers);
   }
@@ -185,9 +186,9 @@ class LeaderChangeTest {
     cluster.crash((cluster.leader() + 1) % 3);
     cluster.crash((cluster.leader() + 2) % 3);
     int left = cluster.leader();
-    cluster.turnUntil(() -> !cluster.replica(left).status().hasLeader(), "no leader");
+    cluster.turnUntil(() -> !cluster.replica(left).cluster().status().hasLeader(), "no leader");
     cluster.put(left, "k", answers::add);
-    cluster.replica(left).linearize(heard);
+    cluster.replica(left).reads().linearize(heard);
     long sinceNanos = nanos(cluster, left);
     cluster.turnUntil(() -> answers.size() == 2, "answers");
     assertTrue(answers.contains(new CommandOutcome.Failed(EtcdError.TIMEOUT)), answers::toString);

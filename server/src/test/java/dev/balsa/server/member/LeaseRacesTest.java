@@ -31,16 +31,16 @@ class LeaseRacesTest {
         .toList();
   }
 
-  private static void grant(Replica replica, List<Object> heard) {
+  private static void grant(MemberApi replica, List<Object> heard) {
     byte[] grant =
         LeaseGrantRequest.newBuilder().setID(ID).setTTL(TTL_SECONDS).build().toByteArray();
-    replica.propose(CommandKind.LEASE_GRANT, grant, heard::add);
+    replica.writes().propose(CommandKind.LEASE_GRANT, grant, heard::add);
   }
 
-  private static void renewAndRevoke(Replica replica, List<Object> heard) {
-    replica.keepAlive(ID, new RecordedReplies(heard));
+  private static void renewAndRevoke(MemberApi replica, List<Object> heard) {
+    replica.leases().keepAlive(ID, new RecordedReplies(heard));
     byte[] revoke = LeaseRevokeRequest.newBuilder().setID(ID).build().toByteArray();
-    replica.propose(CommandKind.LEASE_REVOKE, revoke, heard::add);
+    replica.writes().propose(CommandKind.LEASE_REVOKE, revoke, heard::add);
   }
 
   private static SimulatedCluster united(long seed) throws Exception {
@@ -57,14 +57,14 @@ class LeaseRacesTest {
     SimulatedCluster cluster = united(seed);
     for (int round = 0; round < 10; round++) {
       List<Object> heard = new ArrayList<>();
-      grant(alone.member.replica(), heard);
+      grant(alone.member.api(), heard);
       alone.turnUntil(() -> heard.size() == 1, "the grant");
-      renewAndRevoke(alone.member.replica(), heard);
+      renewAndRevoke(alone.member.api(), heard);
       alone.turnUntil(() -> heard.size() == 3, "both answers");
       assertEquals(TTL_SECONDS, heard.get(1), "alone");
 
       List<Object> heardOfThree = new ArrayList<>();
-      Replica leader = cluster.replica(cluster.leader());
+      MemberApi leader = cluster.replica(cluster.leader());
       grant(leader, heardOfThree);
       cluster.turnUntil(() -> heardOfThree.size() == 1, "the grant");
       renewAndRevoke(leader, heardOfThree);
@@ -82,7 +82,7 @@ class LeaseRacesTest {
   void aLeaseThatWasJustGrantedIsKnownToTheLeader(long seed) throws Exception {
     SimulatedCluster cluster = united(seed);
     int leader = cluster.leader();
-    Replica follower = cluster.replica((leader + 1) % 3);
+    MemberApi follower = cluster.replica((leader + 1) % 3);
     // The others' disks are a majority; the leader does not apply what is not on its own disk.
     cluster.machine(leader).environment.stalledAgent = "balsa-wal";
     List<Object> granted = new ArrayList<>();
@@ -91,8 +91,8 @@ class LeaseRacesTest {
     assertTrue(granted.get(0) instanceof CommandOutcome.LeaseGranted, () -> "" + granted);
     List<Object> renewed = new ArrayList<>();
     List<Object> left = new ArrayList<>();
-    follower.keepAlive(ID, new RecordedReplies(renewed));
-    follower.timeToLive(ID, false, new RecordedReplies(left));
+    follower.leases().keepAlive(ID, new RecordedReplies(renewed));
+    follower.leases().timeToLive(ID, false, new RecordedReplies(left));
     cluster.turns(200);
     cluster.machine(leader).environment.stalledAgent = null;
     cluster.turnUntil(() -> !renewed.isEmpty() && !left.isEmpty(), "both answers");
@@ -109,16 +109,16 @@ class LeaseRacesTest {
   void aLeaseThatWasJustRevokedIsGoneForTheLeaderToo(long seed) throws Exception {
     SimulatedCluster cluster = united(seed);
     int leader = cluster.leader();
-    Replica follower = cluster.replica((leader + 1) % 3);
+    MemberApi follower = cluster.replica((leader + 1) % 3);
     List<Object> heard = new ArrayList<>();
     grant(follower, heard);
     cluster.turnUntil(() -> !heard.isEmpty() && cluster.isEven(), "the grant");
     cluster.machine(leader).environment.stalledAgent = "balsa-wal";
     byte[] revoke = LeaseRevokeRequest.newBuilder().setID(ID).build().toByteArray();
-    follower.propose(CommandKind.LEASE_REVOKE, revoke, heard::add);
+    follower.writes().propose(CommandKind.LEASE_REVOKE, revoke, heard::add);
     cluster.turnUntil(() -> heard.size() == 2, "the revocation");
     List<Object> left = new ArrayList<>();
-    follower.timeToLive(ID, true, new RecordedReplies(left));
+    follower.leases().timeToLive(ID, true, new RecordedReplies(left));
     cluster.turns(200);
     cluster.machine(leader).environment.stalledAgent = null;
     cluster.turnUntil(() -> !left.isEmpty(), "an answer");
@@ -165,7 +165,7 @@ class LeaseRacesTest {
 
     cluster.pause(old);
     List<Object> left = new ArrayList<>();
-    cluster.replica(old).timeToLive(ID, false, new RecordedReplies(left));
+    cluster.replica(old).leases().timeToLive(ID, false, new RecordedReplies(left));
     cluster.turnUntil(() -> cluster.leader() != old, "another leader");
     cluster.goOn(old);
     cluster.turnUntil(() -> !left.isEmpty(), "an answer");
@@ -174,9 +174,9 @@ class LeaseRacesTest {
 
   private static void renew(SimulatedCluster cluster, int leader) throws Exception {
     List<Object> left = new ArrayList<>();
-    cluster.replica(leader).keepAlive(ID, new RecordedReplies(left));
+    cluster.replica(leader).leases().keepAlive(ID, new RecordedReplies(left));
     cluster.turnUntil(() -> !left.isEmpty(), "an answer to the keepalive");
     assertEquals(List.of(TTL_SECONDS), left, "what is left of the lease");
-    assertTrue(cluster.replica(leader).status().leader());
+    assertTrue(cluster.replica(leader).cluster().status().leader());
   }
 }

@@ -40,8 +40,8 @@ class MemberTest {
   @Test
   void aFreshMemberLeadsAndHasSaidWhoItIs() throws Exception {
     machine.start();
-    Replica replica = machine.member.replica();
-    assertTrue(replica.status().leader());
+    MemberApi replica = machine.member.api();
+    assertTrue(replica.cluster().status().leader());
     assertEquals(
         List.of(
             new MemberInfo(
@@ -50,16 +50,16 @@ class MemberTest {
                 List.of("http://localhost:2380"),
                 List.of("http://localhost:2379"),
                 false)),
-        replica.members());
-    assertEquals("3.7.0", replica.clusterVersion());
-    assertEquals(1, replica.view().revision());
+        replica.cluster().members());
+    assertEquals("3.7.0", replica.cluster().clusterVersion());
+    assertEquals(1, replica.reads().view().revision());
   }
 
   @Test
   void theOnlyVoterLeadsWithoutWaitingForAnElectionTimeout() throws Exception {
     machine.timeStandsStill = true;
     machine.start();
-    assertTrue(machine.member.replica().status().leader());
+    assertTrue(machine.member.api().cluster().status().leader());
     for (int i = 0; i < 100; i++) {
       machine.call(CommandKind.PUT, SimulatedMember.put("k", "v" + i));
     }
@@ -96,7 +96,8 @@ class MemberTest {
     List<Object> answers = new ArrayList<>();
     machine
         .member
-        .replica()
+        .api()
+        .leases()
         .leases(
             new LeaseListReply() {
               @Override
@@ -111,7 +112,8 @@ class MemberTest {
             });
     machine
         .member
-        .replica()
+        .api()
+        .leases()
         .keysOfLeases(keys -> answers.add(keys.stream().map(String::new).toList()), answers::add);
     machine.call(CommandKind.PUT, SimulatedMember.put("k", "v"));
     assertEquals(List.of(), answers);
@@ -145,14 +147,14 @@ class MemberTest {
             gathered.clear();
           }
         };
-    Replica replica = machine.member.replica();
-    WatchSession session = replica.openWatch(sink, () -> order.add("overloaded"));
+    MemberApi replica = machine.member.api();
+    WatchSession session = replica.watches().openWatch(sink, () -> order.add("overloaded"));
     session.create(
         new WatchRequest("k".getBytes(UTF_8), new byte[0], 0, false, Set.of(), false, 0, false));
     machine.turnUntil(() -> order.contains("watching"), "a watcher");
     byte[] put = SimulatedMember.put("k", "v").toByteArray();
     for (int i = 0; i < 2; i++) {
-      replica.propose(CommandKind.PUT, put, outcome -> order.add("answer"));
+      replica.writes().propose(CommandKind.PUT, put, outcome -> order.add("answer"));
     }
     machine.turnUntil(() -> order.size() == 5, "two events and two answers");
     assertEquals(List.of("watching", "event 2", "event 3", "answer", "answer"), order);
@@ -165,7 +167,7 @@ class MemberTest {
     List<CommandOutcome> outcomes = new ArrayList<>();
     byte[] put = SimulatedMember.put("k", "v").toByteArray();
     for (int i = 0; i < 20; i++) {
-      machine.member.replica().propose(CommandKind.PUT, put, outcomes::add);
+      machine.member.api().writes().propose(CommandKind.PUT, put, outcomes::add);
     }
     assertEquals(
         List.of(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS)),
@@ -218,7 +220,8 @@ class MemberTest {
     List<CommandOutcome> answers = new ArrayList<>();
     machine
         .member
-        .replica()
+        .api()
+        .writes()
         .propose(CommandKind.COMPACTION, compaction.toByteArray(), answers::add);
     while (answers.isEmpty()) {
       machine.call(CommandKind.PUT, SimulatedMember.put("other", "work"));
@@ -279,11 +282,11 @@ class MemberTest {
   void afterTheEndEverybodyIsToldThatTheServerStopped() throws Exception {
     machine.start();
     List<CommandOutcome> outcomes = new ArrayList<>();
-    Replica replica = machine.member.replica();
+    MemberApi replica = machine.member.api();
     byte[] put = SimulatedMember.put("k", "v").toByteArray();
-    replica.propose(CommandKind.PUT, put, outcomes::add);
+    replica.writes().propose(CommandKind.PUT, put, outcomes::add);
     machine.stop();
-    replica.propose(CommandKind.PUT, put, outcomes::add);
+    replica.writes().propose(CommandKind.PUT, put, outcomes::add);
     CommandOutcome stopped = new CommandOutcome.Failed(EtcdError.STOPPED);
     assertEquals(List.of(stopped, stopped), outcomes);
   }

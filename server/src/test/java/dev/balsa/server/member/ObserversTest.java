@@ -50,7 +50,7 @@ class ObserversTest {
 
   private CommandOutcome ask(MemberChange change) throws Exception {
     List<CommandOutcome> outcomes = new ArrayList<>();
-    cluster.replica(cluster.leader()).changeMembers(change, outcomes::add);
+    cluster.replica(cluster.leader()).membership().changeMembers(change, outcomes::add);
     cluster.turnUntil(() -> !outcomes.isEmpty(), "an answer to " + change);
     return outcomes.get(0);
   }
@@ -73,7 +73,9 @@ class ObserversTest {
   }
 
   private List<Long> members() {
-    return cluster.replica(cluster.leader()).members().stream().map(MemberInfo::id).toList();
+    return cluster.replica(cluster.leader()).cluster().members().stream()
+        .map(MemberInfo::id)
+        .toList();
   }
 
   private void write(int at) throws Exception {
@@ -190,12 +192,12 @@ class ObserversTest {
     cluster.pause(first);
     cluster.crash(second);
     cluster.crash(third);
-    long term = cluster.replica(0).status().term();
+    long term = cluster.replica(0).cluster().status().term();
     for (int i = 0; i < 20; i++) {
       write(0);
     }
     cluster.pass(5 * SECOND);
-    assertEquals(term, cluster.replica(0).status().term());
-    assertTrue(cluster.replica(0).status().leader());
+    assertEquals(term, cluster.replica(0).cluster().status().term());
+    assertTrue(cluster.replica(0).cluster().status().leader());
   }
 }

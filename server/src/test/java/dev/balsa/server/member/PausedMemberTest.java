@@ -78,7 +78,7 @@ class PausedMemberTest {
   void aLeaderThatRunsOnlyNowAndThenKeepsItsFollowers(long seed) throws Exception {
     SimulatedCluster cluster = SimulatedCluster.formed(seed, 3);
     int leader = cluster.leader();
-    long term = cluster.replica(leader).status().term();
+    long term = cluster.replica(leader).cluster().status().term();
     for (int i = 0; i < cluster.size(); i++) {
       cluster.machine(i).timeStandsStill = true; // all clocks run at the same speed
     }
@@ -92,6 +92,6 @@ class PausedMemberTest {
       }
     }
     assertEquals(leader, cluster.leader());
-    assertEquals(term, cluster.replica(leader).status().term());
+    assertEquals(term, cluster.replica(leader).cluster().status().term());
   }
 }

@@ -35,13 +35,18 @@ class QuotaGuardTest {
   private List<Alarm> active = List.of();
   private long sizeBytes;
 
-  private final Replica replica =
+  private final ClusterView cluster =
       StandIn.of(
-          Replica.class,
+          ClusterView.class,
           (method, arguments) -> {
-            if (method.equals("alarms")) {
-              return active;
-            }
+            assertEquals("alarms", method);
+            return active;
+          });
+
+  private final WriteApi writes =
+      StandIn.of(
+          WriteApi.class,
+          (method, arguments) -> {
             assertEquals("propose", method);
             alarms.add((byte[]) arguments[1]);
             replies.add((CommandReply) arguments[3]);
@@ -66,12 +71,12 @@ class QuotaGuardTest {
     QuotaGuard guard = guard(quotaBytes);
     sizeBytes = quotaBytes - 10 * part;
     for (int i = 1; i < 10; i++) {
-      assertTrue(guard.admits(part, replica), "part " + i);
+      assertTrue(guard.admits(part, cluster, writes), "part " + i);
     }
-    assertFalse(guard.admits(part, replica), "what would fill it to the last byte");
-    assertTrue(guard.admits(part - 1, replica), "what leaves a byte");
-    assertFalse(guard.admits(1, replica));
-    assertTrue(guard.admits(0, replica), "deletions and compactions cost nothing");
+    assertFalse(guard.admits(part, cluster, writes), "what would fill it to the last byte");
+    assertTrue(guard.admits(part - 1, cluster, writes), "what leaves a byte");
+    assertFalse(guard.admits(1, cluster, writes));
+    assertTrue(guard.admits(0, cluster, writes), "deletions and compactions cost nothing");
     assertEquals(1, alarms.size(), "one alarm at a time");
     AlarmRequest alarm = AlarmRequest.parseFrom(alarms.get(0));
     assertEquals(AlarmType.NOSPACE, alarm.getAlarm());
@@ -92,13 +97,13 @@ class QuotaGuardTest {
   void whatCameBackIsSeenSoonAndAnAlarmThatFailedIsRaisedAgain() {
     QuotaGuard guard = guard(100 * GIB);
     sizeBytes = 100 * GIB;
-    assertFalse(guard.admits(1, replica));
+    assertFalse(guard.admits(1, cluster, writes));
     replies.get(0).done(new CommandOutcome.Failed(EtcdError.TIMEOUT));
-    assertFalse(guard.admits(1, replica));
+    assertFalse(guard.admits(1, cluster, writes));
     assertEquals(2, alarms.size());
     sizeBytes = 40 * GIB;
     environment.advance(LATER_NANOS);
-    assertTrue(guard.admits(GIB, replica));
+    assertTrue(guard.admits(GIB, cluster, writes));
   }
 
   @Test
@@ -106,10 +111,10 @@ class QuotaGuardTest {
     QuotaGuard guard = guard(GIB);
     sizeBytes = GIB;
     try (LogTap log = new LogTap("dev.balsa.server.member")) {
-      assertFalse(guard.admits(1, replica));
+      assertFalse(guard.admits(1, cluster, writes));
       active = List.of(new Alarm(MEMBER_ID, Alarm.NOSPACE));
       replies.get(0).done(new CommandOutcome.Failed(EtcdError.TIMEOUT));
-      assertFalse(guard.admits(1, replica));
+      assertFalse(guard.admits(1, cluster, writes));
       assertEquals(2, alarms.size());
       assertEquals(1, log.lines.size(), log.lines::toString);
       assertTrue(log.lines.get(0).contains("reached its quota"), log.lines::toString);
@@ -122,12 +127,12 @@ class QuotaGuardTest {
     sizeBytes = GIB;
     try (LogTap log = new LogTap("dev.balsa.server.member")) {
       for (int write = 0; write < 100; write++) {
-        assertFalse(guard.admits(1, replica));
+        assertFalse(guard.admits(1, cluster, writes));
         replies.get(write).done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS));
       }
       assertEquals(1, log.lines.size());
       environment.advance(60 * LATER_NANOS);
-      assertFalse(guard.admits(1, replica));
+      assertFalse(guard.admits(1, cluster, writes));
       assertEquals(2, log.lines.size());
     }
   }
@@ -135,7 +140,7 @@ class QuotaGuardTest {
   @Test
   void withoutAQuotaEverythingIsAdmitted() {
     sizeBytes = Long.MAX_VALUE;
-    assertTrue(guard(0).admits(1, replica));
-    assertTrue(guard(-1).admits(1, replica));
+    assertTrue(guard(0).admits(1, cluster, writes));
+    assertTrue(guard(-1).admits(1, cluster, writes));
   }
 }

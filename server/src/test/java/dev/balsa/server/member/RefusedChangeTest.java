@@ -36,7 +36,7 @@ class RefusedChangeTest {
 
   private CommandOutcome ask(MemberChange change) throws Exception {
     List<CommandOutcome> outcomes = new ArrayList<>();
-    machine.member.replica().changeMembers(change, outcomes::add);
+    machine.member.api().membership().changeMembers(change, outcomes::add);
     machine.turnUntil(() -> !outcomes.isEmpty(), "an answer to " + change);
     return outcomes.get(0);
   }
@@ -46,7 +46,7 @@ class RefusedChangeTest {
   }
 
   private void serves() throws Exception {
-    assertTrue(machine.member.replica().status().leader());
+    assertTrue(machine.member.api().cluster().status().leader());
     assertInstanceOf(
         CommandOutcome.Executed.class,
         machine.call(CommandKind.PUT, SimulatedMember.put("k", "v")));
@@ -59,7 +59,7 @@ class RefusedChangeTest {
   }
 
   private List<Long> members() {
-    return machine.member.replica().members().stream().map(MemberInfo::id).toList();
+    return machine.member.api().cluster().members().stream().map(MemberInfo::id).toList();
   }
 
   @Test

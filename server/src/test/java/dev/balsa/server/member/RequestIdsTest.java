@@ -16,7 +16,7 @@ class RequestIdsTest {
     for (int life = 0; life < 5; life++) {
       machine.start();
       for (int i = 0; i < 1_000; i++) {
-        assertTrue(seen.add(machine.member.replica().nextRequestId()), "life " + life);
+        assertTrue(seen.add(machine.member.api().writes().nextRequestId()), "life " + life);
       }
       machine.stop();
       machine.restartMachine();

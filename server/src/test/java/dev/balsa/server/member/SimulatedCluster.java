@@ -114,7 +114,9 @@ final class SimulatedCluster {
 
   /** Proposes a put on a member. */
   void put(int at, String key, CommandReply reply) {
-    replica(at).propose(CommandKind.PUT, SimulatedMember.put(key, "v").toByteArray(), reply);
+    replica(at)
+        .writes()
+        .propose(CommandKind.PUT, SimulatedMember.put(key, "v").toByteArray(), reply);
   }
 
   void boot(int i) throws Exception {
@@ -132,8 +134,8 @@ final class SimulatedCluster {
     return machines.get(i);
   }
 
-  Replica replica(int i) {
-    return machines.get(i).member.replica();
+  MemberApi replica(int i) {
+    return machines.get(i).member.api();
   }
 
   int size() {
@@ -254,7 +256,9 @@ final class SimulatedCluster {
   private String statuses() {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < machines.size(); i++) {
-      text.append(ids.get(i)).append(": ").append(running.get(i) ? replica(i).status() : "down");
+      text.append(ids.get(i))
+          .append(": ")
+          .append(running.get(i) ? replica(i).cluster().status() : "down");
       text.append("; ");
     }
     return text.toString();
@@ -265,8 +269,10 @@ final class SimulatedCluster {
     int leader = -1;
     for (int i = 0; i < machines.size(); i++) {
       if (running.get(i)
-          && replica(i).status().leader()
-          && (leader < 0 || replica(i).status().term() > replica(leader).status().term())) {
+          && replica(i).cluster().status().leader()
+          && (leader < 0
+              || replica(i).cluster().status().term()
+                  > replica(leader).cluster().status().term())) {
         leader = i;
       }
     }
@@ -280,7 +286,8 @@ final class SimulatedCluster {
       return false;
     }
     for (int i = 0; i < machines.size(); i++) {
-      if (!isRetired(i) && (!running.get(i) || replica(i).status().leaderId() != ids.get(leader))) {
+      if (!isRetired(i)
+          && (!running.get(i) || replica(i).cluster().status().leaderId() != ids.get(leader))) {
         return false;
       }
     }
@@ -292,11 +299,12 @@ final class SimulatedCluster {
     long committed = -1;
     for (int i = 0; i < machines.size(); i++) {
       if (running.get(i)) {
-        committed = Math.max(committed, replica(i).status().committedIndex());
+        committed = Math.max(committed, replica(i).cluster().status().committedIndex());
       }
     }
     for (int i = 0; i < machines.size(); i++) {
-      if (!isRetired(i) && (!running.get(i) || replica(i).status().appliedIndex() < committed)) {
+      if (!isRetired(i)
+          && (!running.get(i) || replica(i).cluster().status().appliedIndex() < committed)) {
         return false;
       }
     }

@@ -123,7 +123,8 @@ final class SimulatedMember {
 
   void turnUntil(BooleanSupplier condition, String what) throws Exception {
     for (int i = 0; !condition.getAsBoolean(); i++) {
-      assertTrue(i < PATIENCE_TURNS, () -> "never: " + what + "; " + member.replica().status());
+      assertTrue(
+          i < PATIENCE_TURNS, () -> "never: " + what + "; " + member.api().cluster().status());
       turn();
     }
   }
@@ -140,7 +141,7 @@ final class SimulatedMember {
   /** Proposes a command and takes turns until there is an answer. */
   CommandOutcome call(CommandKind kind, MessageLite request) throws Exception {
     List<CommandOutcome> outcomes = new ArrayList<>();
-    member.replica().propose(kind, request.toByteArray(), outcomes::add);
+    member.api().writes().propose(kind, request.toByteArray(), outcomes::add);
     turnUntil(() -> !outcomes.isEmpty(), "an answer to " + kind);
     return outcomes.get(0);
   }

@@ -40,7 +40,7 @@ class SingleVoterReadsTest {
     cluster.agree();
     leader = cluster.leader();
     other = 1 - leader;
-    before = cluster.replica(leader).status().committedIndex();
+    before = cluster.replica(leader).cluster().status().committedIndex();
   }
 
   private void hold(int member, String agent) {
@@ -50,6 +50,7 @@ class SingleVoterReadsTest {
   private void remove(int member) {
     cluster
         .replica(leader)
+        .membership()
         .changeMembers(new MemberChange.Remove(cluster.ids.get(member)), outcome -> {});
   }
 
@@ -59,13 +60,13 @@ class SingleVoterReadsTest {
 
   private void knowsCommitted(int member, long count) throws Exception {
     cluster.turnUntil(
-        () -> cluster.replica(member).status().committedIndex() >= before + count,
+        () -> cluster.replica(member).cluster().status().committedIndex() >= before + count,
         "member " + member + " knows that " + count + " more are committed");
   }
 
   private void hasApplied(int member, long count) throws Exception {
     cluster.turnUntil(
-        () -> cluster.replica(member).status().appliedIndex() >= before + count,
+        () -> cluster.replica(member).cluster().status().appliedIndex() >= before + count,
         "member " + member + " has applied " + count + " more");
   }
 
@@ -82,7 +83,7 @@ class SingleVoterReadsTest {
       if (turn == 300) {
         hold(member, null);
       }
-      cluster.replica(member).linearize(new RecordedReplies(read));
+      cluster.replica(member).reads().linearize(new RecordedReplies(read));
       asked++;
       cluster.turn();
     }
@@ -96,7 +97,7 @@ class SingleVoterReadsTest {
     cluster.turnUntil(
         () -> {
           int had = read.size();
-          cluster.replica(member).linearize(new RecordedReplies(read));
+          cluster.replica(member).reads().linearize(new RecordedReplies(read));
           return read.size() == had + 1;
         },
         "a read without a round");
@@ -132,7 +133,7 @@ class SingleVoterReadsTest {
     put(leader);
     knowsCommitted(leader, 2);
     cluster.network.cut(cluster.ids.get(leader), cluster.ids.get(other));
-    assertTrue(cluster.replica(other).status().committedIndex() < before + 2);
+    assertTrue(cluster.replica(other).cluster().status().committedIndex() < before + 2);
     hold(leader, null);
     long revision = acknowledgedRevision();
     cluster.crash(leader);
@@ -150,7 +151,8 @@ class SingleVoterReadsTest {
     cluster.agree();
     hold(leader, APPLY);
     promote(learner);
-    cluster.turnUntil(() -> !cluster.replica(1).status().learner(), "it knows that it votes");
+    cluster.turnUntil(
+        () -> !cluster.replica(1).cluster().status().learner(), "it knows that it votes");
     put(1);
     long revision = acknowledgedRevision();
     readsSee(leader, revision, APPLY);
@@ -174,7 +176,10 @@ class SingleVoterReadsTest {
     readsAtOnce(leader);
     List<CommandOutcome> outcomes = new ArrayList<>();
     List<String> inUse = SimulatedMember.info(10, "m0").peerUrls();
-    cluster.replica(leader).changeMembers(new MemberChange.Add(inUse, false), outcomes::add);
+    cluster
+        .replica(leader)
+        .membership()
+        .changeMembers(new MemberChange.Add(inUse, false), outcomes::add);
     cluster.turnUntil(() -> !outcomes.isEmpty(), "an answer");
     assertEquals(List.of(new CommandOutcome.Failed(EtcdError.PEER_URL_EXIST)), outcomes);
     readsAtOnce(leader);
@@ -185,16 +190,16 @@ class SingleVoterReadsTest {
    * announced.
    */
   private void promote(long learner) throws Exception {
-    long committed = cluster.replica(leader).status().committedIndex();
+    long committed = cluster.replica(leader).cluster().status().committedIndex();
     List<CommandOutcome> refusals = new ArrayList<>();
     List<MemberChange> asked = new ArrayList<>();
     cluster.turnUntil(
         () -> {
           if (refusals.size() == asked.size()) {
             asked.add(new MemberChange.Promote(learner));
-            cluster.replica(leader).changeMembers(asked.get(0), refusals::add);
+            cluster.replica(leader).membership().changeMembers(asked.get(0), refusals::add);
           }
-          return cluster.replica(leader).status().committedIndex() > committed;
+          return cluster.replica(leader).cluster().status().committedIndex() > committed;
         },
         "the promotion");
   }
@@ -202,7 +207,10 @@ class SingleVoterReadsTest {
   private long addLearner() throws Exception {
     List<String> urls = SimulatedMember.info(0, "new0").peerUrls();
     List<CommandOutcome> outcomes = new ArrayList<>();
-    cluster.replica(leader).changeMembers(new MemberChange.Add(urls, true), outcomes::add);
+    cluster
+        .replica(leader)
+        .membership()
+        .changeMembers(new MemberChange.Add(urls, true), outcomes::add);
     cluster.turnUntil(() -> !outcomes.isEmpty(), "an answer");
     long id = assertInstanceOf(CommandOutcome.MembersChanged.class, outcomes.get(0)).memberId();
     cluster.addMachine(id, "new0");

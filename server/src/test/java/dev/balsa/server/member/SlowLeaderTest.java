@@ -21,16 +21,19 @@ class SlowLeaderTest {
   void handsLeadershipOverOnceAndWritesGoOn(String agent) throws Exception {
     cluster.start();
     cluster.turnUntil(
-        () -> cluster.isUnited() && cluster.isEven() && cluster.replica(0).members().size() == 3,
+        () ->
+            cluster.isUnited()
+                && cluster.isEven()
+                && cluster.replica(0).cluster().members().size() == 3,
         "agreement");
     cluster.turns(2_000);
     int old = cluster.leader();
-    long term = cluster.replica(old).status().term();
+    long term = cluster.replica(old).cluster().status().term();
     cluster.machine(old).environment.stalledAgent = agent;
     cluster.put(old, "stalled", outcomes::add);
     cluster.turnUntil(() -> cluster.leader() >= 0 && cluster.leader() != old, "another leader");
     int next = cluster.leader();
-    assertEquals(term + 1, cluster.replica(next).status().term());
+    assertEquals(term + 1, cluster.replica(next).cluster().status().term());
     outcomes.clear();
     cluster.put(next, "k", outcomes::add);
     cluster.turnUntil(() -> !outcomes.isEmpty(), "an answer");

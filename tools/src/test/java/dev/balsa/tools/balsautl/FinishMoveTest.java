@@ -9,7 +9,7 @@ import dev.balsa.programs.OnPath;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.member.LeaseReply;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class FinishMoveTest extends OwnDirectory {
       String members = cluster.ok("a", "member", "list");
       cluster.startBalsa("a");
       cluster.startBalsa("b");
-      long clusterId = cluster.balsa("a").replica().clusterId();
+      long clusterId = cluster.balsa("a").memberApi().cluster().clusterId();
       assertSays("(c) runs etcd", cluster.refused("a", "finish-move", "--yes"));
       assertSays("this endpoint runs etcd", cluster.refused("c", "finish-move", "--yes"));
       cluster.stop("c");
@@ -93,12 +93,12 @@ class FinishMoveTest extends OwnDirectory {
       assertTrue(time.isPresent());
       for (String member : List.of("b", "c", "first", "second")) {
         assertEquals(time, timeOfNewest(cluster, member), member);
-        assertEquals(clusterId, cluster.balsa(member).replica().clusterId());
+        assertEquals(clusterId, cluster.balsa(member).memberApi().cluster().clusterId());
         assertSays("known from", cluster.refused(member, "undo", "key", "--to", before, "-y"));
       }
       cluster.ok("c", "undo", "key", "--to", good.toString(), "--yes");
       assertEquals("key\ngood\n", cluster.ok("second", "get", "key"));
-      while (!cluster.balsa("a").replica().clusterVersion().equals("3.7.0")) {
+      while (!cluster.balsa("a").memberApi().cluster().clusterVersion().equals("3.7.0")) {
         cluster.ok("a", "get", "key"); // until the cluster version has risen
       }
     }
@@ -108,52 +108,56 @@ class FinishMoveTest extends OwnDirectory {
   private static void finishWhileRenewingALease(MovedCluster cluster) {
     long lease =
         Long.parseUnsignedLong(cluster.ok("a", "lease", "grant", "600").split(" ", -1)[1], 16);
-    long term = cluster.balsa("a").replica().status().term();
+    long term = cluster.balsa("a").memberApi().cluster().status().term();
     CompletableFuture<String> finish =
         CompletableFuture.supplyAsync(() -> cluster.ok("b", "finish-move", "--yes"));
-    List<Replica> replicas =
-        Stream.of("a", "b", "c").map(name -> cluster.balsa(name).replica()).toList();
+    List<MemberApi> replicas =
+        Stream.of("a", "b", "c").map(name -> cluster.balsa(name).memberApi()).toList();
     boolean switched = false;
     while (!switched && !finish.isCompletedExceptionally()) {
       switched = true;
-      for (Replica replica : replicas) {
+      for (MemberApi replica : replicas) {
         EtcdError error = renew(replica, lease);
         // A busy machine may cause an election, during which renewals do fail.
         assertTrue(
-            error == null || replica.status().leaderId() == 0 || replica.status().term() > term,
+            error == null
+                || replica.cluster().status().leaderId() == 0
+                || replica.cluster().status().term() > term,
             () -> "" + error);
         CompletableFuture<Object> status = new CompletableFuture<>();
         // Only Balsa's protocol has this query.
-        replica.statusOf(
-            replicas.get(replica == replicas.get(0) ? 1 : 0).memberId(), status::complete);
+        long other = replicas.get(replicas.indexOf(replica) == 0 ? 1 : 0).cluster().memberId();
+        replica.membership().queriesTo(other).status(status::complete);
         switched &= status.join() != null;
       }
     }
     assertSays("is finished", finish.join());
   }
 
-  private static EtcdError renew(Replica replica, long lease) {
+  private static EtcdError renew(MemberApi replica, long lease) {
     CompletableFuture<EtcdError> outcome = new CompletableFuture<>();
-    replica.keepAlive(
-        lease,
-        new LeaseReply() {
-          @Override
-          public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
-            outcome.complete(ttl > 0 ? null : EtcdError.LEASE_NOT_FOUND);
-          }
+    replica
+        .leases()
+        .keepAlive(
+            lease,
+            new LeaseReply() {
+              @Override
+              public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
+                outcome.complete(ttl > 0 ? null : EtcdError.LEASE_NOT_FOUND);
+              }
 
-          @Override
-          public void failed(EtcdError error) {
-            outcome.complete(error);
-          }
-        });
+              @Override
+              public void failed(EtcdError error) {
+                outcome.complete(error);
+              }
+            });
     return outcome.join();
   }
 
   private static Optional<Instant> timeOfNewest(MovedCluster cluster, String member) {
     cluster.ok(member, "get", "key");
-    Replica replica = cluster.balsa(member).replica();
-    return replica.times().timeOf(replica.view().revision());
+    MemberApi replica = cluster.balsa(member).memberApi();
+    return replica.reads().times().timeOf(replica.reads().view().revision());
   }
 
   @Test

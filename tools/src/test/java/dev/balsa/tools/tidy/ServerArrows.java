@@ -10,7 +10,19 @@ final class ServerArrows implements Rule {
 
   /** From top to bottom; the root package is above all. */
   static final List<String> GROUPS =
-      List.of("bootstrap", "api", "etcdcompat", "cluster", "member", "storage", "state", "config", "platform");
+      List.of(
+          "bootstrap",
+          "api",
+          "etcdcompat",
+          "cluster",
+          "member",
+          "storage",
+          "state",
+          "config",
+          "platform");
+
+  /** The deprecated types that BalsaServer returns; they count as part of the root package. */
+  private static final String DEPRECATED = "node";
 
   private static final Pattern MENTION =
       Pattern.compile("\\bdev\\.balsa\\.server\\.([a-z]\\w*)\\b");
@@ -22,7 +34,7 @@ final class ServerArrows implements Rule {
   public List<Violation> check(SourceFile file) {
     List<Violation> violations = new ArrayList<>();
     Matcher ownGroup = MENTION.matcher(file.packageName());
-    if (!file.isMain() || !ownGroup.find()) {
+    if (!file.isMain() || !ownGroup.find() || ownGroup.group(1).equals(DEPRECATED)) {
       return violations;
     }
     String own = ownGroup.group(1);

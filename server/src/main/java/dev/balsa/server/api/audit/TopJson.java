@@ -47,7 +47,7 @@ public record TopJson(UsageReport.Order order, int limit) {
    *
    * @param streams the streams of watchers
    * @param expiring the number of leases that expire in each of the next seconds, from {@code
-   *     Replica.expiringLeases}; null if unknown
+   *     LeaseApi.expiringLeases}; null if unknown
    */
   public JsonObject of(UsageReport usage, List<StreamReport> streams, int[] expiring) {
     JsonObject json = new JsonObject();

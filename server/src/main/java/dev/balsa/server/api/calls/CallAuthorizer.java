@@ -1,7 +1,8 @@
 package dev.balsa.server.api.calls;
 
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.ReadReply;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
@@ -16,16 +17,16 @@ import java.util.function.Consumer;
  * writes out of the log that would only be refused there. A member that lags must not refuse what
  * has been permitted meanwhile, so it catches up and checks again before it refuses a call.
  */
-public record CallAuthorizer(Replica replica) {
+public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority authority) {
 
   /** Whether authentication is disabled, as far as this member knows. */
   public boolean isAuthDisabled() {
-    return !replica.authority().isEnabled();
+    return !authority.isEnabled();
   }
 
   /** Checks against this member's state: null if the call is permitted. */
   EtcdError refusal(Credentials credentials, Authority.AccessRule question) {
-    return replica.authority().check(credentials, question);
+    return authority.check(credentials, question);
   }
 
   /** Checks against this member's state and fails the call if it is not permitted. */
@@ -82,13 +83,13 @@ public record CallAuthorizer(Replica replica) {
 
   /** Whether the token was issued by a log entry that this member has not applied yet. */
   boolean isBehind(Credentials credentials) {
-    long index = replica.authority().knownFrom(credentials);
-    return index != 0 && index > replica.status().appliedIndex();
+    long index = authority.knownFrom(credentials);
+    return index != 0 && index > cluster.status().appliedIndex();
   }
 
   /** Continues once this member has applied everything that any member acknowledged before. */
   public void afterCatchUp(Runnable go, Consumer<EtcdError> failed) {
-    replica.linearize(ReadReply.of(view -> go.run(), failed));
+    reads.linearize(ReadReply.of(view -> go.run(), failed));
   }
 
   /** Permitted to every authenticated caller. */

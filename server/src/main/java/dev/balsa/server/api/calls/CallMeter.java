@@ -39,7 +39,6 @@ final class CallMeter {
   private final MethodAudit audit;
 
   private final UsageMeter usage;
-  private final ShortRequests shortRequests;
   private final String name;
 
   /**
@@ -57,9 +56,7 @@ final class CallMeter {
       Predicate<Runnable> background,
       Tracing tracing,
       MethodAudit audit,
-      UsageMeter usage,
-      ShortRequests shortRequests) {
-    this.shortRequests = shortRequests;
+      UsageMeter usage) {
     this.audit = audit;
     this.usage = usage;
     this.name = descriptor.getBareMethodName();
@@ -102,11 +99,6 @@ final class CallMeter {
   void received(long bytes) {
     method.received();
     receivedBytes.inc((double) bytes);
-  }
-
-  /** Notes a request that is not a long read. */
-  void noteShortRequest() {
-    shortRequests.note();
   }
 
   /** Counts sent messages and their total size. */

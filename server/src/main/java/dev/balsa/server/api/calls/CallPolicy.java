@@ -1,7 +1,7 @@
 package dev.balsa.server.api.calls;
 
-import dev.balsa.server.member.Replica;
-import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.metrics.RpcMetrics;
 import io.grpc.InternalMetadata;
@@ -15,7 +15,7 @@ import java.util.Set;
  * learner may serve the method, the client's version is valid text, and there is a leader if the
  * client requires one.
  */
-public record CallPolicy(Replica replica, RpcMetrics metrics) {
+public record CallPolicy(ClusterView cluster, RpcMetrics metrics) {
 
   /**
    * Metadata: the client requires a leader and prefers an error to a response from a member without
@@ -44,10 +44,10 @@ public record CallPolicy(Replica replica, RpcMetrics metrics) {
    * @return null if the call may go on
    */
   EtcdError check(String type, Metadata headers, boolean servedByLearner) {
-    if (replica.clusterVersion() == null) {
+    if (cluster.clusterVersion() == null) {
       return EtcdError.NOT_CAPABLE;
     }
-    ReplicaStatus status = replica.status();
+    ConsensusStatus status = cluster.status();
     if (!servedByLearner && !status.servesClients()) {
       return EtcdError.NOT_SUPPORTED_FOR_LEARNER;
     }

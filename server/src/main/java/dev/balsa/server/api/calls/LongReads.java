@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -16,12 +15,6 @@ import java.util.function.Predicate;
  * Runs long reads in the background. Connections take turns by the time that their reads take, so
  * that a connection with many of them delays only itself. While a client has not received its
  * earlier responses, its next reads wait, so that few large responses are in memory. Thread-safe.
- *
- * <p>Connections with several reads at a time have threads of their own. These give way to all
- * others, and are one fewer than the cores: a short request would otherwise wait for a core behind
- * one list after another. A low priority alone does not prevent that, because the kernel lets a
- * running thread finish its time slice. A connection that has the server to itself need not give
- * way, which would cost it a third of its rate.
  */
 final class LongReads {
 
@@ -36,30 +29,15 @@ final class LongReads {
    *
    * @param run answers the call
    * @param refuse answers it with an error if the server has no thread for it
-   * @param isAnswered whether the call has ended
    */
-  record Read(Runnable run, Runnable refuse, BooleanSupplier isAnswered) {}
+  record Read(Runnable run, Runnable refuse) {}
 
-  /** Threads, and the connections whose next read may run on them. */
-  private static final class Crew {
-    final Predicate<Runnable> threads;
-    final PriorityQueue<Queue> ready =
-        new PriorityQueue<>(Comparator.comparingLong(queue -> queue.usedNanos));
-    final int maxWorkers;
-    int workers;
-
-    Crew(Predicate<Runnable> threads, int maxWorkers) {
-      this.threads = threads;
-      this.maxWorkers = maxWorkers;
-    }
-  }
-
-  /** The reads of one connection; ready in a {@link Crew} or blocked as long as some wait. */
+  /** The reads of one connection; ready or blocked as long as some wait. */
   private static final class Queue {
     final RequestSource source;
     final UnreadResponseLimit unread;
     final ArrayDeque<Read> waiting = new ArrayDeque<>();
-    final List<Read> running = new ArrayList<>();
+    int running;
 
     /** The time that its reads took, counted from where the others were when it came. */
     long usedNanos;
@@ -75,47 +53,32 @@ final class LongReads {
       this.unread = unread;
       this.usedNanos = usedNanos;
     }
-
-    /**
-     * Whether the client waits for more than one read. Its next one may arrive while the thread
-     * that answered the last one still waits for a core to finish.
-     */
-    boolean hasSeveral() {
-      return waiting.size() > 1
-          || running.stream().anyMatch(read -> !read.isAnswered().getAsBoolean());
-    }
   }
 
-  private final ShortRequests shortRequests;
+  private final Predicate<Runnable> threads;
+  private final int maxWorkers;
   private final LongSupplier nanoTime;
 
   // Guarded by this.
 
   private final Map<RequestSource, Queue> queues = new HashMap<>();
 
-  /** Serves connections with one read at a time, and one that is alone. */
-  private final Crew single;
+  /** The connections whose next read may run. */
+  private final PriorityQueue<Queue> ready =
+      new PriorityQueue<>(Comparator.comparingLong(queue -> queue.usedNanos));
 
-  /** Serves connections with several. */
-  private final Crew bulk;
+  private int workers;
 
   /** The highest {@link Queue#usedNanos} of a queue that had its turn. */
   private long reachedNanos;
 
   /**
-   * @param single runs a task on another thread; false if it refuses one
-   * @param bulk the same for connections with several reads at a time
+   * @param threads runs a task on another thread; false if it refuses one
    * @param cores the number of processors
    */
-  LongReads(
-      Predicate<Runnable> single,
-      Predicate<Runnable> bulk,
-      ShortRequests shortRequests,
-      LongSupplier nanoTime,
-      int cores) {
-    this.single = new Crew(single, Math.max(2, cores));
-    this.bulk = new Crew(bulk, Math.max(1, cores - 1));
-    this.shortRequests = shortRequests;
+  LongReads(Predicate<Runnable> threads, LongSupplier nanoTime, int cores) {
+    this.threads = threads;
+    this.maxWorkers = Math.max(2, cores);
     this.nanoTime = nanoTime;
   }
 
@@ -125,14 +88,14 @@ final class LongReads {
    * @param unread the unread responses of the connection; null if they are not counted
    */
   void add(RequestSource source, UnreadResponseLimit unread, Read read) {
-    if (isQueued(source, unread, read)) {
-      startWorkers();
+    if (enqueue(source, unread, read)) {
+      startWorker();
     } else {
       read.refuse().run();
     }
   }
 
-  private synchronized boolean isQueued(
+  private synchronized boolean enqueue(
       RequestSource source, UnreadResponseLimit unread, Read read) {
     Queue queue = queues.computeIfAbsent(source, unused -> new Queue(source, unread, reachedNanos));
     if (queue.waiting.size() == MAX_WAITING) {
@@ -150,44 +113,35 @@ final class LongReads {
     if (queue.unread == null || queue.unread.isBelow(MAX_UNSENT_BYTES, () -> resume(queue))) {
       queue.usedNanos += queue.correctionNanos;
       queue.correctionNanos = 0;
-      (queue.hasSeveral() && hasOtherWork() ? bulk : single).ready.add(queue);
+      ready.add(queue);
     }
-  }
-
-  private boolean hasOtherWork() {
-    return shortRequests.isAnyRecent() || queues.size() > 1;
   }
 
   private void resume(Queue queue) {
     synchronized (this) {
       admit(queue);
     }
-    startWorkers();
+    startWorker();
   }
 
-  private void startWorkers() {
-    startWorker(single);
-    startWorker(bulk);
-  }
-
-  private void startWorker(Crew crew) {
+  private void startWorker() {
     synchronized (this) {
-      if (crew.workers == crew.maxWorkers || crew.ready.isEmpty()) {
+      if (workers == maxWorkers || ready.isEmpty()) {
         return;
       }
-      crew.workers++;
+      workers++;
     }
-    if (!crew.threads.test(() -> work(crew))) {
-      noWorker(crew).forEach(read -> read.refuse().run());
+    if (!threads.test(() -> work())) {
+      noWorker().forEach(read -> read.refuse().run());
     }
   }
 
   /** Returns the reads that have to be refused, because no worker is left to run them. */
-  private synchronized List<Read> noWorker(Crew crew) {
+  private synchronized List<Read> noWorker() {
     List<Read> refused = new ArrayList<>();
-    crew.workers--;
-    while (crew.workers == 0 && !crew.ready.isEmpty()) {
-      Queue queue = crew.ready.poll();
+    workers--;
+    while (workers == 0 && !ready.isEmpty()) {
+      Queue queue = ready.poll();
       refused.addAll(queue.waiting);
       queue.waiting.clear();
       removeIfIdle(queue);
@@ -196,60 +150,60 @@ final class LongReads {
   }
 
   private void removeIfIdle(Queue queue) {
-    if (queue.running.isEmpty() && queue.waiting.isEmpty()) {
+    if (queue.running == 0 && queue.waiting.isEmpty()) {
       queues.remove(queue.source);
     }
   }
 
   /** Runs a read, and the next one after other background tasks that wait. */
-  private void work(Crew crew) {
-    boolean goesOn = false;
+  private void work() {
+    boolean continued = false;
     try {
-      while (!goesOn && isReadDone(crew)) {
+      while (!continued && runNext()) {
         // A task without a read would wake another thread for nothing.
-        goesOn = hasReady(crew) && crew.threads.test(() -> work(crew));
+        continued = hasReady() && threads.test(() -> work());
       }
     } finally {
-      if (!goesOn) {
+      if (!continued) {
         synchronized (this) {
-          crew.workers--;
+          workers--;
         }
-        startWorker(crew); // for a read that came meanwhile
+        startWorker(); // for a read that came meanwhile
       }
     }
   }
 
-  private synchronized boolean hasReady(Crew crew) {
-    return !crew.ready.isEmpty();
+  private synchronized boolean hasReady() {
+    return !ready.isEmpty();
   }
 
   /** Runs the next read; false if there is none. */
-  private boolean isReadDone(Crew crew) {
+  private boolean runNext() {
     Queue queue;
     Read read;
     long expected;
     synchronized (this) {
-      queue = crew.ready.poll();
+      queue = ready.poll();
       if (queue == null) {
         return false;
       }
       reachedNanos = Math.max(reachedNanos, queue.usedNanos);
       read = queue.waiting.remove();
-      queue.running.add(read);
+      queue.running++;
       expected = queue.lastNanos;
       queue.usedNanos += expected;
       if (!queue.waiting.isEmpty()) {
         admit(queue);
       }
     }
-    startWorkers(); // perhaps other threads serve its next one
+    startWorker(); // another thread may run the next read
     long began = nanoTime.getAsLong();
     try {
       read.run().run();
     } finally {
       long took = nanoTime.getAsLong() - began;
       synchronized (this) {
-        queue.running.remove(read);
+        queue.running--;
         queue.lastNanos = took;
         queue.correctionNanos += took - expected;
         removeIfIdle(queue);

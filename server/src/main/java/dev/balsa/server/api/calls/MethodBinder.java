@@ -21,7 +21,7 @@ public final class MethodBinder {
 
   public MethodBinder(ApiContext context, OpenStreams streams) {
     this.context = context;
-    this.policy = new CallPolicy(context.replica(), context.metrics().rpc);
+    this.policy = new CallPolicy(context.cluster(), context.metrics().rpc);
     this.streams = streams;
   }
 
@@ -102,7 +102,7 @@ public final class MethodBinder {
       AuditLog log = context.observers().audit();
       return log == null
           ? null
-          : log.of(service, descriptor.getBareMethodName(), context.replica().authority());
+          : log.of(service, descriptor.getBareMethodName(), context.authority());
     }
 
     private CallMeter meter(MethodDescriptor<?, ?> descriptor) {
@@ -111,11 +111,10 @@ public final class MethodBinder {
           context.metrics(),
           context.clock(),
           context.settings().slowCallNanos(),
-          context.replica()::execute,
+          context.background()::execute,
           context.observers().tracing(),
           audit(descriptor),
-          context.usage(),
-          context.shortRequests());
+          context.usage());
     }
   }
 }

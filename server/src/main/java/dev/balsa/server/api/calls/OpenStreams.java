@@ -1,6 +1,6 @@
 package dev.balsa.server.api.calls;
 
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ public final class OpenStreams {
   /** After this many consecutive ticks without a leader, streams that need one end. */
   private static final int TICKS_WITHOUT_LEADER = 3;
 
-  private final Replica replica;
+  private final ClusterView cluster;
 
   /** Each stream, and whether it needs a leader. */
   private final Map<StreamCall, Boolean> streams = new ConcurrentHashMap<>();
@@ -23,8 +23,8 @@ public final class OpenStreams {
   private volatile boolean stopped;
   private int ticksWithoutLeader;
 
-  public OpenStreams(Replica replica) {
-    this.replica = replica;
+  public OpenStreams(ClusterView cluster) {
+    this.cluster = cluster;
   }
 
   void add(StreamCall stream, boolean needsLeader) {
@@ -37,7 +37,7 @@ public final class OpenStreams {
 
   /** Called once per election timeout, by one thread at a time. */
   public void tick() {
-    if (replica.status().hasLeader()) {
+    if (cluster.status().hasLeader()) {
       ticksWithoutLeader = 0;
     } else if (++ticksWithoutLeader >= TICKS_WITHOUT_LEADER) {
       // Streams are independent, so the order in which they end does not matter.

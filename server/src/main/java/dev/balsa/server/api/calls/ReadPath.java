@@ -23,9 +23,7 @@ public record ReadPath(ApiContext context, LongReads longReads) {
     this(
         context,
         new LongReads(
-            context.replica()::executeLongRead,
-            context.replica()::executeBulkRead,
-            context.shortRequests(),
+            context.background()::executeLongRead,
             context.clock()::nanoTime,
             Runtime.getRuntime().availableProcessors()));
   }
@@ -77,9 +75,9 @@ public record ReadPath(ApiContext context, LongReads longReads) {
     Consumer<View> ready =
         view -> call.continueOnLoop(() -> read(view, isShort, call, question, read));
     if (serializable) {
-      ready.accept(context.replica().view());
+      ready.accept(context.reads().view());
     } else {
-      context.replica().linearize(new Linearizable(call, ready));
+      context.reads().linearize(new Linearizable(call, ready));
     }
   }
 
@@ -127,7 +125,7 @@ public record ReadPath(ApiContext context, LongReads longReads) {
 
   /** Repeats a long read that has had its turn, and for whose response room is now reserved. */
   private void repeat(UnaryCall call, Runnable read) {
-    if (!context.replica().executeLongRead(() -> attemptInBackground(call, read))) {
+    if (!context.background().executeLongRead(() -> attemptInBackground(call, read))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
@@ -135,10 +133,10 @@ public record ReadPath(ApiContext context, LongReads longReads) {
   /** Gets the view to read from. Exactly one of the two callbacks is called, once. */
   public void view(boolean serializable, Consumer<View> ready, Consumer<EtcdError> failed) {
     if (serializable) {
-      ready.accept(context.replica().view());
+      ready.accept(context.reads().view());
       return;
     }
-    context.replica().linearize(ReadReply.of(ready, failed));
+    context.reads().linearize(ReadReply.of(ready, failed));
   }
 
   private static void attemptInBackground(UnaryCall call, Runnable read) {

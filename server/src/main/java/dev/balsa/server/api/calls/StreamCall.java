@@ -154,7 +154,6 @@ public final class StreamCall {
    */
   public boolean take(byte[] message) {
     meter.received(message.length);
-    meter.noteShortRequest();
     if (message.length > maxReceiveBytes) {
       end(StatusMapper.tooLargeToReceive(message.length, maxReceiveBytes));
       return false;

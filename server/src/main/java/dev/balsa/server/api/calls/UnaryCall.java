@@ -77,9 +77,6 @@ public final class UnaryCall {
   /** Measures the cost of the call; null if it is not sampled. */
   private UsageSample sample;
 
-  /** Written before the read is queued. */
-  private boolean isLongRead;
-
   private final AtomicReference<Runnable> onAbandoned = new AtomicReference<>();
 
   UnaryCall(ServerCall<byte[], WireMessage> call, Metadata headers, CallMeter meter) {
@@ -216,11 +213,10 @@ public final class UnaryCall {
 
   /** Runs a long read when it is the connection's turn. */
   void readInBackground(LongReads reads, Runnable read) {
-    isLongRead = true;
     reads.add(
         source(),
         unread,
-        new LongReads.Read(read, () -> fail(EtcdError.REQUEST_TOO_MANY_REQUESTS), this::isEnded));
+        new LongReads.Read(read, () -> fail(EtcdError.REQUEST_TOO_MANY_REQUESTS)));
   }
 
   /** The node has proposed the call's command to the cluster. */
@@ -436,9 +432,6 @@ public final class UnaryCall {
   private boolean end(Status.Code code, String error, WireMessage response, long responseBytes) {
     if (!ended.compareAndSet(false, true)) {
       return false;
-    }
-    if (!isLongRead) {
-      meter.noteShortRequest();
     }
     long nanos = meter.ended(code, startedNanos);
     if (meter.slow().shouldLog(nanos, startedNanos + nanos)) {

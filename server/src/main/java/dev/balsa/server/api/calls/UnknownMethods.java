@@ -60,7 +60,7 @@ public final class UnknownMethods extends HandlerRegistry {
     if (log != null) {
       log.refused(
           method,
-          context.replica().authority(),
+          context.authority(),
           Credentials.of(headers, connection),
           ReplyLoop.clientOf(connection),
           StatusNames.of(code));

@@ -62,7 +62,7 @@ public final class WriteCall implements CommandReply {
   /** Whether the store's quota has room for this many bytes; otherwise fails the call. */
   public static boolean hasRoom(ApiContext context, long costBytes, UnaryCall call) {
     return costBytes == 0
-        || call.isValid(context.replica().admits(costBytes) ? null : EtcdError.NO_SPACE);
+        || call.isValid(context.writes().admits(costBytes) ? null : EtcdError.NO_SPACE);
   }
 
   /**
@@ -83,7 +83,7 @@ public final class WriteCall implements CommandReply {
     byte[] logged;
     try {
       // Members of etcd stop at an entry that their parser rejects.
-      logged = context.replica().isEtcdLog() ? RequestParser.canonical(kind, body) : body;
+      logged = context.cluster().isEtcdLog() ? RequestParser.canonical(kind, body) : body;
     } catch (InvalidProtocolBufferException e) {
       call.fail(StatusMapper.malformed(e));
       return;
@@ -94,7 +94,7 @@ public final class WriteCall implements CommandReply {
   private void propose() {
     if (context.authorizer().isAuthDisabled()) {
       if (call.isOutcomeLoggable()) {
-        context.replica().propose(kind, body, this);
+        context.writes().propose(kind, body, this);
       }
     } else {
       proposeAuthenticated();
@@ -124,10 +124,10 @@ public final class WriteCall implements CommandReply {
             question,
             () -> {
               call.noteUser();
-              CallIdentity identity =
-                  new CallIdentity(context.replica().authority(), call.credentials());
+              CallIdentity identity = new CallIdentity(context.authority(), call.credentials());
               if (call.isOutcomeLoggable()) {
-                new AuthenticatedProposals(context.replica(), identity).propose(kind, body, this);
+                new AuthenticatedProposals(context.writes(), context.authority(), identity)
+                    .propose(kind, body, this);
               }
             });
   }

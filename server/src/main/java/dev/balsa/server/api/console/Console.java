@@ -2,7 +2,7 @@ package dev.balsa.server.api.console;
 
 import dev.balsa.server.api.audit.AuditLog;
 import dev.balsa.server.api.audit.UsageMeter;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -34,21 +34,27 @@ public final class Console implements AutoCloseable {
    */
   public static Console open(
       ConsoleSettings settings,
-      Replica replica,
+      MemberApi memberApi,
       Metrics metrics,
       UsageMeter usage,
       AuditLog audit,
       Environment environment) {
-    MetricsHistory figures = new MetricsHistory(replica, metrics, environment.clock());
+    MetricsHistory figures =
+        new MetricsHistory(
+            memberApi.cluster(),
+            memberApi.reads(),
+            memberApi.maintenance(),
+            metrics,
+            environment.clock());
     return new Console(
         new StaticFiles(environment.clock().wallMillis(), settings.readOnly()),
         new ConsoleAccessFilter(settings),
         new ConsoleApi(
-            replica,
+            memberApi,
             settings,
             figures,
             usage,
-            ConsoleAudit.of(audit, replica.authority(), environment.clock())),
+            ConsoleAudit.of(audit, memberApi.authority(), environment.clock())),
         environment.start(figures));
   }
 

@@ -13,8 +13,8 @@ import dev.balsa.mvcc.View;
 import dev.balsa.server.api.audit.TopJson;
 import dev.balsa.server.api.audit.UsageFilter;
 import dev.balsa.server.api.audit.UsageMeter;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberStatus;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
@@ -55,21 +55,21 @@ final class ConsoleApi {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-  private final Replica replica;
+  private final MemberApi memberApi;
   private final ConsoleSettings settings;
   private final MetricsHistory figures;
   private final UsageMeter usage;
   private final ConsoleAudit audit;
 
   ConsoleApi(
-      Replica replica,
+      MemberApi memberApi,
       ConsoleSettings settings,
       MetricsHistory figures,
       UsageMeter usage,
       ConsoleAudit audit) {
     this.audit = audit;
     this.usage = usage;
-    this.replica = replica;
+    this.memberApi = memberApi;
     this.settings = settings;
     this.figures = figures;
   }
@@ -116,13 +116,13 @@ final class ConsoleApi {
 
   private JsonObject about() {
     JsonObject json = new JsonObject();
-    json.addProperty("member_id", Long.toUnsignedString(replica.memberId()));
-    json.addProperty("cluster_id", Long.toUnsignedString(replica.clusterId()));
+    json.addProperty("member_id", Long.toUnsignedString(memberApi.cluster().memberId()));
+    json.addProperty("cluster_id", Long.toUnsignedString(memberApi.cluster().clusterId()));
     json.addProperty("version", settings.balsaVersion());
     json.addProperty("read_only", settings.readOnly());
-    json.addProperty("auth_enabled", replica.authority().isEnabled());
-    json.addProperty("observer", replica.status().observer());
-    json.addProperty("zone", replica.zone());
+    json.addProperty("auth_enabled", memberApi.authority().isEnabled());
+    json.addProperty("observer", memberApi.cluster().status().observer());
+    json.addProperty("zone", memberApi.cluster().zone());
     return json;
   }
 
@@ -142,16 +142,22 @@ final class ConsoleApi {
     EtcdError refused = refusal(request, AuthSnapshot::mustBeKnown);
     if (refused != null) {
       reply.accept(refusal(refused));
-    } else if (id == 0 || id == replica.memberId()) {
-      reply.accept(ConsoleAnswer.json(status(MemberStatus.of(replica, settings.apiVersion()))));
+    } else if (id == 0 || id == memberApi.cluster().memberId()) {
+      reply.accept(
+          ConsoleAnswer.json(
+              status(
+                  MemberStatus.of(
+                      memberApi.cluster(), memberApi.maintenance(), settings.apiVersion()))));
     } else {
-      replica.statusOf(
-          id,
-          status ->
-              reply.accept(
-                  status == null
-                      ? ConsoleAnswer.error(503, UNAVAILABLE, "this member does not reach it")
-                      : ConsoleAnswer.json(status(status))));
+      memberApi
+          .membership()
+          .queriesTo(id)
+          .status(
+              status ->
+                  reply.accept(
+                      status == null
+                          ? ConsoleAnswer.error(503, UNAVAILABLE, "this member does not reach it")
+                          : ConsoleAnswer.json(status(status))));
     }
   }
 
@@ -200,19 +206,24 @@ final class ConsoleApi {
       reply.accept(refusal(refused));
       return;
     }
-    replica.watchReport(
-        streams ->
-            run(
-                request,
-                mayReadAll,
-                () -> {
-                  JsonObject json =
-                      top.of(
-                          usage.report(filter), filter.select(streams), replica.expiringLeases());
-                  json.addProperty("member_id", Long.toUnsignedString(replica.memberId()));
-                  return json;
-                },
-                reply));
+    memberApi
+        .watches()
+        .watchReport(
+            streams ->
+                run(
+                    request,
+                    mayReadAll,
+                    () -> {
+                      JsonObject json =
+                          top.of(
+                              usage.report(filter),
+                              filter.select(streams),
+                              memberApi.leases().expiringLeases());
+                      json.addProperty(
+                          "member_id", Long.toUnsignedString(memberApi.cluster().memberId()));
+                      return json;
+                    },
+                    reply));
   }
 
   private void tree(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
@@ -225,7 +236,7 @@ final class ConsoleApi {
     KeyRange range = KeyRange.prefix(prefix);
     Supplier<JsonElement> answer =
         () -> {
-          KeyTree tree = new KeyTree(replica.view(), prefix, separator, revision);
+          KeyTree tree = new KeyTree(memberApi.reads().view(), prefix, separator, revision);
           KeyTree.Level level =
               contains.length == 0 ? tree.read(from, limit) : tree.search(contains, from, limit);
           JsonArray entries = new JsonArray();
@@ -275,7 +286,8 @@ final class ConsoleApi {
     int preview = given.number("preview", PREVIEW_BYTES, Integer.MAX_VALUE);
     Supplier<JsonElement> answer =
         () -> {
-          ChangeHistory.Part part = new ChangeHistory(replica.view(), range).read(before, limit);
+          ChangeHistory.Part part =
+              new ChangeHistory(memberApi.reads().view(), range).read(before, limit);
           JsonArray changes = new JsonArray();
           part.changes().forEach(change -> changes.add(change(change, preview)));
           JsonObject json = revisions();
@@ -305,11 +317,16 @@ final class ConsoleApi {
           "preview", text(Arrays.copyOf(kv.value(), Math.min(preview, kv.valueLength()))));
       json.addProperty("lease", Long.toString(kv.lease()));
     }
-    replica
+    memberApi
+        .reads()
         .times()
         .timeOf(kv.modRevision())
         .ifPresent(time -> json.addProperty("time_ms", Long.toString(time.toEpochMilli())));
-    replica.times().userOf(kv.modRevision()).ifPresent(user -> json.addProperty("user", user));
+    memberApi
+        .reads()
+        .times()
+        .userOf(kv.modRevision())
+        .ifPresent(user -> json.addProperty("user", user));
     return json;
   }
 
@@ -318,8 +335,8 @@ final class ConsoleApi {
     Moment asked = asked(given);
     Supplier<JsonElement> answer =
         () -> {
-          RevisionTimes times = replica.times();
-          View view = replica.view();
+          RevisionTimes times = memberApi.reads().times();
+          View view = memberApi.reads().view();
           long found = view.revision();
           String name = "now";
           if (asked instanceof Moment.Revision revision) {
@@ -349,7 +366,7 @@ final class ConsoleApi {
   private Moment asked(Arguments given) {
     String typed = given.text("at", "");
     if (!typed.isEmpty()) {
-      return Moment.parse(typed, replica.times().now().atZone(given.zone("zone")));
+      return Moment.parse(typed, memberApi.reads().times().now().atZone(given.zone("zone")));
     }
     long revision = given.revision("revision");
     long millis = given.millis("time_ms");
@@ -360,8 +377,8 @@ final class ConsoleApi {
 
   private JsonObject revisions() {
     JsonObject json = new JsonObject();
-    json.addProperty("revision", Long.toString(replica.view().revision()));
-    json.addProperty("compact_revision", Long.toString(replica.view().compactRevision()));
+    json.addProperty("revision", Long.toString(memberApi.reads().view().revision()));
+    json.addProperty("compact_revision", Long.toString(memberApi.reads().view().compactRevision()));
     return json;
   }
 
@@ -383,7 +400,7 @@ final class ConsoleApi {
     EtcdError refused = refusal(request, question);
     if (refused != null) {
       reply.accept(refusal(refused));
-    } else if (!replica.execute(() -> answer(answer, reply))) {
+    } else if (!memberApi.background().execute(() -> answer(answer, reply))) {
       reply.accept(
           ConsoleAnswer.error(429, RESOURCE_EXHAUSTED, EtcdError.REQUEST_TOO_MANY_REQUESTS.text()));
     }
@@ -401,7 +418,7 @@ final class ConsoleApi {
 
   /** Null if the caller has permission. */
   private EtcdError refusal(ConsoleRequest request, Authority.AccessRule question) {
-    return replica.authority().check(credentials(request), question);
+    return memberApi.authority().check(credentials(request), question);
   }
 
   private static Credentials credentials(ConsoleRequest request) {

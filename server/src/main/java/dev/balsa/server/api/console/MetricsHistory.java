@@ -2,8 +2,10 @@ package dev.balsa.server.api.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import dev.balsa.server.member.Replica;
-import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.ConsensusStatus;
+import dev.balsa.server.member.MaintenanceApi;
+import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.platform.env.Agent;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.logging.Log;
@@ -26,11 +28,13 @@ final class MetricsHistory implements Agent {
   /** 15 minutes. */
   private static final int MAX_SAMPLES = 180;
 
-  private final Replica replica;
+  private final ClusterView cluster;
+  private final ReadApi reads;
+  private final MaintenanceApi maintenance;
   private final Metrics metrics;
   private final Clock clock;
-  private final RecentDurations writes;
-  private final RecentDurations reads;
+  private final RecentDurations writeDurations;
+  private final RecentDurations readDurations;
   private final RecentDurations syncs;
   private double eventsBefore;
   private long lastNanos;
@@ -39,12 +43,19 @@ final class MetricsHistory implements Agent {
   /** Guarded by itself. */
   private final ArrayDeque<Map<String, Double>> samples = new ArrayDeque<>();
 
-  MetricsHistory(Replica replica, Metrics metrics, Clock clock) {
-    this.replica = replica;
+  MetricsHistory(
+      ClusterView cluster,
+      ReadApi reads,
+      MaintenanceApi maintenance,
+      Metrics metrics,
+      Clock clock) {
+    this.cluster = cluster;
+    this.reads = reads;
+    this.maintenance = maintenance;
     this.metrics = metrics;
     this.clock = clock;
-    this.writes = RecentDurations.ofRequests(metrics.server, "Put", "DeleteRange", "Txn");
-    this.reads = RecentDurations.ofRequests(metrics.server, "Range");
+    this.writeDurations = RecentDurations.ofRequests(metrics.server, "Put", "DeleteRange", "Txn");
+    this.readDurations = RecentDurations.ofRequests(metrics.server, "Range");
     this.syncs = RecentDurations.ofSyncs(metrics.disk);
     this.lastNanos = clock.nanoTime();
     this.nextNanos = lastNanos + INTERVAL_NANOS;
@@ -74,19 +85,19 @@ final class MetricsHistory implements Agent {
 
   private Map<String, Double> sample(double seconds) {
     long wallMillis = clock.wallMillis();
-    long revision = replica.view().revision();
-    ReplicaStatus status = replica.status();
+    long revision = reads.view().revision();
+    ConsensusStatus status = cluster.status();
     double events = metrics.mvcc.events.get();
     Map<String, Double> sample = new LinkedHashMap<>();
     sample.put("time_ms", (double) wallMillis);
-    add(sample, "write", writes.sinceLastCall(), seconds);
-    add(sample, "read", reads.sinceLastCall(), seconds);
+    add(sample, "write", writeDurations.sinceLastCall(), seconds);
+    add(sample, "read", readDurations.sinceLastCall(), seconds);
     add(sample, "sync", syncs.sinceLastCall(), seconds);
     sample.put("events_per_second", (events - eventsBefore) / seconds);
     sample.put("pending_requests", metrics.server.proposalsPending.get());
     sample.put("unapplied_entries", (double) status.committedIndex() - status.appliedIndex());
     sample.put("pending_events", metrics.mvcc.pendingEvents.get());
-    sample.put("store_bytes", (double) replica.storeSizeBytes());
+    sample.put("store_bytes", (double) maintenance.storeSizeBytes());
     sample.put("revision", (double) revision);
     eventsBefore = events;
     return sample;

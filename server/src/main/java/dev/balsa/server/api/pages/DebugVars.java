@@ -1,8 +1,8 @@
 package dev.balsa.server.api.pages;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.balsa.server.member.Replica;
-import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.ConsensusStatus;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 
@@ -11,7 +11,7 @@ final class DebugVars {
 
   private DebugVars() {}
 
-  static HttpAnswer answer(Replica replica) {
+  static HttpAnswer answer(ClusterView cluster) {
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     return HttpAnswer.ok(
         HttpAnswer.JSON + "; charset=utf-8",
@@ -22,11 +22,11 @@ final class DebugVars {
             + ",\"HeapSys\":"
             + heap.getCommitted()
             + "},\n\"raft.status\": "
-            + raft(replica.memberId(), replica.status())
+            + raft(cluster.memberId(), cluster.status())
             + "\n}\n");
   }
 
-  private static String raft(long memberId, ReplicaStatus status) {
+  private static String raft(long memberId, ConsensusStatus status) {
     String state =
         status.leader() ? "StateLeader" : status.learner() ? "StateLearner" : "StateFollower";
     return "{\"id\":\""

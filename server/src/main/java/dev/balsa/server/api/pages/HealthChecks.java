@@ -6,8 +6,9 @@ import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.mvcc.View;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.ReadReply;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.state.apply.Alarm;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,42 +37,44 @@ final class HealthChecks {
           0,
           0);
 
-  private final Replica replica;
+  private final ClusterView cluster;
+  private final ReadApi reads;
 
-  HealthChecks(Replica replica) {
-    this.replica = replica;
+  HealthChecks(ClusterView cluster, ReadApi reads) {
+    this.cluster = cluster;
+    this.reads = reads;
   }
 
   /** Returns the active alarms. */
   List<Alarm> alarms() {
-    return replica.alarms();
+    return cluster.alarms();
   }
 
   boolean hasLeader() {
-    return replica.status().hasLeader();
+    return cluster.status().hasLeader();
   }
 
   /** Checks that this member's own state can be read. */
   void serializableRead(Consumer<String> reply) {
-    reply.accept(read(replica.view()));
+    reply.accept(read(reads.view()));
   }
 
   /** Checks that a linearizable read succeeds, which needs a quorum. */
   void linearizableRead(Consumer<String> reply) {
-    replica.linearize(
+    reads.linearize(
         ReadReply.ofHealthCheck(
             view -> reply.accept(read(view)), error -> reply.accept(error.text())));
   }
 
   /** Checks that no member has raised a CORRUPT alarm. */
   void noCorruption(Consumer<String> reply) {
-    boolean corrupt = replica.alarms().stream().anyMatch(a -> a.type() == Alarm.CORRUPT);
+    boolean corrupt = cluster.alarms().stream().anyMatch(a -> a.type() == Alarm.CORRUPT);
     reply.accept(corrupt ? "alarm activated: CORRUPT" : null);
   }
 
   /** Checks that this member is not a learner, which may not serve all requests. */
   void notLearner(Consumer<String> reply) {
-    reply.accept(replica.status().servesClients() ? null : "not supported for learner");
+    reply.accept(cluster.status().servesClients() ? null : "not supported for learner");
   }
 
   private static String read(View view) {

@@ -2,7 +2,7 @@ package dev.balsa.server.api.pages;
 
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.console.Console;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.logging.LogLevel;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -22,7 +22,7 @@ public final class HttpPages {
   private static final String NOT_HEALTHY =
       "{\"health\":\"false\",\"reason\":\"NOT SERVING CLIENTS\"}";
 
-  private final Replica replica;
+  private final MemberApi memberApi;
   private final ApiSettings settings;
   private final Map<String, HttpPage> pages = new HashMap<>();
 
@@ -33,8 +33,8 @@ public final class HttpPages {
   private volatile Console console;
 
   /** Creates the pages without log level and profiles. */
-  public HttpPages(Replica replica, ApiSettings settings, Metrics metrics) {
-    this(replica, settings, metrics, Optional.empty(), false);
+  public HttpPages(MemberApi memberApi, ApiSettings settings, Metrics metrics) {
+    this(memberApi, settings, metrics, Optional.empty(), false);
   }
 
   /**
@@ -45,25 +45,26 @@ public final class HttpPages {
    * @param profiles whether root may profile the JVM ({@code --enable-pprof})
    */
   public HttpPages(
-      Replica replica,
+      MemberApi memberApi,
       ApiSettings settings,
       Metrics metrics,
       Optional<LogLevel> logLevel,
       boolean profiles) {
-    this.replica = replica;
+    this.memberApi = memberApi;
     this.settings = settings;
-    this.operator = new OperatorPages(replica, logLevel, profiles);
-    HealthChecks checks = new HealthChecks(replica);
+    this.operator =
+        new OperatorPages(memberApi.authority(), memberApi.background(), logLevel, profiles);
+    HealthChecks checks = new HealthChecks(memberApi.cluster(), memberApi.reads());
     pages.put("/version", (query, reply) -> reply.accept(versions()));
     pages.put("/health", new HealthPage(checks, metrics.server));
-    pages.put("/metrics", new MetricsPage(replica, metrics));
-    pages.put("/debug/vars", (query, reply) -> reply.accept(DebugVars.answer(replica)));
+    pages.put("/metrics", new MetricsPage(memberApi.background(), metrics));
+    pages.put("/debug/vars", (query, reply) -> reply.accept(DebugVars.answer(memberApi.cluster())));
     ProbePages.livez(checks, metrics.server).addTo(pages);
     ProbePages.readyz(checks, metrics.server).addTo(pages);
   }
 
   private HttpPages(HttpPages whole, Predicate<String> kept) {
-    this.replica = whole.replica;
+    this.memberApi = whole.memberApi;
     this.settings = whole.settings;
     this.operator = null;
     // The order does not matter, as each page has its own path.
@@ -135,7 +136,7 @@ public final class HttpPages {
 
   /** Whether authentication is enabled. */
   public boolean authEnabled() {
-    return replica.authority().isEnabled();
+    return memberApi.authority().isEnabled();
   }
 
   /** Whether the request comes from a page of the console that may not make changes. */
@@ -172,6 +173,8 @@ public final class HttpPages {
     return HttpAnswer.ok(
         HttpAnswer.JSON,
         ClusterSnapshot.versions(
-            settings.serverVersion(), replica.clusterVersion(), replica.downgrade()));
+            settings.serverVersion(),
+            memberApi.cluster().clusterVersion(),
+            memberApi.cluster().downgrade()));
   }
 }

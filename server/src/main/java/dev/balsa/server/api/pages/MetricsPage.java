@@ -1,6 +1,6 @@
 package dev.balsa.server.api.pages;
 
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.metrics.Metrics;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -16,11 +16,11 @@ final class MetricsPage implements HttpPage {
   private static final String OPEN_TYPE =
       "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
-  private final Replica replica;
+  private final BackgroundExecutor background;
   private final Metrics metrics;
 
-  MetricsPage(Replica replica, Metrics metrics) {
-    this.replica = replica;
+  MetricsPage(BackgroundExecutor background, Metrics metrics) {
+    this.background = background;
     this.metrics = metrics;
   }
 
@@ -30,7 +30,7 @@ final class MetricsPage implements HttpPage {
         weight(query.accept(), "application/openmetrics-text")
             > weight(query.accept(), "text/plain");
     metrics.scrapes.began();
-    if (!replica.execute(() -> finish(gather(open), reply))) {
+    if (!background.execute(() -> finish(gather(open), reply))) {
       finish(HttpAnswer.error(503, "too many requests"), reply);
     }
   }

@@ -1,9 +1,10 @@
 package dev.balsa.server.api.pages;
 
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.LogLevel;
 import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Credentials;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
@@ -30,7 +31,7 @@ final class OperatorPages {
     void serve(HttpRequestIn request, Consumer<HttpAnswer> reply);
   }
 
-  private final Replica replica;
+  private final Authority authority;
   private final Map<String, Page> pages = new TreeMap<>();
 
   /** Null if profiles are disabled. */
@@ -40,10 +41,14 @@ final class OperatorPages {
    * @param logLevel empty if the log belongs to an embedding application
    * @param profiles whether profiles of the JVM are enabled
    */
-  OperatorPages(Replica replica, Optional<LogLevel> logLevel, boolean profiles) {
-    this.replica = replica;
+  OperatorPages(
+      Authority authority,
+      BackgroundExecutor background,
+      Optional<LogLevel> logLevel,
+      boolean profiles) {
+    this.authority = authority;
     logLevel.ifPresent(level -> pages.put("/config/local/log", new LogLevelPage(level)));
-    this.profiles = profiles ? new PprofPages(replica) : null;
+    this.profiles = profiles ? new PprofPages(background) : null;
     if (profiles) {
       pages.putAll(this.profiles.pages());
     }
@@ -71,7 +76,7 @@ final class OperatorPages {
   }
 
   private EtcdError refusal(HttpRequestIn request) {
-    if (!replica.authority().isEnabled()) {
+    if (!authority.isEnabled()) {
       return null;
     }
     Metadata headers = new Metadata();
@@ -80,6 +85,6 @@ final class OperatorPages {
       headers.put(AUTHORIZATION, token);
     }
     Credentials shown = Credentials.of(headers, io.grpc.Attributes.EMPTY);
-    return replica.authority().check(shown, AuthSnapshot::mayAdminister);
+    return authority.check(shown, AuthSnapshot::mayAdminister);
   }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.server.api.pages;
 
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.env.BackgroundExecutor;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,11 +30,11 @@ final class PprofPages {
       trace?seconds=1      the same, shorter
       """;
 
-  private final Replica replica;
+  private final BackgroundExecutor background;
   private final FlightRecording recording = new FlightRecording();
 
-  PprofPages(Replica replica) {
-    this.replica = replica;
+  PprofPages(BackgroundExecutor background) {
+    this.background = background;
   }
 
   Map<String, OperatorPages.Page> pages() {
@@ -62,7 +62,7 @@ final class PprofPages {
         return;
       }
       Runnable task = () -> reply.accept(HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, content.get()));
-      if (!replica.execute(task)) {
+      if (!background.execute(task)) {
         reply.accept(HttpAnswer.error(503, "too much to do; try again"));
       }
     };

@@ -23,7 +23,7 @@ final class KeyWatch implements WatchSink, AutoCloseable {
   private final WatchSession session;
 
   private KeyWatch(ReplicaCalls steps, WatchRequest request) {
-    this.session = steps.replica().openWatch(this, this::overloaded);
+    this.session = steps.memberApi().watches().openWatch(this, this::overloaded);
     StatusRuntimeException refused = steps.refusal(KeyRange.of(request.key(), request.rangeEnd()));
     if (refused != null) {
       first.completeExceptionally(refused);

@@ -98,7 +98,8 @@ public final class LeaderWatch implements AutoCloseable {
     Follower follower = new Follower();
     follower.session =
         steps
-            .replica()
+            .memberApi()
+            .watches()
             .openWatch(
                 follower, () -> listener.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException()));
     WatchRequest request =

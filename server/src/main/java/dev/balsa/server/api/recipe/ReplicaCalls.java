@@ -11,8 +11,8 @@ import dev.balsa.mvcc.OpResult;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.AuthenticatedProposals;
 import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.ReadReply;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -47,7 +47,7 @@ public final class ReplicaCalls {
    */
   private static final int MAX_CLEAN_UPS = 20;
 
-  private final Replica replica;
+  private final MemberApi memberApi;
   private final CallIdentity identity;
   private final AuthenticatedProposals onBehalf;
 
@@ -55,10 +55,10 @@ public final class ReplicaCalls {
    * @param credentials of the client: every call and every watch needs its permissions; a token may
    *     expire between two calls
    */
-  public ReplicaCalls(Replica replica, Credentials credentials) {
-    this.replica = replica;
-    this.identity = new CallIdentity(replica.authority(), credentials);
-    this.onBehalf = new AuthenticatedProposals(replica, identity);
+  public ReplicaCalls(MemberApi memberApi, Credentials credentials) {
+    this.memberApi = memberApi;
+    this.identity = new CallIdentity(memberApi.authority(), credentials);
+    this.onBehalf = new AuthenticatedProposals(memberApi.writes(), memberApi.authority(), identity);
   }
 
   /** Checks whether a range may be read now; returns the error, or null. */
@@ -72,8 +72,8 @@ public final class ReplicaCalls {
     return refused == null ? null : refused.asException();
   }
 
-  Replica replica() {
-    return replica;
+  MemberApi memberApi() {
+    return memberApi;
   }
 
   /** Proposes a transaction, with the same checks as for a client's own. */
@@ -88,7 +88,7 @@ public final class ReplicaCalls {
   }
 
   private boolean hasRoom(long costBytes) {
-    return costBytes == 0 || replica.admits(costBytes);
+    return costBytes == 0 || memberApi.writes().admits(costBytes);
   }
 
   /**
@@ -110,8 +110,8 @@ public final class ReplicaCalls {
     if (!hasRoom(TxnCost.LEASE_BYTES)) {
       return CompletableFuture.failedFuture(EtcdError.NO_SPACE.asException());
     }
-    long ttl = Math.max(ttlSeconds, replica.minLeaseTtlSeconds());
-    long id = Math.max(1, replica.nextRequestId() & Long.MAX_VALUE);
+    long ttl = Math.max(ttlSeconds, memberApi.leases().minLeaseTtlSeconds());
+    long id = Math.max(1, memberApi.writes().nextRequestId() & Long.MAX_VALUE);
     byte[] body = LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build().toByteArray();
     return propose(CommandKind.LEASE_GRANT, body)
         .thenApply(outcome -> ((CommandOutcome.LeaseGranted) outcome).id());
@@ -133,36 +133,40 @@ public final class ReplicaCalls {
    * keeps alive.
    */
   private void cleanUp(CommandKind kind, byte[] body, int attempts) {
-    replica.propose(
-        kind,
-        body,
-        Caller.SERVER,
-        outcome -> {
-          boolean lost =
-              outcome instanceof CommandOutcome.Failed failed && LOST.contains(failed.error());
-          if (lost && attempts > 1) {
-            cleanUp(kind, body, attempts - 1);
-          }
-        });
+    memberApi
+        .writes()
+        .propose(
+            kind,
+            body,
+            Caller.SERVER,
+            outcome -> {
+              boolean lost =
+                  outcome instanceof CommandOutcome.Failed failed && LOST.contains(failed.error());
+              if (lost && attempts > 1) {
+                cleanUp(kind, body, attempts - 1);
+              }
+            });
   }
 
   /** Renews a lease for its full time; also completes if that fails or the lease is gone. */
   CompletableFuture<Void> renewLease(long id) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    replica.keepAlive(
-        id,
-        new LeaseReply() {
-          @Override
-          public void lease(
-              long revision, long ttlSeconds, long grantedTtlSeconds, List<byte[]> keys) {
-            done.complete(null);
-          }
+    memberApi
+        .leases()
+        .keepAlive(
+            id,
+            new LeaseReply() {
+              @Override
+              public void lease(
+                  long revision, long ttlSeconds, long grantedTtlSeconds, List<byte[]> keys) {
+                done.complete(null);
+              }
 
-          @Override
-          public void failed(EtcdError error) {
-            done.complete(null);
-          }
-        });
+              @Override
+              public void failed(EtcdError error) {
+                done.complete(null);
+              }
+            });
     return done;
   }
 
@@ -184,17 +188,19 @@ public final class ReplicaCalls {
   /** Executes a linearizable read, in the background. */
   public CompletableFuture<OpResult.RangeResult> read(Op.Range range) {
     CompletableFuture<OpResult.RangeResult> done = new CompletableFuture<>();
-    replica.linearize(
-        ReadReply.of(
-            view -> {
-              StatusRuntimeException refused = refusal(range.range());
-              if (refused != null) {
-                done.completeExceptionally(refused);
-              } else if (!replica.execute(() -> complete(done, view, range))) {
-                done.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
-              }
-            },
-            error -> done.completeExceptionally(error.asException())));
+    memberApi
+        .reads()
+        .linearize(
+            ReadReply.of(
+                view -> {
+                  StatusRuntimeException refused = refusal(range.range());
+                  if (refused != null) {
+                    done.completeExceptionally(refused);
+                  } else if (!memberApi.background().execute(() -> complete(done, view, range))) {
+                    done.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
+                  }
+                },
+                error -> done.completeExceptionally(error.asException())));
     return done;
   }
 

@@ -16,7 +16,7 @@
  *
  * <pre>{@code
  * QueueAcquisition acquisition =
- *     new QueueAcquisition(new ReplicaCalls(replica, credentials), name);
+ *     new QueueAcquisition(new ReplicaCalls(memberApi, credentials), name);
  * acquisition.enter(leaseId, value)
  *     .thenCompose(entered -> acquisition.whenFirst(entered.place()))
  *     .whenComplete((place, failure) -> ...);

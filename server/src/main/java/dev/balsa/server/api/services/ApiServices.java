@@ -9,7 +9,7 @@ import dev.balsa.server.api.calls.MethodBinder;
 import dev.balsa.server.api.calls.OpenStreams;
 import dev.balsa.server.api.calls.UnknownMethods;
 import dev.balsa.server.api.calls.WaitingCalls;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.auth.Credentials;
@@ -43,26 +43,26 @@ public final class ApiServices {
   private final Clock clock;
 
   /** The services of a member without tracing and audit log. */
-  public ApiServices(Replica replica, ApiSettings settings, Metrics metrics, Clock clock) {
-    this(replica, settings, metrics, clock, CallObservers.NONE);
+  public ApiServices(MemberApi memberApi, ApiSettings settings, Metrics metrics, Clock clock) {
+    this(memberApi, settings, metrics, clock, CallObservers.NONE);
   }
 
   /**
    * @param observers tracing and the audit log
    */
   public ApiServices(
-      Replica replica,
+      MemberApi memberApi,
       ApiSettings settings,
       Metrics metrics,
       Clock clock,
       CallObservers observers) {
     this.traced = observers.tracing() != null;
     this.clock = clock;
-    this.background = replica::execute;
-    ApiContext context = new ApiContext(replica, settings, metrics, clock, observers);
+    this.background = memberApi.background()::execute;
+    ApiContext context = new ApiContext(memberApi, settings, metrics, clock, observers);
     this.usage = context.usage();
     this.settings = settings;
-    this.streams = new OpenStreams(replica);
+    this.streams = new OpenStreams(memberApi.cluster());
     MethodBinder binder = new MethodBinder(context, streams);
     ClusterService cluster = new ClusterService(context);
     this.services =

@@ -64,7 +64,7 @@ final class AuthService {
   AuthService(ApiContext context) {
     this.context = context;
     this.reads = new ReadPath(context);
-    this.work = new PasswordHashing(context.replica());
+    this.work = new PasswordHashing(context.background());
   }
 
   ServerServiceDefinition bind(MethodBinder binder) {
@@ -166,7 +166,7 @@ final class AuthService {
    * dev.balsa.server.state.apply.ApplyRules#encode}.
    */
   private String logged(String password) {
-    return context.replica().isEtcdLog() ? password : "";
+    return context.cluster().isEtcdLog() ? password : "";
   }
 
   /**
@@ -191,7 +191,7 @@ final class AuthService {
                 return;
               }
               try {
-                then.accept(context.replica().authority().hash(password));
+                then.accept(context.authority().hash(password));
               } catch (RuntimeException e) {
                 call.fail(StatusMapper.of(e));
               }
@@ -284,7 +284,7 @@ final class AuthService {
     reads.view(
         false,
         view -> {
-          Authority authority = context.replica().authority();
+          Authority authority = context.authority();
           AuthSnapshot now = authority.snapshot();
           EtcdError refused = authority.check(credentials, now, question);
           if (refused != null) {

@@ -127,7 +127,7 @@ final class ClusterService {
         CallAuthorizer.ROOT,
         () -> {
           // Catching up needs a quorum, and a timeout would hide the reason for a refusal.
-          if (call.isValid(context.replica().refusalOf(change))) {
+          if (call.isValid(context.membership().refusalOf(change))) {
             authorizer.authorizeAfterCatchUp(
                 call, CallAuthorizer.ROOT, () -> changeMembers(change, call, answer));
           }
@@ -139,7 +139,7 @@ final class ClusterService {
       UnaryCall call,
       Function<CommandOutcome.MembersChanged, WireMessage> answer) {
     context
-        .replica()
+        .membership()
         .changeMembers(
             change,
             outcome -> {
@@ -158,7 +158,7 @@ final class ClusterService {
         true,
         call,
         CallAuthorizer.KNOWN,
-        view -> listOf(context.replica().members()));
+        view -> listOf(context.cluster().members()));
   }
 
   /** The response of all methods but one: their responses have the same fields. */

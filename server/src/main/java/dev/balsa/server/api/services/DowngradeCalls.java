@@ -38,7 +38,7 @@ record DowngradeCalls(ApiContext context) {
     String target = "";
     EtcdError fault;
     if (request.getAction() == DowngradeRequest.DowngradeAction.CANCEL) {
-      if (!context.replica().downgrade().enabled()) {
+      if (!context.cluster().downgrade().enabled()) {
         answer(call); // no downgrade to cancel; etcd only logs this
         return;
       }
@@ -60,14 +60,14 @@ record DowngradeCalls(ApiContext context) {
   }
 
   private EtcdError validate(String target) {
-    String cluster = context.replica().clusterVersion();
+    String cluster = context.cluster().clusterVersion();
     if (cluster == null) {
       return EtcdError.CLUSTER_VERSION_UNAVAILABLE;
     }
     if (!target.equals(oneMinorBelow(cluster))) {
       return EtcdError.INVALID_DOWNGRADE_TARGET_VERSION;
     }
-    return context.replica().downgrade().enabled() ? EtcdError.DOWNGRADE_IN_PROCESS : null;
+    return context.cluster().downgrade().enabled() ? EtcdError.DOWNGRADE_IN_PROCESS : null;
   }
 
   /** A version with patch number 0, such as {@code 3.6.0}; null if the text is not a version. */
@@ -116,8 +116,8 @@ record DowngradeCalls(ApiContext context) {
   private WireMessage response() {
     return WireMessage.of(
         DowngradeResponse.newBuilder()
-            .setHeader(context.headers().message(context.replica().view().revision()))
-            .setVersion(withoutPatch(String.valueOf(context.replica().clusterVersion())))
+            .setHeader(context.headers().message(context.reads().view().revision()))
+            .setVersion(withoutPatch(String.valueOf(context.cluster().clusterVersion())))
             .build());
   }
 }

@@ -52,7 +52,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
   }
 
   private ReplicaCalls steps(Credentials credentials) {
-    return new ReplicaCalls(context.replica(), credentials);
+    return new ReplicaCalls(context.memberApi(), credentials);
   }
 
   private void campaign(byte[] bytes, UnaryCall call) throws IOException {

@@ -24,7 +24,7 @@ final class HistoryService {
 
   HistoryService(ApiContext context) {
     this.context = context;
-    this.moments = new RevisionByTime(context.replica().times());
+    this.moments = new RevisionByTime(context.reads().times());
   }
 
   ServerServiceDefinition bind(MethodBinder binder) {
@@ -41,8 +41,7 @@ final class HistoryService {
         call,
         () -> {
           Instant moment = Instant.ofEpochSecond(asked.getSeconds(), asked.getNanos());
-          return WireMessage.of(
-              Int64Value.of(moments.revisionAt(moment, context.replica().view())));
+          return WireMessage.of(Int64Value.of(moments.revisionAt(moment, context.reads().view())));
         });
   }
 
@@ -53,7 +52,7 @@ final class HistoryService {
         () ->
             WireMessage.of(
                 context
-                    .replica()
+                    .reads()
                     .times()
                     .timeOf(revision)
                     .map(time -> Timestamp.newBuilder().setSeconds(time.getEpochSecond()).build())
@@ -81,7 +80,7 @@ final class HistoryService {
    * searched.
    */
   private void inBackground(UnaryCall call, Question question) {
-    if (!context.replica().execute(() -> answer(call, question))) {
+    if (!context.background().execute(() -> answer(call, question))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }

@@ -48,7 +48,7 @@ final class KeepAliveHandler implements StreamHandler.Method {
 
     Listener(StreamCall call) {
       this.call = call;
-      this.identity = new CallIdentity(context.replica().authority(), call.credentials());
+      this.identity = new CallIdentity(context.authority(), call.credentials());
     }
 
     @Override
@@ -74,7 +74,7 @@ final class KeepAliveHandler implements StreamHandler.Method {
     private void renewIfAllowed(long id) {
       EtcdError refused = identity.check((now, caller) -> refusal(now, caller, id));
       if (refused == null) {
-        context.replica().keepAlive(id, new Renewed(id));
+        context.leases().keepAlive(id, new Renewed(id));
       } else {
         call.fail(refused);
       }
@@ -84,7 +84,7 @@ final class KeepAliveHandler implements StreamHandler.Method {
       EtcdError unknown = now.mustBeKnown(caller);
       return unknown != null
           ? unknown
-          : new RequiredPermissions(now, caller, context.replica().view()::keysOfLease, false)
+          : new RequiredPermissions(now, caller, context.reads().view()::keysOfLease, false)
               .lease(id);
     }
 

@@ -79,7 +79,7 @@ final class KvService {
   private void range(byte[] bytes, UnaryCall call) throws IOException {
     RangeRequest request = RangeRequest.parseFrom(bytes);
     EtcdError fault = RequestChecks.range(request);
-    if (!request.getSerializable() && !context.replica().status().servesClients()) {
+    if (!request.getSerializable() && !context.cluster().status().servesClients()) {
       fault = EtcdError.NOT_SUPPORTED_FOR_LEARNER;
     }
     if (fault != null) {

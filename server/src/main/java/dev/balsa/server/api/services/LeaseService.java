@@ -64,7 +64,7 @@ final class LeaseService {
     LeaseGrantRequest complete =
         request.toBuilder()
             .setID(request.getID() == 0 ? newId() : request.getID())
-            .setTTL(Math.max(request.getTTL(), context.replica().minLeaseTtlSeconds()))
+            .setTTL(Math.max(request.getTTL(), context.leases().minLeaseTtlSeconds()))
             .build();
     WriteCall.propose(
         context,
@@ -79,7 +79,7 @@ final class LeaseService {
   private long newId() {
     long id = 0;
     while (id == 0) {
-      id = context.replica().nextRequestId() & Long.MAX_VALUE;
+      id = context.writes().nextRequestId() & Long.MAX_VALUE;
     }
     return id;
   }
@@ -109,7 +109,7 @@ final class LeaseService {
       return;
     }
     context
-        .replica()
+        .leases()
         .timeToLive(
             request.getID(),
             request.getKeys(),
@@ -149,7 +149,7 @@ final class LeaseService {
       tellLeases(call);
     } else if (context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
       context
-          .replica()
+          .leases()
           .keysOfLeases(
               keys -> {
                 if (context.authorizer().isPermitted(call, readable(keys))) {
@@ -162,7 +162,7 @@ final class LeaseService {
 
   private void tellLeases(UnaryCall call) {
     context
-        .replica()
+        .leases()
         .leases(
             new LeaseListReply() {
               @Override

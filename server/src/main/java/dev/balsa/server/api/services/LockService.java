@@ -34,7 +34,7 @@ record LockService(ApiContext context, WaitingCalls waiting) {
   }
 
   private ReplicaCalls steps(Credentials credentials) {
-    return new ReplicaCalls(context.replica(), credentials);
+    return new ReplicaCalls(context.memberApi(), credentials);
   }
 
   private void lock(byte[] bytes, UnaryCall call) throws IOException {

@@ -60,7 +60,7 @@ final class LogInFlow {
 
   /** Starts the log-in; the call is answered when it is over. */
   void start(View caughtUp) {
-    AuthSnapshot now = context.replica().authority().snapshot();
+    AuthSnapshot now = context.authority().snapshot();
     User known = now.user(user);
     if (!now.isEnabled()) {
       call.fail(EtcdError.AUTH_NOT_ENABLED);
@@ -87,7 +87,7 @@ final class LogInFlow {
         refuse(EtcdError.AUTH_FAILED);
         return;
       }
-      String prefix = context.replica().authority().tokens().newPrefix();
+      String prefix = context.authority().tokens().newPrefix();
       if (prefix == null) {
         call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
         return;
@@ -98,10 +98,10 @@ final class LogInFlow {
               .setSimpleToken(prefix)
               .build()
               .toByteArray();
-      if (context.replica().isEtcdLog() && !prefix.isEmpty()) {
+      if (context.cluster().isEtcdLog() && !prefix.isEmpty()) {
         proposePair(now, body, MAX_PAIRS);
       } else {
-        context.replica().propose(CommandKind.AUTHENTICATE, body, outcome -> applied(now, outcome));
+        context.writes().propose(CommandKind.AUTHENTICATE, body, outcome -> applied(now, outcome));
       }
     } catch (RuntimeException e) {
       call.fail(StatusMapper.of(e));
@@ -122,8 +122,8 @@ final class LogInFlow {
   private void proposePair(AuthSnapshot compared, byte[] body, int pairsLeft) {
     CompletableFuture<CommandOutcome> one = new CompletableFuture<>();
     CompletableFuture<CommandOutcome> other = new CompletableFuture<>();
-    context.replica().propose(CommandKind.AUTHENTICATE, body, one::complete);
-    context.replica().propose(CommandKind.AUTHENTICATE, body, other::complete);
+    context.writes().propose(CommandKind.AUTHENTICATE, body, one::complete);
+    context.writes().propose(CommandKind.AUTHENTICATE, body, other::complete);
     CompletableFuture<Void> unused =
         one.thenAcceptBoth(other, (a, b) -> pairApplied(compared, body, pairsLeft, a, b))
             .exceptionally(
@@ -161,7 +161,7 @@ final class LogInFlow {
     if (in.authRevision() == compared.revision()) {
       issue(in);
     } else if (++attempts < MAX_ATTEMPTS) {
-      start(context.replica().view());
+      start(context.reads().view());
     } else {
       call.fail(EtcdError.AUTH_OLD_REVISION);
     }
@@ -181,8 +181,7 @@ final class LogInFlow {
 
   private void answer(CommandOutcome.LoggedIn in) {
     try {
-      String token =
-          context.replica().authority().tokens().issue(in.user(), in.authRevision(), in.token());
+      String token = context.authority().tokens().issue(in.user(), in.authRevision(), in.token());
       call.answer(
           AuthenticateResponse.newBuilder()
               .setHeader(context.headers().message(in.revision()))

@@ -31,7 +31,6 @@ import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WriteCall;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.MemberStatus;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.Alarm;
@@ -50,12 +49,10 @@ final class MaintenanceService {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final ApiContext context;
-  private final Replica replica;
   private final ReadPath reads;
 
   MaintenanceService(ApiContext context) {
     this.context = context;
-    this.replica = context.replica();
     this.reads = new ReadPath(context);
   }
 
@@ -109,22 +106,24 @@ final class MaintenanceService {
       return;
     }
     StatusResponse.Builder response =
-        MemberStatus.of(replica, context.settings().serverVersion()).toBuilder()
-            .setHeader(context.headers().message(replica.view().revision()))
+        MemberStatus.of(
+                context.cluster(), context.maintenance(), context.settings().serverVersion())
+            .toBuilder()
+            .setHeader(context.headers().message(context.reads().view().revision()))
             .setStorageVersion(storageVersion())
             .setDbSizeQuota(context.settings().quotaBytes())
             .setDowngradeInfo(
                 DowngradeInfo.newBuilder()
-                    .setEnabled(replica.downgrade().enabled())
-                    .setTargetVersion(replica.downgrade().targetVersion()));
+                    .setEnabled(context.cluster().downgrade().enabled())
+                    .setTargetVersion(context.cluster().downgrade().targetVersion()));
     if (response.getLeader() == 0) {
       response.addErrors(EtcdError.NO_LEADER.text());
     }
-    for (Alarm alarm : replica.alarms()) {
+    for (Alarm alarm : context.cluster().alarms()) {
       response.addErrors(textOf(alarm));
     }
     addBackupErrors(response);
-    if (replica.etcdMode().isOn()) {
+    if (context.cluster().etcdMode().isOn()) {
       MoveMethods.markUnfinished(response);
     }
     call.answer(response.build());
@@ -149,8 +148,8 @@ final class MaintenanceService {
 
   /** While a downgrade is enabled, the storage version is reported as the target version. */
   private String storageVersion() {
-    return replica.downgrade().enabled()
-        ? replica.downgrade().targetVersion()
+    return context.cluster().downgrade().enabled()
+        ? context.cluster().downgrade().targetVersion()
         : context.settings().serverVersion();
   }
 
@@ -168,14 +167,16 @@ final class MaintenanceService {
     if (!context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
       return;
     }
-    replica.defragment(
-        failure -> {
-          if (failure == null) {
-            call.answer(DefragmentResponse.getDefaultInstance());
-          } else {
-            call.fail(StatusMapper.of(failure));
-          }
-        });
+    context
+        .maintenance()
+        .defragment(
+            failure -> {
+              if (failure == null) {
+                call.answer(DefragmentResponse.getDefaultInstance());
+              } else {
+                call.fail(StatusMapper.of(failure));
+              }
+            });
   }
 
   private void hash(byte[] bytes, UnaryCall call) throws IOException {
@@ -225,27 +226,29 @@ final class MaintenanceService {
     if (!context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
       return;
     }
-    if (!replica.status().leader()) {
+    if (!context.cluster().status().leader()) {
       call.fail(EtcdError.NOT_LEADER);
     } else if (!isVoter(target)) {
       call.fail(EtcdError.BAD_LEADER_TRANSFEREE);
-    } else if (target == replica.memberId()) {
+    } else if (target == context.cluster().memberId()) {
       call.answer(MoveLeaderResponse.getDefaultInstance());
     } else {
-      replica.moveLeader(
-          target,
-          failure -> {
-            if (failure == null) {
-              call.answer(MoveLeaderResponse.getDefaultInstance());
-            } else {
-              call.fail(failure);
-            }
-          });
+      context
+          .membership()
+          .moveLeader(
+              target,
+              failure -> {
+                if (failure == null) {
+                  call.answer(MoveLeaderResponse.getDefaultInstance());
+                } else {
+                  call.fail(failure);
+                }
+              });
     }
   }
 
   private boolean isVoter(long memberId) {
-    for (MemberInfo member : replica.members()) {
+    for (MemberInfo member : context.cluster().members()) {
       if (member.id() == memberId) {
         return !member.learner();
       }

@@ -9,8 +9,8 @@ import dev.balsa.server.api.calls.MethodBinder;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WriteCall;
 import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.MoveReadiness;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.ServerServiceDefinition;
@@ -47,17 +47,18 @@ record MoveService(ApiContext context) {
   }
 
   private void askMembers(UnaryCall call, Runnable next) {
-    Replica replica = context.replica();
+    ClusterView cluster = context.cluster();
     List<MemberInfo> others =
-        replica.members().stream().filter(member -> member.id() != replica.memberId()).toList();
+        cluster.members().stream().filter(member -> member.id() != cluster.memberId()).toList();
     Map<Long, MoveReadiness> answers = new ConcurrentHashMap<>();
-    if (others.isEmpty() || !replica.etcdMode().isOn()) {
+    if (others.isEmpty() || !cluster.etcdMode().isOn()) {
       decide(List.of(), answers, call, next);
       return;
     }
     AtomicInteger missing = new AtomicInteger(others.size());
     for (MemberInfo other : others) {
-      replica
+      context
+          .membership()
           .queriesTo(other.id())
           .moveReadiness(
               answer -> {
@@ -76,7 +77,7 @@ record MoveService(ApiContext context) {
             .filter(member -> answers.get(member.id()) != MoveReadiness.READY)
             .map(member -> obstacle(member, answers.get(member.id())))
             .collect(Collectors.joining("; "));
-    if (!context.replica().etcdMode().isOn()) {
+    if (!context.cluster().etcdMode().isOn()) {
       call.answer(reply(false));
     } else if (obstacles.isEmpty()) {
       next.run();

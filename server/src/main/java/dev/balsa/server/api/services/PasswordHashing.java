@@ -1,6 +1,6 @@
 package dev.balsa.server.api.services;
 
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.platform.env.BackgroundExecutor;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -13,7 +13,7 @@ final class PasswordHashing {
   /** Tasks that may wait for a thread; further ones are refused. */
   static final int MAX_WAITING = 1_000;
 
-  private final Replica replica;
+  private final BackgroundExecutor background;
   private final int runningMax;
 
   /** Guarded by this. */
@@ -22,8 +22,8 @@ final class PasswordHashing {
   /** Guarded by this. */
   private int running;
 
-  PasswordHashing(Replica replica) {
-    this.replica = replica;
+  PasswordHashing(BackgroundExecutor background) {
+    this.background = background;
     this.runningMax = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
   }
 
@@ -35,7 +35,7 @@ final class PasswordHashing {
       }
       running++;
     }
-    if (replica.execute(() -> run(task))) {
+    if (background.execute(() -> run(task))) {
       return true;
     }
     synchronized (this) {

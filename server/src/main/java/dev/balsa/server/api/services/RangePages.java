@@ -63,7 +63,7 @@ final class RangePages {
 
   /** Sends pages in the background for as long as the transport accepts them. Any thread. */
   void proceed() {
-    if (wanted.getAndIncrement() == 0 && !context.replica().execute(this::work)) {
+    if (wanted.getAndIncrement() == 0 && !context.background().execute(this::work)) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }

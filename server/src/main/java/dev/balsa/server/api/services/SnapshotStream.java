@@ -63,7 +63,7 @@ final class SnapshotStream {
     this.context = context;
     this.call = call;
     this.beganNanos = context.clock().nanoTime();
-    this.file = new StateFile(context.replica().pin(), context.settings().serverVersion());
+    this.file = new StateFile(context.maintenance().pin(), context.settings().serverVersion());
     try {
       this.sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -88,7 +88,7 @@ final class SnapshotStream {
   }
 
   private void submit() {
-    if (!context.replica().execute(this::work)) {
+    if (!context.background().execute(this::work)) {
       // No background thread is free. The remaining work is short, so this thread does it.
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       work();
@@ -100,7 +100,7 @@ final class SnapshotStream {
     do {
       seen = wanted.get();
       boolean more = step();
-      if (more && context.replica().execute(this::work)) {
+      if (more && context.background().execute(this::work)) {
         return; // the submitted task continues, and is now the only one that may work
       }
       if (more) {

@@ -89,10 +89,10 @@ final class WatchService {
 
     Listener(StreamCall call) {
       this.call = call;
-      this.identity = new CallIdentity(context.replica().authority(), call.credentials());
+      this.identity = new CallIdentity(context.authority(), call.credentials());
       this.session =
           context
-              .replica()
+              .watches()
               .openWatch(
                   new WatchResponseStream(call, context, spareBundles),
                   () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS));

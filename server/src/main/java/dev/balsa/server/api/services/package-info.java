@@ -1,5 +1,6 @@
 /**
- * etcd's gRPC services on top of a {@link dev.balsa.server.member.Replica}, one class per service.
+ * etcd's gRPC services on top of a {@link dev.balsa.server.member.MemberApi}, one class per
+ * service.
  *
  * <p>Handlers run on the transport's event loop and never block. Messages are not parsed into
  * objects and back; they stay bytes:
@@ -9,7 +10,7 @@
  *   transport ----------&gt; UnaryHandler --&gt; KvService.put      WireMessage --&gt; transport
  *                         size, policy     OpDecoder.put          ^   writes itself: header by hand,
  *                                          RequestChecks          |   stored key-values spliced in
- *                                          WriteCall.propose --&gt; Replica
+ *                                          WriteCall.propose --&gt; WriteApi
  *                                          (the same bytes)
  * </pre>
  *
@@ -30,7 +31,7 @@
  * <p>Use:
  *
  * <pre>{@code
- * ApiServices api = new ApiServices(replica, ApiSettings.DEFAULT, metrics, clock, observers);
+ * ApiServices api = new ApiServices(memberApi, ApiSettings.DEFAULT, metrics, clock, observers);
  * serverBuilder.directExecutor().addServices(api.services())
  *     .fallbackHandlerRegistry(api.unknownMethods());
  * }</pre>

@@ -18,10 +18,10 @@
  * <p>Use:
  *
  * <pre>{@code
- * ApiServices api = new ApiServices(replica, settings, metrics, clock);
+ * ApiServices api = new ApiServices(memberApi, settings, metrics, clock);
  * ClientPort port = ClientPort.open(
  *     ListenSettings.on(new InetSocketAddress("127.0.0.1", 2379)), api,
- *     new HttpPages(replica, settings, metrics));
+ *     new HttpPages(memberApi, settings, metrics));
  * port.addresses();   // with the ports that were chosen for port 0
  * port.close();       // streams end with "server stopped"; within a second no thread is left
  * }</pre>

@@ -2,7 +2,7 @@ package dev.balsa.server.api.wire;
 
 import dev.balsa.api.ResponseHeader;
 import dev.balsa.server.api.audit.JsonLine;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.state.apply.CommandOutcome;
 
 /**
@@ -61,23 +61,23 @@ public record ResponseHeaderBytes(byte[] identity, long revision, long term)
   /** Creates the headers of one member's responses; cluster and member id are encoded only once. */
   public static final class OfMember {
 
-    private final Replica replica;
+    private final ClusterView cluster;
     private final ResponseHeader identity;
     private final byte[] identityBytes;
 
-    public OfMember(Replica replica) {
-      this.replica = replica;
+    public OfMember(ClusterView cluster) {
+      this.cluster = cluster;
       this.identity =
           ResponseHeader.newBuilder()
-              .setClusterId(replica.clusterId())
-              .setMemberId(replica.memberId())
+              .setClusterId(cluster.clusterId())
+              .setMemberId(cluster.memberId())
               .build();
       this.identityBytes = identity.toByteArray();
     }
 
     /** The header of a response that belongs to a revision, with the current term. */
     public ResponseHeaderBytes at(long revision) {
-      return new ResponseHeaderBytes(identityBytes, revision, replica.status().term());
+      return new ResponseHeaderBytes(identityBytes, revision, cluster.status().term());
     }
 
     /** The header of an outcome that has only a revision. */
@@ -92,7 +92,7 @@ public record ResponseHeaderBytes(byte[] identity, long revision, long term)
     public ResponseHeader message(long revision) {
       return identity.toBuilder()
           .setRevision(revision)
-          .setRaftTerm(replica.status().term())
+          .setRaftTerm(cluster.status().term())
           .build();
     }
   }

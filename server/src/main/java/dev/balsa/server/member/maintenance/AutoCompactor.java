@@ -2,7 +2,8 @@ package dev.balsa.server.member.maintenance;
 
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.server.member.PeriodicTask;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.ReadApi;
+import dev.balsa.server.member.WriteApi;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
@@ -18,26 +19,28 @@ final class AutoCompactor implements PeriodicTask {
 
   private static final Log LOG = Log.of(AutoCompactor.class);
 
-  private final Replica replica;
+  private final ReadApi reads;
+  private final WriteApi writes;
   private final CompactionRule rule;
 
   /** Whether a proposed compaction is pending; its result arrives on another thread. */
   private volatile boolean underWay;
 
-  AutoCompactor(Replica replica, CompactionRule rule) {
-    this.replica = replica;
+  AutoCompactor(ReadApi reads, WriteApi writes, CompactionRule rule) {
+    this.reads = reads;
+    this.writes = writes;
     this.rule = rule;
   }
 
   @Override
   public void tick(long nowNanos, boolean leads) {
-    long revision = rule.sample(nowNanos, replica.view().revision());
+    long revision = rule.sample(nowNanos, reads.view().revision());
     if (revision <= 0 || !leads || underWay) {
       return;
     }
     underWay = true;
     byte[] body = CompactionRequest.newBuilder().setRevision(revision).build().toByteArray();
-    replica.propose(
+    writes.propose(
         CommandKind.COMPACTION, body, Caller.SERVER, outcome -> ended(nowNanos, revision, outcome));
   }
 

@@ -3,8 +3,8 @@ package dev.balsa.server.member.maintenance;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.View;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import java.util.ArrayList;
@@ -39,19 +39,20 @@ final class CompactHashCheck extends LeaderCheckTask {
   /** The last compacted revision at which all members had equal data. */
   private volatile long checkedRevision;
 
-  CompactHashCheck(Replica replica, PeerLink peers, long intervalNanos, long nowNanos) {
-    super(replica, peers, intervalNanos, nowNanos);
+  CompactHashCheck(MemberApi memberApi, PeerLink peers, long intervalNanos, long nowNanos) {
+    super(memberApi, peers, intervalNanos, nowNanos);
   }
 
   @Override
   boolean isNeeded() {
-    return replica.members().size() > 1 && replica.view().compactRevision() > checkedRevision;
+    return memberApi.cluster().members().size() > 1
+        && memberApi.reads().view().compactRevision() > checkedRevision;
   }
 
   @Override
   void begin() {
-    View view = replica.view();
-    if (!replica.execute(() -> compare(view))) {
+    View view = memberApi.reads().view();
+    if (!memberApi.background().execute(() -> compare(view))) {
       ended(); // the executor is full: try again next time
     }
   }
@@ -67,7 +68,7 @@ final class CompactHashCheck extends LeaderCheckTask {
     }
     PeerHashRound.ask(
         peers,
-        replica,
+        memberApi.cluster(),
         mine.hashRevision(),
         others -> {
           conclude(mine, others);
@@ -76,8 +77,8 @@ final class CompactHashCheck extends LeaderCheckTask {
   }
 
   private void conclude(HashKv mine, Map<Long, HashKv> others) {
-    int members = replica.members().size();
-    Map<Integer, List<Long>> byHash = byHash(replica.memberId(), mine, others);
+    int members = memberApi.cluster().members().size();
+    Map<Integer, List<Long>> byHash = byHash(memberApi.cluster().memberId(), mine, others);
     int asked = byHash.values().stream().mapToInt(List::size).sum();
     if (byHash.size() == 1) {
       if (asked == members) {
@@ -98,8 +99,8 @@ final class CompactHashCheck extends LeaderCheckTask {
         "members-by-hash",
         byHash);
     for (long id : outsideMajority(byHash, members)) {
-      if (!replica.alarms().contains(new Alarm(id, Alarm.CORRUPT))) {
-        CorruptionGuard.raise(replica, id);
+      if (!memberApi.cluster().alarms().contains(new Alarm(id, Alarm.CORRUPT))) {
+        CorruptionGuard.raise(memberApi, id);
       }
     }
   }

@@ -4,9 +4,9 @@ import dev.balsa.api.AlarmRequest;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.View;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.ReadReply;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
@@ -36,46 +36,50 @@ final class CorruptionGuard extends LeaderCheckTask {
 
   private static final Log LOG = Log.of(CorruptionGuard.class);
 
-  CorruptionGuard(Replica replica, PeerLink peers, long intervalNanos, long nowNanos) {
-    super(replica, peers, intervalNanos, nowNanos);
+  CorruptionGuard(MemberApi memberApi, PeerLink peers, long intervalNanos, long nowNanos) {
+    super(memberApi, peers, intervalNanos, nowNanos);
   }
 
   @Override
   boolean isNeeded() {
-    return replica.members().size() > 1;
+    return memberApi.cluster().members().size() > 1;
   }
 
   @Override
   void begin() {
-    hash(replica.view(), this::askOthers);
+    hash(memberApi.reads().view(), this::askOthers);
   }
 
   private void askOthers(HashKv mine) {
     PeerHashRound.ask(
         peers,
-        replica,
+        memberApi.cluster(),
         mine.hashRevision(),
         others ->
-            replica.linearize(
-                ReadReply.of(
-                    view -> hash(view, later -> conclude(mine, later, others)),
-                    error -> giveUp(error.text()))));
+            memberApi
+                .reads()
+                .linearize(
+                    ReadReply.of(
+                        view -> hash(view, later -> conclude(mine, later, others)),
+                        error -> giveUp(error.text()))));
   }
 
   /** Hashes the whole key space on a background thread. */
   private void hash(View view, Consumer<HashKv> next) {
     boolean taken =
-        replica.execute(
-            () -> {
-              HashKv hash;
-              try {
-                hash = view.hashKv(0);
-              } catch (MvccException e) {
-                giveUp(e.getMessage());
-                return;
-              }
-              next.accept(hash);
-            });
+        memberApi
+            .background()
+            .execute(
+                () -> {
+                  HashKv hash;
+                  try {
+                    hash = view.hashKv(0);
+                  } catch (MvccException e) {
+                    giveUp(e.getMessage());
+                    return;
+                  }
+                  next.accept(hash);
+                });
     if (!taken) {
       giveUp("too much else to do");
     }
@@ -87,10 +91,10 @@ final class CorruptionGuard extends LeaderCheckTask {
   }
 
   private void conclude(HashKv mine, HashKv later, Map<Long, HashKv> others) {
-    for (long id : corrupt(replica.memberId(), mine, later, others)) {
+    for (long id : corrupt(memberApi.cluster().memberId(), mine, later, others)) {
       Alarm alarm = new Alarm(id, Alarm.CORRUPT);
-      if (!replica.alarms().contains(alarm)) {
-        raise(replica, id);
+      if (!memberApi.cluster().alarms().contains(alarm)) {
+        raise(memberApi, id);
       }
     }
     LOG.info(
@@ -154,19 +158,22 @@ final class CorruptionGuard extends LeaderCheckTask {
   }
 
   /** Proposes the alarm for a member. */
-  static void raise(Replica replica, long id) {
+  static void raise(MemberApi memberApi, long id) {
     LOG.error(
         "the data of a member differ from the others': raising the alarm CORRUPT",
         "member-id",
         Long.toHexString(id));
-    replica.propose(
-        CommandKind.ALARM,
-        new Alarm(id, Alarm.CORRUPT).request(AlarmRequest.AlarmAction.ACTIVATE),
-        Caller.SERVER,
-        outcome -> {
-          if (outcome instanceof CommandOutcome.Failed failed) {
-            LOG.warn("failed to raise an alarm; it is tried again", "error", failed.error().text());
-          }
-        });
+    memberApi
+        .writes()
+        .propose(
+            CommandKind.ALARM,
+            new Alarm(id, Alarm.CORRUPT).request(AlarmRequest.AlarmAction.ACTIVATE),
+            Caller.SERVER,
+            outcome -> {
+              if (outcome instanceof CommandOutcome.Failed failed) {
+                LOG.warn(
+                    "failed to raise an alarm; it is tried again", "error", failed.error().text());
+              }
+            });
   }
 }

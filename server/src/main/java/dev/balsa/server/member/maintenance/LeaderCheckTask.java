@@ -1,13 +1,13 @@
 package dev.balsa.server.member.maintenance;
 
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeriodicTask;
-import dev.balsa.server.member.Replica;
 
 /** A periodic check in which the leader queries all members. Only one runs at a time. */
 abstract class LeaderCheckTask implements PeriodicTask {
 
-  final Replica replica;
+  final MemberApi memberApi;
   final PeerLink peers;
   private final long intervalNanos;
   private long nextNanos;
@@ -16,8 +16,8 @@ abstract class LeaderCheckTask implements PeriodicTask {
   /**
    * @param intervalNanos the time between two checks
    */
-  LeaderCheckTask(Replica replica, PeerLink peers, long intervalNanos, long nowNanos) {
-    this.replica = replica;
+  LeaderCheckTask(MemberApi memberApi, PeerLink peers, long intervalNanos, long nowNanos) {
+    this.memberApi = memberApi;
     this.peers = peers;
     this.intervalNanos = intervalNanos;
     this.nextNanos = nowNanos + intervalNanos;

@@ -1,8 +1,10 @@
 package dev.balsa.server.member.maintenance;
 
 import dev.balsa.api.AlarmRequest;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.MaintenanceApi;
 import dev.balsa.server.member.PeriodicTask;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.WriteApi;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
@@ -18,15 +20,24 @@ final class NoSpaceAlarmReset implements PeriodicTask {
   private static final long INTERVAL_NANOS = 1_000_000_000L;
   private static final int FREE_PART = 10;
 
-  private final Replica replica;
+  private final ClusterView cluster;
+  private final WriteApi writes;
+  private final MaintenanceApi maintenance;
   private final long quotaBytes;
   private long nextNanos;
 
   /** Whether a proposal is pending; its result arrives on another thread. */
   private volatile boolean underWay;
 
-  NoSpaceAlarmReset(Replica replica, long quotaBytes, long nowNanos) {
-    this.replica = replica;
+  NoSpaceAlarmReset(
+      ClusterView cluster,
+      WriteApi writes,
+      MaintenanceApi maintenance,
+      long quotaBytes,
+      long nowNanos) {
+    this.cluster = cluster;
+    this.writes = writes;
+    this.maintenance = maintenance;
     this.quotaBytes = quotaBytes;
     this.nextNanos = nowNanos;
   }
@@ -37,13 +48,13 @@ final class NoSpaceAlarmReset implements PeriodicTask {
       return;
     }
     nextNanos = nowNanos + INTERVAL_NANOS;
-    Alarm own = new Alarm(replica.memberId(), Alarm.NOSPACE);
-    if (!replica.alarms().contains(own)
-        || replica.storeSizeBytes() > quotaBytes - quotaBytes / FREE_PART) {
+    Alarm own = new Alarm(cluster.memberId(), Alarm.NOSPACE);
+    if (!cluster.alarms().contains(own)
+        || maintenance.storeSizeBytes() > quotaBytes - quotaBytes / FREE_PART) {
       return;
     }
     underWay = true;
-    replica.propose(
+    writes.propose(
         CommandKind.ALARM, own.request(AlarmRequest.AlarmAction.DEACTIVATE), this::ended);
   }
 

@@ -1,9 +1,9 @@
 package dev.balsa.server.member.maintenance;
 
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberChange;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeriodicTask;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberIds;
@@ -20,7 +20,7 @@ final class ObserverRemoval implements PeriodicTask {
   private static final Log LOG = Log.of(ObserverRemoval.class);
   private static final long INTERVAL_NANOS = 1_000_000_000L;
 
-  private final Replica replica;
+  private final MemberApi memberApi;
   private final PeerLink peers;
   private final long timeoutNanos;
   private final Map<Long, Long> goneSinceNanos = new TreeMap<>();
@@ -32,8 +32,8 @@ final class ObserverRemoval implements PeriodicTask {
   /**
    * @param timeoutNanos the time without a connection after which observers are removed
    */
-  ObserverRemoval(Replica replica, PeerLink peers, long timeoutNanos, long nowNanos) {
-    this.replica = replica;
+  ObserverRemoval(MemberApi memberApi, PeerLink peers, long timeoutNanos, long nowNanos) {
+    this.memberApi = memberApi;
     this.peers = peers;
     this.timeoutNanos = timeoutNanos;
     this.nextNanos = nowNanos;
@@ -49,7 +49,7 @@ final class ObserverRemoval implements PeriodicTask {
       goneSinceNanos.clear();
       return;
     }
-    for (MemberInfo member : replica.members()) {
+    for (MemberInfo member : memberApi.cluster().members()) {
       if (!member.learner() || !MemberIds.isObserver(member.id())) {
         continue;
       }
@@ -71,7 +71,7 @@ final class ObserverRemoval implements PeriodicTask {
         Long.toHexString(observer.id()),
         "name",
         observer.name());
-    replica.changeMembers(new MemberChange.Remove(observer.id()), this::ended);
+    memberApi.membership().changeMembers(new MemberChange.Remove(observer.id()), this::ended);
   }
 
   private void ended(CommandOutcome outcome) {

@@ -1,9 +1,9 @@
 package dev.balsa.server.member.maintenance;
 
 import dev.balsa.mvcc.HashKv;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -32,13 +32,13 @@ final class PeerHashRound {
   /**
    * Sends the requests.
    *
-   * @param self this member
+   * @param cluster this member's view of the cluster
    * @param whenDone receives the answers by member id, on the thread of the last answer
    */
   static void ask(
-      PeerLink peers, Replica self, long revision, Consumer<Map<Long, HashKv>> whenDone) {
+      PeerLink peers, ClusterView cluster, long revision, Consumer<Map<Long, HashKv>> whenDone) {
     List<MemberInfo> others =
-        self.members().stream().filter(member -> member.id() != self.memberId()).toList();
+        cluster.members().stream().filter(member -> member.id() != cluster.memberId()).toList();
     PeerHashRound round = new PeerHashRound(others.size(), whenDone);
     if (others.isEmpty()) {
       whenDone.accept(Map.of());

@@ -2,8 +2,8 @@ package dev.balsa.server.member.maintenance;
 
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,22 +24,24 @@ public final class StartupHashCheck {
    * @return completes with the ids of the members whose data differ; exceptionally if the member's
    *     own data cannot be read
    */
-  public static CompletableFuture<List<Long>> of(Replica replica, PeerLink peers) {
+  public static CompletableFuture<List<Long>> of(MemberApi memberApi, PeerLink peers) {
     CompletableFuture<List<Long>> different = new CompletableFuture<>();
     boolean taken =
-        replica.execute(
-            () -> {
-              try {
-                HashKv mine = replica.view().hashKv(0);
-                PeerHashRound.ask(
-                    peers,
-                    replica,
-                    mine.hashRevision(),
-                    others -> different.complete(different(mine, others)));
-              } catch (MvccException e) {
-                different.completeExceptionally(e);
-              }
-            });
+        memberApi
+            .background()
+            .execute(
+                () -> {
+                  try {
+                    HashKv mine = memberApi.reads().view().hashKv(0);
+                    PeerHashRound.ask(
+                        peers,
+                        memberApi.cluster(),
+                        mine.hashRevision(),
+                        others -> different.complete(different(mine, others)));
+                  } catch (MvccException e) {
+                    different.completeExceptionally(e);
+                  }
+                });
     if (!taken) {
       different.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
     }

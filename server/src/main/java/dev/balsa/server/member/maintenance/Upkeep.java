@@ -2,10 +2,10 @@ package dev.balsa.server.member.maintenance;
 
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.MaintenanceConfig;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeriodicTask;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.state.history.HistoryAge;
 import java.util.ArrayList;
@@ -18,30 +18,39 @@ public final class Upkeep {
 
   /** See {@link PeriodicTask.Plan}. Only the tasks that the settings ask for. */
   public static List<PeriodicTask> tasks(
-      Replica self, PeerLink peers, String version, NodeConfig config, Clock clock) {
+      MemberApi memberApi, PeerLink peers, String version, NodeConfig config, Clock clock) {
     long nowNanos = clock.nanoTime();
     MaintenanceConfig upkeep = config.upkeep();
     List<PeriodicTask> tasks = new ArrayList<>();
     if (!config.autoCompaction().equals(new AutoCompaction.Off())) {
-      HistoryAge past = new HistoryAge(self.times(), clock);
+      HistoryAge past = new HistoryAge(memberApi.reads().times(), clock);
       tasks.add(
           new AutoCompactor(
-              self, CompactionRule.of(config.autoCompaction(), nowNanos, past::revisionAgo)));
+              memberApi.reads(),
+              memberApi.writes(),
+              CompactionRule.of(config.autoCompaction(), nowNanos, past::revisionAgo)));
     }
     if (config.corruptCheckNanos() > 0) {
-      tasks.add(new CorruptionGuard(self, peers, config.corruptCheckNanos(), nowNanos));
+      tasks.add(new CorruptionGuard(memberApi, peers, config.corruptCheckNanos(), nowNanos));
     }
     if (upkeep.autoDisarm() && config.quotaBytes() > 0) {
-      tasks.add(new NoSpaceAlarmReset(self, config.quotaBytes(), nowNanos));
+      tasks.add(
+          new NoSpaceAlarmReset(
+              memberApi.cluster(),
+              memberApi.writes(),
+              memberApi.maintenance(),
+              config.quotaBytes(),
+              nowNanos));
     }
     if (upkeep.compactHashCheckNanos() > 0) {
-      tasks.add(new CompactHashCheck(self, peers, upkeep.compactHashCheckNanos(), nowNanos));
+      tasks.add(new CompactHashCheck(memberApi, peers, upkeep.compactHashCheckNanos(), nowNanos));
     }
     if (upkeep.downgradeCheckNanos() > 0) {
-      tasks.add(new VersionMonitor(self, peers, version, upkeep.downgradeCheckNanos(), nowNanos));
+      tasks.add(
+          new VersionMonitor(memberApi, peers, version, upkeep.downgradeCheckNanos(), nowNanos));
     }
     if (upkeep.observerTimeoutNanos() > 0) {
-      tasks.add(new ObserverRemoval(self, peers, upkeep.observerTimeoutNanos(), nowNanos));
+      tasks.add(new ObserverRemoval(memberApi, peers, upkeep.observerTimeoutNanos(), nowNanos));
     }
     return tasks;
   }

@@ -1,7 +1,7 @@
 package dev.balsa.server.member.maintenance;
 
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.Replica;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.Downgrade;
@@ -44,17 +44,17 @@ final class VersionMonitor extends LeaderCheckTask {
    * @param intervalNanos the time between two checks
    */
   VersionMonitor(
-      Replica replica,
+      MemberApi memberApi,
       PeerLink peers,
       String configuredVersion,
       long intervalNanos,
       long nowNanos) {
-    super(replica, peers, intervalNanos, nowNanos);
+    super(memberApi, peers, intervalNanos, nowNanos);
     this.configuredVersion = configuredVersion;
   }
 
   private String ownVersion() {
-    return replica.etcdMode().version(configuredVersion);
+    return memberApi.cluster().etcdMode().version(configuredVersion);
   }
 
   @Override
@@ -64,8 +64,8 @@ final class VersionMonitor extends LeaderCheckTask {
 
   @Override
   boolean isNeeded() {
-    Downgrade job = replica.downgrade();
-    String cluster = replica.clusterVersion();
+    Downgrade job = memberApi.cluster().downgrade();
+    String cluster = memberApi.cluster().clusterVersion();
     return job.enabled()
         ? job.targetVersion().equals(ownVersion())
         : cluster != null && compare(ownVersion(), cluster) > 0;
@@ -90,7 +90,9 @@ final class VersionMonitor extends LeaderCheckTask {
 
     void ask() {
       List<MemberInfo> others =
-          replica.members().stream().filter(member -> member.id() != replica.memberId()).toList();
+          memberApi.cluster().members().stream()
+              .filter(member -> member.id() != memberApi.cluster().memberId())
+              .toList();
       missing = others.size() + 1;
       others.forEach(other -> peers.queriesTo(other.id()).version(this::answered));
       answered(ownVersion());
@@ -113,7 +115,7 @@ final class VersionMonitor extends LeaderCheckTask {
     private void conclude() {
       if (versions.contains(null) || !isNeeded()) {
         ended();
-      } else if (replica.downgrade().enabled()) {
+      } else if (memberApi.cluster().downgrade().enabled()) {
         endIfArrived();
       } else {
         rise(versions.stream().min(VersionMonitor::compare).orElseThrow());
@@ -132,17 +134,18 @@ final class VersionMonitor extends LeaderCheckTask {
               .setVer(ownVersion())
               .build()
               .toByteArray();
-      replica.propose(CommandKind.DOWNGRADE_INFO_SET, body, outcome -> ended());
+      memberApi.writes().propose(CommandKind.DOWNGRADE_INFO_SET, body, outcome -> ended());
     }
 
     private void rise(String lowest) {
-      if (compare(lowest, replica.clusterVersion()) <= 0) {
+      if (compare(lowest, memberApi.cluster().clusterVersion()) <= 0) {
         ended();
         return;
       }
-      LOG.info("updating cluster version", "from", replica.clusterVersion(), "to", lowest);
+      LOG.info(
+          "updating cluster version", "from", memberApi.cluster().clusterVersion(), "to", lowest);
       byte[] body = ClusterVersionSetRequest.newBuilder().setVer(lowest).build().toByteArray();
-      replica.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> ended());
+      memberApi.writes().propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> ended());
     }
   }
 }

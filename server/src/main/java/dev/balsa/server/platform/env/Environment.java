@@ -4,7 +4,7 @@ import dev.balsa.wal.disk.Disk;
 import java.util.random.RandomGenerator;
 
 /** A member's access to time, randomness, threads and the disk. Thread-safe. */
-public interface Environment extends AutoCloseable {
+public interface Environment extends BackgroundExecutor, AutoCloseable {
 
   Clock clock();
 
@@ -31,33 +31,6 @@ public interface Environment extends AutoCloseable {
 
   /** Starts running an agent. */
   AgentHandle start(Agent agent);
-
-  /**
-   * Runs a task in the background, on one of a bounded number of threads.
-   *
-   * @return false if too many tasks wait already; this one was not taken
-   */
-  boolean execute(Runnable task);
-
-  /**
-   * Runs a client's long read, such as a list, in the background. Everything else takes precedence
-   * over it. It must not start threads: they would have its low priority.
-   *
-   * @return false if too many of them wait already; this one was not taken
-   */
-  default boolean executeLongRead(Runnable task) {
-    return execute(task);
-  }
-
-  /**
-   * Runs a long read of a client that has sent several at a time. It gives way to those of {@link
-   * #executeLongRead}, too.
-   *
-   * @return false if too many of them wait already; this one was not taken
-   */
-  default boolean executeBulkRead(Runnable task) {
-    return executeLongRead(task);
-  }
 
   /**
    * Runs one of the member's own tasks in the background, regardless of how many tasks of {@link

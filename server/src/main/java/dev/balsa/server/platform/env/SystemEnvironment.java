@@ -76,7 +76,6 @@ public final class SystemEnvironment implements Environment {
 
   private final ThreadPoolExecutor tasks;
   private final ThreadPoolExecutor longReads;
-  private final ThreadPoolExecutor bulkReads;
   private final Map<BackgroundTask, ThreadPoolExecutor> chores =
       new EnumMap<>(BackgroundTask.class);
 
@@ -107,8 +106,6 @@ public final class SystemEnvironment implements Environment {
     this.tasks = background("task", most, MAX_WAITING_TASKS, this.threads);
     this.longReads =
         background("read", most, MAX_WAITING_TASKS, withPriority(threads, LONG_READ_PRIORITY));
-    this.bulkReads =
-        background("bulk", most, MAX_WAITING_TASKS, withPriority(threads, Thread.MIN_PRIORITY));
     for (BackgroundTask kind : BackgroundTask.values()) {
       String purpose = kind.name().toLowerCase(Locale.ROOT);
       chores.put(kind, background(purpose, 1, MAX_WAITING_MAINTENANCE, this.threads));
@@ -185,12 +182,6 @@ public final class SystemEnvironment implements Environment {
   }
 
   @Override
-  public boolean executeBulkRead(Runnable task) {
-    starter.prestartCoreThread();
-    return isTaken(bulkReads, task);
-  }
-
-  @Override
   public boolean maintain(BackgroundTask kind, Runnable task) {
     return isTaken(chores.get(kind), task);
   }
@@ -222,7 +213,6 @@ public final class SystemEnvironment implements Environment {
     pools.add(starter);
     pools.add(tasks);
     pools.add(longReads);
-    pools.add(bulkReads);
     pools.forEach(ThreadPoolExecutor::shutdown);
     long deadline = SYSTEM_CLOCK.nanoTime() + CLOSE_NANOS;
     try {

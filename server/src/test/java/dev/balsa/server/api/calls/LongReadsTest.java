@@ -22,15 +22,8 @@ class LongReadsTest {
   private int maxTasks = 10;
   private long now;
 
-  private final ArrayDeque<Runnable> bulkTasks = new ArrayDeque<>();
-  private final ShortRequests shortRequests = new ShortRequests(() -> now);
   private final LongReads reads =
-      new LongReads(
-          task -> tasks.size() < maxTasks && tasks.add(task),
-          task -> tasks.size() < maxTasks && bulkTasks.add(task),
-          shortRequests,
-          () -> now,
-          THREADS);
+      new LongReads(task -> tasks.size() < maxTasks && tasks.add(task), () -> now, THREADS);
 
   private void list(String client, long nanos) {
     RequestSource source = new RequestSource(client, client);
@@ -40,19 +33,17 @@ class LongReadsTest {
           done.add(client);
         };
     reads.add(
-        source,
-        unread.get(client),
-        new LongReads.Read(read, () -> done.add("refused " + client), () -> false));
+        source, unread.get(client), new LongReads.Read(read, () -> done.add("refused " + client)));
   }
 
   private void runAll() {
-    while (!tasks.isEmpty() || !bulkTasks.isEmpty()) {
+    while (!tasks.isEmpty()) {
       runNext();
     }
   }
 
   private void runNext() {
-    (tasks.isEmpty() ? bulkTasks : tasks).remove().run();
+    tasks.remove().run();
   }
 
   @Test
@@ -74,91 +65,7 @@ class LongReadsTest {
     list("calm", 1_000);
     runNext();
     assertEquals(List.of("calm"), done);
-    assertEquals(0, tasks.size() + bulkTasks.size());
-  }
-
-  @Test
-  void onlyTheFirstOfManyListsRunsOnTheThreadsOfOtherClients() {
-    for (int i = 0; i < 10; i++) {
-      list("busy", 1_000);
-    }
-    while (!tasks.isEmpty()) {
-      tasks.remove().run();
-    }
-    assertEquals(List.of("busy"), done);
-    list("calm", 1_000);
-    tasks.remove().run();
-    assertEquals(List.of("busy", "calm"), done);
-    runAll();
-    assertEquals(11, done.size());
-  }
-
-  @Test
-  void aListThatFollowsTheAnswerToTheLastOneDoesNotCountAsOneOfSeveral() {
-    Runnable answerAndGetTheNext = () -> list("calm", 1_000);
-    reads.add(
-        new RequestSource("calm", "calm"),
-        null,
-        new LongReads.Read(answerAndGetTheNext, () -> done.add("refused"), () -> true));
-    runNext();
-    assertEquals(0, bulkTasks.size());
-    runAll();
-    assertEquals(List.of("calm"), done);
-  }
-
-  @Test
-  void clientsWithManyListsLeaveOneCoreToTheOthers() {
-    for (int i = 0; i < 10; i++) {
-      list("busy", 1_000);
-      list("also busy", 1_000);
-    }
-    while (!tasks.isEmpty() || !bulkTasks.isEmpty()) {
-      assertTrue(bulkTasks.size() < THREADS, () -> bulkTasks.size() + " threads");
-      runNext();
-    }
-    assertEquals(20, done.size());
-  }
-
-  /** A client with many lists, after which no other request has come for long. */
-  private void listAlone() {
-    for (int i = 0; i < 20; i++) {
-      list("busy", ShortRequests.RECENT_NANOS / 4);
-    }
-    while (done.size() < 8) {
-      runNext();
-    }
-  }
-
-  private void runOnTheThreadsOfOtherClients() {
-    while (!tasks.isEmpty()) {
-      tasks.remove().run();
-    }
-  }
-
-  @Test
-  void aClientThatHasTheServerToItselfDoesNotGiveWay() {
-    listAlone();
-    runOnTheThreadsOfOtherClients();
-    assertEquals(20, done.size());
-  }
-
-  @Test
-  void aClientThatWasAloneGivesWayFromItsNextListOnWhenAShortRequestComes() {
-    listAlone();
-    shortRequests.note();
-    runOnTheThreadsOfOtherClients();
-    assertEquals(9, done.size());
-    runAll();
-    assertEquals(20, done.size());
-  }
-
-  @Test
-  void aClientThatWasAloneGivesWayToTheListOfAnother() {
-    listAlone();
-    list("calm", 1_000);
-    tasks.remove().run();
-    tasks.remove().run();
-    assertTrue(done.contains("calm"), done::toString);
+    assertEquals(0, tasks.size());
   }
 
   @Test

@@ -29,7 +29,7 @@ class BrokenReadTest {
         }
       };
   private final ConsoleApi api =
-      new ConsoleApi(replica, ConsoleSettings.DEFAULT, null, null, ConsoleAudit.NONE);
+      new ConsoleApi(replica.api(), ConsoleSettings.DEFAULT, null, null, ConsoleAudit.NONE);
   private final List<ConsoleAnswer> answers = new ArrayList<>();
 
   @AfterEach

@@ -55,7 +55,8 @@ class OperatorPagesTest {
     try (DirectReplica replica = new DirectReplica()) {
       Level level = new Level();
       HttpPages pages =
-          new HttpPages(replica, ApiSettings.DEFAULT, new Metrics(), Optional.of(level), false);
+          new HttpPages(
+              replica.api(), ApiSettings.DEFAULT, new Metrics(), Optional.of(level), false);
       assertEquals("200 {\"Level\":\"info\"}\n", ask(pages, "GET", LOG, ""));
       assertEquals("204 ", ask(pages, "PUT", LOG, "{\"Level\":\"DEBUG\"}"));
       assertEquals("debug", level.get());
@@ -73,7 +74,7 @@ class OperatorPagesTest {
       String missing = "404 404 page not found\n";
       assertEquals(missing, ask(pages.forMonitoring(() -> true), "GET", LOG, ""));
       assertEquals(missing, ask(pages, "GET", "/debug/pprof/", ""), "not asked for");
-      HttpPages embedded = new HttpPages(replica, ApiSettings.DEFAULT, new Metrics());
+      HttpPages embedded = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
       assertEquals(missing, ask(embedded, "GET", LOG, ""));
     }
   }

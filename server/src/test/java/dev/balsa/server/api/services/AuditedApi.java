@@ -72,7 +72,7 @@ final class AuditedApi implements AutoCloseable {
             filter, strict, SystemEnvironment.SYSTEM_CLOCK, Channels.newChannel(new Disk()));
     api =
         new ApiServices(
-            replica,
+            replica.api(),
             ApiSettings.DEFAULT,
             new Metrics(),
             SystemEnvironment.SYSTEM_CLOCK,
@@ -96,7 +96,7 @@ final class AuditedApi implements AutoCloseable {
         ClientPort.open(
             ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             api,
-            new HttpPages(replica, ApiSettings.DEFAULT, new Metrics()));
+            new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics()));
     channel = NettyChannelBuilder.forAddress(port.addresses().get(0)).usePlaintext().build();
     return channel;
   }

@@ -8,14 +8,22 @@ import dev.balsa.mvcc.View;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.ConsensusStatus;
+import dev.balsa.server.member.LeaseApi;
 import dev.balsa.server.member.LeaseListReply;
 import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.MaintenanceApi;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberChange;
+import dev.balsa.server.member.MembershipApi;
+import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.ReadReply;
-import dev.balsa.server.member.Replica;
-import dev.balsa.server.member.ReplicaStatus;
+import dev.balsa.server.member.WatchApi;
 import dev.balsa.server.member.WatchSession;
+import dev.balsa.server.member.WriteApi;
+import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -55,7 +63,16 @@ import java.util.function.Consumer;
  * A replica without a log: one thread applies commands in order to a store in memory. Tests set its
  * state (no leader, alarms, a full queue) in fields.
  */
-public class DirectReplica implements Replica, AutoCloseable {
+public class DirectReplica
+    implements ClusterView,
+        WriteApi,
+        ReadApi,
+        WatchApi,
+        LeaseApi,
+        MembershipApi,
+        MaintenanceApi,
+        BackgroundExecutor,
+        AutoCloseable {
 
   public static final long MEMBER_ID = 0xabcdef0123456789L;
   public static final long CLUSTER_ID = 0xfedcba9876543210L;
@@ -143,9 +160,9 @@ public class DirectReplica implements Replica, AutoCloseable {
   }
 
   @Override
-  public ReplicaStatus status() {
+  public ConsensusStatus status() {
     long index = applied.get();
-    return new ReplicaStatus(TERM, leaderId, index, index, leaderId == MEMBER_ID, learner);
+    return new ConsensusStatus(TERM, leaderId, index, index, leaderId == MEMBER_ID, learner);
   }
 
   @Override
@@ -191,7 +208,11 @@ public class DirectReplica implements Replica, AutoCloseable {
         });
   }
 
-  @Override
+  /** The interfaces for the services. */
+  public MemberApi api() {
+    return new MemberApi(this, this, this, this, this, this, this, authority(), this);
+  }
+
   public Authority authority() {
     return authority;
   }

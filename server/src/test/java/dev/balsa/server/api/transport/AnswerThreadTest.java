@@ -35,7 +35,7 @@ class AnswerThreadTest {
             ClientPort.open(
                 ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                 new ApiServices(
-                    replica,
+                    replica.api(),
                     ApiSettings.DEFAULT,
                     metrics,
                     new Clock() {
@@ -50,7 +50,7 @@ class AnswerThreadTest {
                         return System.currentTimeMillis();
                       }
                     }),
-                new HttpPages(replica, ApiSettings.DEFAULT, metrics),
+                new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics),
                 Optional.empty(),
                 UnreadResponseLimit.Total.forThisJvm())) {
       ManagedChannel channel =

@@ -50,12 +50,12 @@ class AuditedPortTest {
       ClientPort.open(
           ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
           new ApiServices(
-              replica,
+              replica.api(),
               ApiSettings.DEFAULT,
               metrics,
               SystemEnvironment.SYSTEM_CLOCK,
               new CallObservers(null, log)),
-          new HttpPages(replica, ApiSettings.DEFAULT, metrics));
+          new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics));
   private final ManagedChannel channel =
       NettyChannelBuilder.forAddress(port.addresses().get(0)).usePlaintext().build();
 

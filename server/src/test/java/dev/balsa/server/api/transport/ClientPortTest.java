@@ -263,11 +263,11 @@ class ClientPortTest {
 
   private static ApiServices api(DirectReplica replica) {
     return new ApiServices(
-        replica, ApiSettings.DEFAULT, new Metrics(), SystemEnvironment.SYSTEM_CLOCK);
+        replica.api(), ApiSettings.DEFAULT, new Metrics(), SystemEnvironment.SYSTEM_CLOCK);
   }
 
   private static HttpPages pages(DirectReplica replica) {
-    return new HttpPages(replica, ApiSettings.DEFAULT, new Metrics());
+    return new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
   }
 
   private Socket connect() throws IOException {

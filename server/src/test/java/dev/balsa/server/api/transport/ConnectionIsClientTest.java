@@ -45,7 +45,7 @@ class ConnectionIsClientTest {
       };
   private final Metrics metrics = new Metrics();
   private final ApiServices api =
-      new ApiServices(replica, ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK);
+      new ApiServices(replica.api(), ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK);
 
   @AfterEach
   void close() {
@@ -58,7 +58,7 @@ class ConnectionIsClientTest {
         ClientPort.open(
             ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             api,
-            new HttpPages(replica, ApiSettings.DEFAULT, metrics),
+            new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics),
             Optional.empty(),
             UnreadResponseLimit.Total.forThisJvm())) {
       for (int i = 0; i < 2; i++) {

@@ -99,8 +99,8 @@ class LimitsTest {
                     null,
                     BalsaConfig.builder().set(LimitSettings.MAX_CONCURRENT_STREAMS, 17L).build()),
                 new ApiServices(
-                    replica, ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK),
-                new HttpPages(replica, ApiSettings.DEFAULT, metrics))) {
+                    replica.api(), ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK),
+                new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics))) {
       Map<Integer, Integer> told = settingsOf(port.addresses().get(0).getPort());
       assertEquals(17, told.get(MAX_CONCURRENT_STREAMS));
       assertTrue(told.get(MAX_HEADER_LIST_SIZE) > 0 && told.get(MAX_HEADER_LIST_SIZE) <= 1 << 20);

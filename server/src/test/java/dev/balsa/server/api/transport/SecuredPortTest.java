@@ -110,11 +110,12 @@ class SecuredPortTest {
   private static ClientPort open(TlsPlan plan, Listener... listeners) throws IOException {
     Metrics metrics = new Metrics();
     ApiServices api =
-        new ApiServices(replica, ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK);
+        new ApiServices(
+            replica.api(), ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK);
     return ClientPort.open(
         new ListenSettings(List.of(listeners), TlsServer.open(plan), BalsaConfig.defaults()),
         api,
-        new HttpPages(replica, ApiSettings.DEFAULT, metrics));
+        new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics));
   }
 
   private static void put(InetSocketAddress address, TlsPlan.KeyFiles shown) throws IOException {

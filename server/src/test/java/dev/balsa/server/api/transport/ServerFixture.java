@@ -29,13 +29,13 @@ public final class ServerFixture implements AutoCloseable {
 
   public ServerFixture(DirectReplica replica, ApiSettings settings) {
     this.replica = replica;
-    this.api = new ApiServices(replica, settings, metrics, SystemEnvironment.SYSTEM_CLOCK);
+    this.api = new ApiServices(replica.api(), settings, metrics, SystemEnvironment.SYSTEM_CLOCK);
     try {
       this.port =
           ClientPort.open(
               ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
               api,
-              new HttpPages(replica, settings, metrics));
+              new HttpPages(replica.api(), settings, metrics));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -49,7 +49,7 @@ public final class ServerFixture implements AutoCloseable {
   /** The services, for a port with other settings. */
   public static ApiServices services(DirectReplica replica) {
     return new ApiServices(
-        replica, ApiSettings.DEFAULT, new Metrics(), SystemEnvironment.SYSTEM_CLOCK);
+        replica.api(), ApiSettings.DEFAULT, new Metrics(), SystemEnvironment.SYSTEM_CLOCK);
   }
 
   /** The address of the server. */

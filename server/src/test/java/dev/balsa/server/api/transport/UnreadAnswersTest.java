@@ -64,8 +64,9 @@ class UnreadAnswersTest {
     port =
         ClientPort.open(
             ListenSettings.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
-            new ApiServices(replica, ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK),
-            new HttpPages(replica, ApiSettings.DEFAULT, metrics),
+            new ApiServices(
+                replica.api(), ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK),
+            new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics),
             Optional.empty(),
             unread);
     reader = channel();

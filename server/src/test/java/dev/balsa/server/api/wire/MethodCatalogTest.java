@@ -23,7 +23,7 @@ class MethodCatalogTest {
     try (DirectReplica replica = new DirectReplica()) {
       List<? extends MethodDescriptor<?, ?>> served =
           new ApiServices(
-                  replica, ApiSettings.DEFAULT, new Metrics(), SystemEnvironment.SYSTEM_CLOCK)
+                  replica.api(), ApiSettings.DEFAULT, new Metrics(), SystemEnvironment.SYSTEM_CLOCK)
               .services().stream()
                   .map(ServerServiceDefinition::getMethods)
                   .flatMap(

@@ -11,7 +11,8 @@ import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.NodeConfig;
-import dev.balsa.server.member.Replica;
+import dev.balsa.server.member.ReadApi;
+import dev.balsa.server.member.WriteApi;
 import dev.balsa.server.platform.env.StandIn;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -145,19 +146,17 @@ class AutoCompactionTest {
   void onlyALeaderAsksAndANewOneGoesOnWhereTheOldOneStopped() {
     List<Long> asked = new ArrayList<>();
     long[] revision = {0};
-    Replica replica =
+    ReadApi reads = StandIn.of(ReadApi.class, (method, arguments) -> viewAt(revision[0]));
+    WriteApi writes =
         StandIn.of(
-            Replica.class,
+            WriteApi.class,
             (method, arguments) -> {
-              if (method.equals("view")) {
-                return viewAt(revision[0]);
-              }
               assertEquals("propose", method);
               asked.add(CompactionRequest.parseFrom((byte[]) arguments[1]).getRevision());
               ((CommandReply) arguments[3]).done(new CommandOutcome.Failed(EtcdError.COMPACTED));
               return null;
             });
-    AutoCompactor follower = new AutoCompactor(replica, byAge(Duration.ofHours(1)));
+    AutoCompactor follower = new AutoCompactor(reads, writes, byAge(Duration.ofHours(1)));
     for (long minute = 0; minute <= 150; minute++) {
       revision[0] = 1 + minute;
       follower.tick(minute * MINUTE, minute > 130);

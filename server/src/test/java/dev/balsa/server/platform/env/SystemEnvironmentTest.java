@@ -50,15 +50,10 @@ class SystemEnvironmentTest {
   }
 
   @Test
-  void longReadsGiveWayToEverythingElseAndThoseOfBusyClientsToOtherLongReads() throws Exception {
-    CompletableFuture<Integer> bulk = new CompletableFuture<>();
+  void longReadsGiveWayToEverythingElse() throws Exception {
     CompletableFuture<Integer> read = new CompletableFuture<>();
     CompletableFuture<Integer> other = new CompletableFuture<>();
     try (SystemEnvironment environment = new SystemEnvironment("test")) {
-      assertTrue(environment.executeBulkRead(() -> bulk.complete(priority())));
-      while (environment.executeBulkRead(this::untilReleased)) {
-        assertTrue(release.getCount() > 0);
-      }
       assertTrue(environment.executeLongRead(() -> read.complete(priority())));
       while (environment.executeLongRead(this::untilReleased)) {
         assertTrue(release.getCount() > 0);
@@ -66,8 +61,7 @@ class SystemEnvironmentTest {
       assertTrue(environment.execute(() -> other.complete(priority())));
       assertEquals(Thread.NORM_PRIORITY, other.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
       release.countDown();
-      assertTrue(bulk.get(PATIENCE_SECONDS, TimeUnit.SECONDS) < read.get(1, TimeUnit.SECONDS));
-      assertTrue(read.join() < Thread.NORM_PRIORITY);
+      assertTrue(read.get(PATIENCE_SECONDS, TimeUnit.SECONDS) < Thread.NORM_PRIORITY);
     }
   }
 
@@ -89,7 +83,7 @@ class SystemEnvironmentTest {
     CompletableFuture<Integer> flush = new CompletableFuture<>();
     try (SystemEnvironment environment =
         new SystemEnvironment("test", SystemEnvironment.SYSTEM_CLOCK, new FileDisk(), threads)) {
-      environment.executeBulkRead(
+      environment.executeLongRead(
           () -> {
             environment.execute(() -> task.complete(Thread.currentThread().getPriority()));
             environment.maintain(

@@ -11,7 +11,7 @@ package dev.balsa.server.member;
  * @param learner whether this member receives the log without a vote
  * @param observer whether this member serves clients even as a learner
  */
-public record ReplicaStatus(
+public record ConsensusStatus(
     long term,
     long leaderId,
     long committedIndex,
@@ -21,7 +21,7 @@ public record ReplicaStatus(
     boolean observer) {
 
   /** The status of a member that does not serve clients as a learner. */
-  public ReplicaStatus(
+  public ConsensusStatus(
       long term,
       long leaderId,
       long committedIndex,

@@ -1,0 +1,47 @@
+package dev.balsa.server.member;
+
+import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.Downgrade;
+import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.util.List;
+
+/** This member's identity and what it knows about its cluster. Thread-safe; never blocks. */
+public interface ClusterView {
+
+  /** This member's id. */
+  long memberId();
+
+  /** The id of this member's cluster. */
+  long clusterId();
+
+  /** The current state of consensus; immutable. */
+  ConsensusStatus status();
+
+  /** The members of the cluster, sorted by id (unsigned). */
+  List<MemberInfo> members();
+
+  /** The alarms in force, sorted by member id, then type. */
+  List<Alarm> alarms();
+
+  /** The cluster version as {@code major.minor.0}, or null while it is not decided. */
+  String clusterVersion();
+
+  /** Whether a downgrade of the cluster is under way, and to which version. */
+  Downgrade downgrade();
+
+  /** The label of the zone where this member runs; empty if it has none. */
+  default String zone() {
+    return "";
+  }
+
+  /** Whether the cluster may have etcd members, and what follows from that. */
+  default EtcdMode etcdMode() {
+    return EtcdMode.OFF;
+  }
+
+  /** Whether entries have to be in a form that etcd members can apply. */
+  default boolean isEtcdLog() {
+    return etcdMode().isOn();
+  }
+}

@@ -1,0 +1,41 @@
+package dev.balsa.server.member;
+
+import dev.balsa.server.platform.errors.EtcdError;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Lease requests that do not go through the log. See {@link MemberApi} for the threading rules. */
+public interface LeaseApi {
+
+  /**
+   * The shortest time to live that a lease may be granted, in seconds; a grant is raised to it
+   * before it is proposed.
+   */
+  long minLeaseTtlSeconds();
+
+  /**
+   * Renews a lease; answered with the granted time to live, or 0 seconds if there is no such lease.
+   */
+  void keepAlive(long leaseId, LeaseReply reply);
+
+  /** Asks for the remaining time of a lease; {@code ttlSeconds} is -1 if there is no such lease. */
+  void timeToLive(long leaseId, boolean withKeys, LeaseReply reply);
+
+  /**
+   * Asks for the ids of all leases, those that expire first in front; answered in the background,
+   * because there may be many.
+   */
+  void leases(LeaseListReply reply);
+
+  /** Gathers the keys of all leases in the background, as far as this member has applied. */
+  void keysOfLeases(Consumer<List<byte[]>> keys, Consumer<EtcdError> failed);
+
+  /**
+   * How many leases will expire in each of the next seconds because their owners have stopped
+   * renewing them; null if another member leads, because only the leader knows. Call it in the
+   * background.
+   */
+  default int[] expiringLeases() {
+    return null;
+  }
+}

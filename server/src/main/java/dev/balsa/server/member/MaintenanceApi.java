@@ -1,0 +1,30 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.backend.BackendSnapshot;
+import java.util.function.Consumer;
+
+/** Maintenance of this member's store. See {@link MemberApi} for the threading rules. */
+public interface MaintenanceApi {
+
+  /** Size of the store on disk, in bytes. */
+  long storeSizeBytes();
+
+  /** Bytes of the store that hold live data. */
+  long storeSizeInUseBytes();
+
+  /**
+   * Pins this member's whole state at one moment, for a long read while writes go on. The caller
+   * must close it.
+   *
+   * @throws dev.balsa.mvcc.MvccException when the store fails or is closed
+   */
+  BackendSnapshot pin();
+
+  /**
+   * Returns the space of removed revisions to the file system while reads and writes go on. A
+   * second call during a defragmentation starts after it.
+   *
+   * @param whenDone called with null when finished, else with what went wrong
+   */
+  void defragment(Consumer<Throwable> whenDone);
+}

@@ -1,0 +1,22 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.View;
+import dev.balsa.server.state.history.RevisionTimes;
+
+/** Reads of the key space. See {@link MemberApi} for the threading rules. */
+public interface ReadApi {
+
+  /** The newest state that this member has applied; serializable reads use it. */
+  View view();
+
+  /**
+   * Waits until this member's state contains everything that was acknowledged anywhere before this
+   * call (Raft thesis, section 6.4).
+   *
+   * <p>In a single-member cluster the reply is called at once, on the caller's thread.
+   */
+  void linearize(ReadReply reply);
+
+  /** The times of the revisions that this member has applied. */
+  RevisionTimes times();
+}

@@ -1,0 +1,30 @@
+package dev.balsa.server.member;
+
+import dev.balsa.watch.StreamReport;
+import dev.balsa.watch.WatchSink;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Watches of the key space. See {@link MemberApi} for the threading rules. */
+public interface WatchApi {
+
+  /**
+   * Starts a group of watchers that share one stream.
+   *
+   * @param sink called on the apply thread only; its {@code isReady} says whether the stream can
+   *     take more
+   * @param overloaded called when too many answers already wait for the client to read them: the
+   *     request is dropped, and the stream should end with {@code too many requests}
+   */
+  WatchSession openWatch(WatchSink sink, Runnable overloaded);
+
+  /**
+   * Asks for the state of the watch streams.
+   *
+   * @param whenKnown gets the answer, which is empty if this member is stopped or full; once, on
+   *     any thread; must not block
+   */
+  default void watchReport(Consumer<List<StreamReport>> whenKnown) {
+    whenKnown.accept(List.of());
+  }
+}

@@ -1,0 +1,43 @@
+package dev.balsa.server.member;
+
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.auth.Caller;
+
+/** Writes through the replicated log. See {@link MemberApi} for the threading rules. */
+public interface WriteApi {
+
+  /**
+   * Puts a command into the replicated log.
+   *
+   * @param kind the kind of command
+   * @param body the request's own protobuf bytes, never modified afterwards; they are spliced into
+   *     the log entry as they are
+   * @param reply gets the outcome after the command was applied here; for a physical compaction,
+   *     after the removal has finished
+   */
+  default void propose(CommandKind kind, byte[] body, CommandReply reply) {
+    propose(kind, body, Caller.ANONYMOUS, reply);
+  }
+
+  /**
+   * Puts a command into the replicated log on behalf of a caller.
+   *
+   * @param caller the user whose permissions are checked when it is applied
+   */
+  void propose(CommandKind kind, byte[] body, Caller caller, CommandReply reply);
+
+  /**
+   * Whether a request that adds this many bytes fits into the store's quota. If it does not, the
+   * alarm that makes all members refuse more data has been proposed, and the request must be
+   * answered with "database space exceeded".
+   *
+   * @param costBytes what the request would add; 0 for a request that only removes
+   */
+  boolean admits(long costBytes);
+
+  /**
+   * A number that is unique among the cluster's requests; its lower 63 bits serve as a lease id if
+   * the client does not choose one.
+   */
+  long nextRequestId();
+}
