@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.server.bootstrap.MemberPlatform;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.platform.env.BackgroundTask;
@@ -38,7 +39,8 @@ public record ServerPlatform(
     Optional<SocketAddress> inProcessAddress,
     boolean listens,
     Optional<Executor> calls,
-    Optional<LogLevel> logLevel) {
+    Optional<LogLevel> logLevel)
+    implements MemberPlatform {
 
   /** Creates a platform whose log belongs to the embedding application. */
   public ServerPlatform(

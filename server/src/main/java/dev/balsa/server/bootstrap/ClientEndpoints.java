@@ -1,6 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.ServerPlatform;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.transport.ClientPort;
@@ -43,7 +42,7 @@ public final class ClientEndpoints implements AutoCloseable {
    * @throws IOException if an endpoint cannot be opened; none is open then
    */
   static ClientEndpoints open(
-      ServerPlatform platform,
+      MemberPlatform platform,
       ListenSettings listen,
       List<Listener> forHttp,
       ApiServices api,
@@ -71,7 +70,7 @@ public final class ClientEndpoints implements AutoCloseable {
   }
 
   private static ClientPort openPort(
-      ServerPlatform platform, ListenSettings listen, ApiServices api, HttpPages pages)
+      MemberPlatform platform, ListenSettings listen, ApiServices api, HttpPages pages)
       throws IOException {
     try {
       return ClientPort.open(listen, api, pages, platform.calls());

@@ -2,7 +2,6 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.mvcc.backend.Reencryption.Progress;
-import dev.balsa.server.ServerPlatform;
 import dev.balsa.server.api.audit.AuditLog;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
@@ -60,7 +59,7 @@ public final class ServerComponents implements AutoCloseable {
 
   private static final Log LOG = Log.of(ServerComponents.class);
 
-  private final ServerPlatform platform;
+  private final MemberPlatform platform;
   private final CompletableFuture<Void> givenUp;
   private final Environment environment;
 
@@ -94,7 +93,7 @@ public final class ServerComponents implements AutoCloseable {
   /** Null if auditing is off. */
   private AuditLog audit;
 
-  public ServerComponents(ServerPlatform platform, CompletableFuture<Void> givenUp) {
+  public ServerComponents(MemberPlatform platform, CompletableFuture<Void> givenUp) {
     this.platform = platform;
     this.givenUp = givenUp;
     this.environment = platform.environment();
