@@ -30,9 +30,9 @@ public final class HistoryMethods {
   private HistoryMethods() {}
 
   private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
-      String name, Q question, A answer) {
+      String name, Q request, A answer) {
     return MethodDescriptor.<Q, A>newBuilder(
-            ProtoUtils.marshaller(question), ProtoUtils.marshaller(answer))
+            ProtoUtils.marshaller(request), ProtoUtils.marshaller(answer))
         .setType(MethodDescriptor.MethodType.UNARY)
         .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, name))
         .build();

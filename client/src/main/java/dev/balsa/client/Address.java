@@ -24,7 +24,7 @@ record Address(String host, int port, String socket, boolean secure) {
   /** Splits a comma-separated list of endpoints, as environment variables and files contain it. */
   static Stream<String> each(String list) {
     if (list == null) {
-      throw new IllegalArgumentException("an endpoint is null");
+      throw new IllegalArgumentException("endpoint must not be null");
     }
     // A path may contain a comma.
     return (isPath(list.strip()) ? Stream.of(list) : Arrays.stream(list.split(",")))
@@ -74,7 +74,8 @@ record Address(String host, int port, String socket, boolean secure) {
 
   private static IllegalArgumentException wrong(String endpoint) {
     return new IllegalArgumentException(
-        "not an endpoint (http://host:port, https://host:port, unix:///path or unixs:///path): "
+        "invalid endpoint (expected http://host:port, https://host:port, unix:///path or"
+            + " unixs:///path): "
             + endpoint);
   }
 

@@ -10,12 +10,12 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record Backoff(Duration first, Duration last) {
 
-  private static final int DOUBLINGS_MAX = 20;
+  private static final int MAX_DOUBLINGS = 20;
 
   long nanos(int failures) {
     long bound =
         Math.min(
-            last.toNanos(), first.toNanos() << Math.min(Math.max(failures - 1, 0), DOUBLINGS_MAX));
+            last.toNanos(), first.toNanos() << Math.min(Math.max(failures - 1, 0), MAX_DOUBLINGS));
     return bound / 2 + ThreadLocalRandom.current().nextLong(bound / 2 + 1);
   }
 }

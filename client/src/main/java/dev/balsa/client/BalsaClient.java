@@ -27,7 +27,7 @@ public final class BalsaClient implements AutoCloseable {
 
   private final ClientRuntime calls;
   private final WatchStreamPool watchStreams;
-  private final LeaseRenewer leaseKeeper;
+  private final LeaseRenewer leaseRenewer;
   private final Kv kv;
   private final Watches watches;
   private final Leases leases;
@@ -44,12 +44,12 @@ public final class BalsaClient implements AutoCloseable {
     calls = new ClientRuntime(settings);
     KeyPrefix keys = new KeyPrefix(settings.namespace());
     watchStreams = new WatchStreamPool(calls);
-    leaseKeeper = new LeaseRenewer(calls);
-    calls.restores().onRestore(leaseKeeper::restored);
+    leaseRenewer = new LeaseRenewer(calls);
+    calls.restores().onRestore(leaseRenewer::restored);
     calls.restores().onRestore(watchStreams::restored);
     kv = new Kv(calls, keys);
     watches = new Watches(watchStreams, keys);
-    leases = new Leases(calls, keys, kv, leaseKeeper);
+    leases = new Leases(calls, keys, kv, leaseRenewer);
     locks = new Locks(calls, kv, watches, leases);
     elections = new Elections(calls, kv, watches);
     cluster = new Cluster(calls);
@@ -164,17 +164,17 @@ public final class BalsaClient implements AutoCloseable {
   @Override
   public void close() {
     watchStreams.close();
-    leaseKeeper.close();
+    leaseRenewer.close();
     calls.close();
   }
 
   /** Builds a client. */
   public static final class Builder implements Cloneable {
 
-    private static final Duration SHORTEST = Duration.ofMillis(10);
+    private static final Duration MIN_DURATION = Duration.ofMillis(10);
 
     /** Practically unlimited, but still fits into an {@code int} of milliseconds. */
-    private static final Duration LONGEST = Duration.ofDays(20);
+    private static final Duration MAX_DURATION = Duration.ofDays(20);
 
     private List<String> endpoints = List.of();
     private Tls tls = Tls.system();
@@ -369,11 +369,11 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     private static Duration positive(Duration duration) {
-      if (duration.compareTo(SHORTEST) < 0) {
+      if (duration.compareTo(MIN_DURATION) < 0) {
         throw new IllegalArgumentException(
-            "shorter than " + DurationText.of(SHORTEST) + ": " + DurationText.of(duration));
+            "shorter than " + DurationText.of(MIN_DURATION) + ": " + DurationText.of(duration));
       }
-      return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
+      return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
     }
   }
 }

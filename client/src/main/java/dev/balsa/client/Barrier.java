@@ -42,11 +42,11 @@ public final class Barrier {
   public Reply<Void> pass() {
     Reply<Void> open = new Reply<>();
     open.cancelHasNoEffect();
-    look(open);
+    check(open);
     return open;
   }
 
-  private void look(Reply<Void> open) {
+  private void check(Reply<Void> open) {
     if (open.isDone()) {
       return;
     }
@@ -93,7 +93,7 @@ public final class Barrier {
             (done, failure) -> {
               watcher.close();
               if (failure == null) {
-                look(open);
+                check(open);
               } else {
                 open.completeExceptionally(Reply.reason(failure));
               }

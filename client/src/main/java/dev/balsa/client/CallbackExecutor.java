@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * <p>Callbacks may block in any way: on a lock, a queue, another reply, a slow disk. The pool
  * replaces blocked threads. It starts with a few threads; when the oldest queued callback has
  * waited for {@link #STALL_NANOS} and every thread is in a callback, the pool grows by half, up to
- * {@link #THREADS_MAX}. So up to {@code THREADS_MAX - 1} callbacks may block at the same time, and
+ * {@link #MAX_THREADS}. So up to {@code MAX_THREADS - 1} callbacks may block at the same time, and
  * each of them delays the others by 20 ms at most. Idle threads end after {@link #IDLE_SECONDS}.
  *
  * <p>If all threads block, they may be waiting for callbacks that are queued behind them. So
@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 final class CallbackExecutor implements Executor, AutoCloseable {
 
   /** The maximum number of callbacks that run or block at the same time. */
-  static final int THREADS_MAX = 256;
+  static final int MAX_THREADS = 256;
 
   /** If a callback has been queued for this long, all threads are considered blocked. */
   static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -40,13 +40,13 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   static final int URGENT = Integer.MAX_VALUE;
 
   /** Limits the reserve pools of reserve pools. */
-  private static final int LEVELS_MAX = 8;
+  private static final int MAX_LEVELS = 8;
 
   private static final long IDLE_SECONDS = 10;
-  private static final int THREADS_MIN = 2;
+  private static final int MIN_THREADS = 2;
 
   private final ClientTimer timer;
-  private final int threads = Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors());
+  private final int threads = Math.max(MIN_THREADS, Runtime.getRuntime().availableProcessors());
   private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
   private final ThreadPoolExecutor pool;
 
@@ -105,7 +105,7 @@ final class CallbackExecutor implements Executor, AutoCloseable {
     pool =
         new ThreadPoolExecutor(
             threads,
-            THREADS_MAX,
+            MAX_THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             waiting,
@@ -136,31 +136,31 @@ final class CallbackExecutor implements Executor, AutoCloseable {
 
   private void watch() {
     if (!waiting.isEmpty() && watched.compareAndSet(false, true)) {
-      lookLater(waiting.peek());
+      scheduleStallCheck(waiting.peek());
     }
   }
 
-  private void lookLater(Runnable first) {
-    ClientTimer.Alarm ignored = timer.after(STALL_NANOS, () -> look(first));
+  private void scheduleStallCheck(Runnable first) {
+    ClientTimer.Alarm ignored = timer.after(STALL_NANOS, () -> checkForStall(first));
   }
 
-  private void look(Runnable first) {
+  private void checkForStall(Runnable first) {
     Runnable now = waiting.peek();
     if (now == null) {
       watched.set(false);
       watch();
     } else {
-      if (busy.get() >= THREADS_MAX) {
+      if (busy.get() >= MAX_THREADS) {
         moveToReserve();
       } else if (now == first && busy.get() >= pool.getPoolSize()) {
         grow();
       }
-      lookLater(now);
+      scheduleStallCheck(now);
     }
   }
 
   private synchronized void moveToReserve() {
-    if (level + 1 == LEVELS_MAX || pool.isShutdown()) {
+    if (level + 1 == MAX_LEVELS || pool.isShutdown()) {
       return;
     }
     for (Runnable each : waiting) {
@@ -184,20 +184,20 @@ final class CallbackExecutor implements Executor, AutoCloseable {
    */
   private void grow() {
     int size = pool.getPoolSize();
-    pool.setCorePoolSize(Math.min(THREADS_MAX, size + size / 2 + 1));
+    pool.setCorePoolSize(Math.min(MAX_THREADS, size + size / 2 + 1));
     pool.setCorePoolSize(threads);
   }
 
   /** Queued callbacks still run, even if all threads are blocked. */
   @Override
   public synchronized void close() {
-    if (busy.get() + waiting.size() > THREADS_MAX) {
+    if (busy.get() + waiting.size() > MAX_THREADS) {
       moveToReserve();
     }
     if (reserve != null) {
       reserve.close();
     }
-    pool.setCorePoolSize(THREADS_MAX);
+    pool.setCorePoolSize(MAX_THREADS);
     pool.shutdown();
   }
 }

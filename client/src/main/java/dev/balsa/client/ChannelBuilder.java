@@ -31,7 +31,7 @@ final class ChannelBuilder implements AutoCloseable {
   private static final long NEVER_IDLE_DAYS = 1_000;
 
   /** The authority for Unix domain sockets. */
-  private static final String HERE = "localhost";
+  private static final String SOCKET_AUTHORITY = "localhost";
 
   private final ClientSettings settings;
   private final boolean otherTransport;
@@ -55,10 +55,10 @@ final class ChannelBuilder implements AutoCloseable {
    */
   ManagedChannel open(String endpoint) {
     // gRPC calls the interceptor that was added last first.
-    List<ClientInterceptor> lastFirst = new ArrayList<>(settings.interceptors());
-    Collections.reverse(lastFirst);
+    List<ClientInterceptor> reversed = new ArrayList<>(settings.interceptors());
+    Collections.reverse(reversed);
     return builder(endpoint)
-        .intercept(lastFirst)
+        .intercept(reversed)
         .directExecutor()
         .disableRetry()
         .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -99,11 +99,12 @@ final class ChannelBuilder implements AutoCloseable {
       // A path cannot be the host name in a certificate. gRPC sets SO_KEEPALIVE, which only TCP
       // has.
       return eventLoops()
-          .socketInto(builder)
-          .overrideAuthority(HERE)
+          .configureDomainSocket(builder)
+          .overrideAuthority(SOCKET_AUTHORITY)
           .withOption(ChannelOption.SO_KEEPALIVE, null);
     }
-    throw new UnsupportedOperationException("no sockets in the file system here: " + address);
+    throw new UnsupportedOperationException(
+        "Unix domain sockets are not supported on this platform: " + address);
   }
 
   private synchronized ClientEventLoops eventLoops() {

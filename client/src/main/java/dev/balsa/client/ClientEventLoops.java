@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 final class ClientEventLoops implements AutoCloseable {
 
   /** Enough for a connection to each member of most clusters; their threads start when needed. */
-  private static final int LOOPS_MAX = 4;
+  private static final int MAX_LOOPS = 4;
 
-  private static final long END_MILLIS = 200;
+  private static final long SHUTDOWN_MILLIS = 200;
   private static final long WAIT_MILLIS = 800;
 
   private final EventLoopGroup group = group();
@@ -30,7 +30,7 @@ final class ClientEventLoops implements AutoCloseable {
   /** Netty 4.2 has newer names for these classes; an older gRPC contains only these. */
   @SuppressWarnings("deprecation")
   private static EventLoopGroup group() {
-    int loops = Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors());
+    int loops = Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
     ThreadFactory threads = new DefaultThreadFactory("balsa-client-io", true);
     return Epoll.isAvailable()
         ? new EpollEventLoopGroup(loops, threads)
@@ -39,19 +39,19 @@ final class ClientEventLoops implements AutoCloseable {
 
   /** Makes a TCP channel use these event loops. */
   NettyChannelBuilder into(NettyChannelBuilder channel) {
-    return socketInto(channel)
+    return configureDomainSocket(channel)
         .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class);
   }
 
   /** Makes a channel to a Unix domain socket, whose type is set already, use these event loops. */
-  NettyChannelBuilder socketInto(NettyChannelBuilder channel) {
+  NettyChannelBuilder configureDomainSocket(NettyChannelBuilder channel) {
     return channel.eventLoopGroup(group);
   }
 
   /** Ends the threads and waits for that, unless a callback on one of them closes the client. */
   @Override
   public void close() {
-    var ended = group.shutdownGracefully(0, END_MILLIS, TimeUnit.MILLISECONDS);
+    var ended = group.shutdownGracefully(0, SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
     for (EventExecutor loop : group) {
       if (loop.inEventLoop()) {
         return;

@@ -24,14 +24,14 @@ final class ClientRuntime {
   private final RequestQueue requestQueue;
   private final Set<Pause> pauses = ConcurrentHashMap.newKeySet();
   private final Executor executor;
-  private final CallbackExecutor own;
+  private final CallbackExecutor ownedExecutor;
 
   ClientRuntime(ClientSettings settings) {
     this.settings = settings;
     timer = new ClientTimer();
     deadlines = new DeadlineMonitor(timer);
-    own = settings.executor().isPresent() ? null : new CallbackExecutor(timer);
-    executor = own == null ? settings.executor().get() : own;
+    ownedExecutor = settings.executor().isPresent() ? null : new CallbackExecutor(timer);
+    executor = ownedExecutor == null ? settings.executor().get() : ownedExecutor;
     requestQueue = new RequestQueue(settings.refuseWhenBusy());
     tokens = new TokenCache(this, settings.user(), settings.password());
     endpoints = new EndpointPool(settings, timer, this::reconnected);
@@ -40,7 +40,7 @@ final class ClientRuntime {
   /** While no server could be reached, the cluster may have been restored from a backup. */
   private void reconnected() {
     restores.contactLost();
-    tokens.doubt();
+    tokens.markSuspect();
   }
 
   /** Sends a request to any server. */
@@ -53,17 +53,17 @@ final class ClientRuntime {
    * Sends a request to any server whose result, such as a lease, has to be released. It bypasses
    * the request queue, because the result's time to live starts now.
    *
-   * @param unwanted receives a result that arrived just when the caller cancelled the request
+   * @param onDiscard receives a result that arrived just when the caller cancelled the request
    */
   <Q, A, R> Reply<R> unary(
       MethodDescriptor<Q, A> method,
       Q request,
       RetrySafety safety,
       Function<A, R> result,
-      Consumer<R> unwanted) {
+      Consumer<R> onDiscard) {
     Duration timeout = settings.requestTimeout();
     return new RetryingCall<>(this, method, request, safety, result, timeout, null, true)
-        .ifUnwanted(unwanted)
+        .onDiscard(onDiscard)
         .begin();
   }
 
@@ -89,7 +89,7 @@ final class ClientRuntime {
     Endpoint target = endpoints.named(endpoint);
     if (target == null) {
       throw new IllegalArgumentException(
-          "no endpoint of this client: " + endpoint + "; there are " + endpoints.names());
+          "unknown endpoint " + endpoint + "; this client's endpoints are " + endpoints.names());
     }
     return new RetryingCall<>(this, method, request, safety, result, timeout, target, true).begin();
   }
@@ -178,12 +178,12 @@ final class ClientRuntime {
    * @param reply what the callback completes; may be null
    */
   void execute(int depth, Reply<?> reply, Runnable callback) {
-    Runnable telling = new CallbackExecutor.Callback(callback, depth, reply);
+    Runnable delivery = new CallbackExecutor.Callback(callback, depth, reply);
     try {
-      executor.execute(telling);
+      executor.execute(delivery);
     } catch (RejectedExecutionException closed) {
       // The executor is shut down, but the caller still needs the result.
-      telling.run();
+      delivery.run();
     }
   }
 
@@ -196,8 +196,8 @@ final class ClientRuntime {
     timer.close();
     pauses.forEach(Pause::run);
     requestQueue.close();
-    if (own != null) {
-      own.close();
+    if (ownedExecutor != null) {
+      ownedExecutor.close();
     }
   }
 }

@@ -57,7 +57,7 @@ final class ClientTimer implements Executor, AutoCloseable {
         RequestQueue.runDelivery(task);
       } catch (RuntimeException | Error e) {
         System.getLogger(ClientTimer.class.getName())
-            .log(System.Logger.Level.ERROR, "a task of the client failed", e);
+            .log(System.Logger.Level.ERROR, "scheduled client task failed", e);
       }
     };
   }

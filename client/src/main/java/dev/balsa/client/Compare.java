@@ -171,7 +171,7 @@ public final class Compare {
         case CREATE -> builder.setCreateRevision(number);
         case MOD -> builder.setModRevision(number);
         case LEASE -> builder.setLease(number);
-        default -> throw new IllegalStateException("no number: " + request.getTarget());
+        default -> throw new IllegalStateException("not a numeric target: " + request.getTarget());
       }
       return new Compare(builder.build());
     }

@@ -47,7 +47,7 @@ record ConnectionError(String text, Throwable cause) {
       deepest = each;
     }
     if (text.contains("not SETTINGS") || text.contains("closed for unknown reason")) {
-      return "it does not speak HTTP/2 in the clear; is it https? (" + text + ")";
+      return "it does not speak plaintext HTTP/2; try https:// (" + text + ")";
     }
     return deepest == null ? text : messageOf(deepest);
   }
@@ -69,17 +69,17 @@ record ConnectionError(String text, Throwable cause) {
     } else if (thrown instanceof UnknownAuthorityException
         || said.contains("valid certification path")
         || said.contains("trust anchors")) {
-      return "its certificate comes from an authority that is not trusted here";
+      return "its certificate is signed by an untrusted authority";
     } else if (said.startsWith("x509: certificate is valid for")
         || said.startsWith("No name matching")
         || said.startsWith("No subject alternative")) {
-      return "its certificate is for another name";
+      return "its certificate does not match the host name";
     } else if (said.startsWith("Empty issuer DN") || said.contains("subject field is empty")) {
       return "Java's TLS cannot read its certificate; " + TlsLibrary.REMEDY;
     } else if (thrown.getClass().getSimpleName().equals(NO_TLS)) {
-      return "it does not speak TLS; is it http?";
+      return "it does not speak TLS; try http://";
     } else if (alert.contains("certificate_required") || alert.contains("bad_certificate")) {
-      return "it wants to see a certificate that it trusts";
+      return "it requires a trusted client certificate";
     }
     return "";
   }

@@ -48,21 +48,21 @@ final class DeadlineMonitor {
 
     @Override
     public void run() {
-      look();
+      scan();
     }
   }
 
-  void add(Pending begun) {
-    pending.add(begun);
-    lookAt(begun.endNanos());
+  void add(Pending started) {
+    pending.add(started);
+    scheduleScan(started.endNanos());
   }
 
-  void remove(Pending over) {
-    pending.remove(over);
+  void remove(Pending finished) {
+    pending.remove(finished);
   }
 
   /** Schedules a scan at this time, unless an earlier one is scheduled. */
-  private void lookAt(long atNanos) {
+  private void scheduleScan(long atNanos) {
     if (isBefore(atNanos, next)) {
       synchronized (this) {
         if (isBefore(atNanos, next)) {
@@ -75,11 +75,11 @@ final class DeadlineMonitor {
     }
   }
 
-  private static boolean isBefore(long atNanos, Look planned) {
-    return planned == null || atNanos - planned.atNanos < 0;
+  private static boolean isBefore(long atNanos, Look scheduled) {
+    return scheduled == null || atNanos - scheduled.atNanos < 0;
   }
 
-  private void look() {
+  private void scan() {
     synchronized (this) {
       if (next != null) {
         next.alarm.cancel();
@@ -97,7 +97,7 @@ final class DeadlineMonitor {
       }
     }
     if (first != null) {
-      lookAt(first.endNanos());
+      scheduleScan(first.endNanos());
     }
     for (Pending each : late) {
       if (pending.remove(each)) {

@@ -44,10 +44,10 @@ public final class Elections {
    * lease.
    */
   public Reply<Leadership> campaign(String election, Lease lease, Bytes proposal) {
-    QueueTicket place = new QueueTicket(kv, watches, election, lease);
-    return place.tie(
+    QueueTicket ticket = new QueueTicket(kv, watches, election, lease);
+    return ticket.tie(
         (Reply<Leadership>)
-            place.enter(proposal, true).thenApply(first -> new Leadership(kv, first)));
+            ticket.enter(proposal, true).thenApply(first -> new Leadership(kv, first)));
   }
 
   /**
@@ -56,10 +56,10 @@ public final class Elections {
    * leader, see {@link dev.balsa.client.recipes.LeaderWork}.
    */
   public Reply<Optional<Leadership>> tryCampaign(
-      String election, Lease lease, String proposal, Duration patience) {
+      String election, Lease lease, String proposal, Duration timeout) {
     return TimedAcquisition.of(
         campaign(election, lease, proposal),
-        patience,
+        timeout,
         calls,
         leader -> {
           var unused = leader.resign();

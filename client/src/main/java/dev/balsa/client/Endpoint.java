@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
 final class Endpoint {
 
   /** A connection that ends sooner than this counts as a failure. */
-  private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long STABLE_CONNECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * When a server that could not handle a request is asked whether it knows a leader. Until it
@@ -36,10 +36,10 @@ final class Endpoint {
   private static final long PENALTY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How many times longer streams may be silent than unary requests. */
-  private static final int PATIENCE_WITH_STREAMS = 4;
+  private static final int STREAM_SILENCE_FACTOR = 4;
 
   /** Limits by how much the connect timeout grows after failures. */
-  private static final int HANDSHAKE_GROWTH_MAX = 9;
+  private static final int MAX_HANDSHAKE_GROWTH = 9;
 
   private final String name;
   private final ChannelBuilder channels;
@@ -54,7 +54,7 @@ final class Endpoint {
   private volatile ManagedChannel channel;
   private volatile ConnectivityState state = ConnectivityState.IDLE;
   private volatile ConnectionError connectionError = ConnectionError.NONE;
-  private volatile long lastHeardNanos = System.nanoTime();
+  private volatile long lastResponseNanos = System.nanoTime();
 
   /** Since when requests have been waiting without a pause. */
   private volatile long requestsSinceNanos = System.nanoTime();
@@ -146,7 +146,7 @@ final class Endpoint {
 
   /** Notes that the server has sent something. */
   void responseReceived() {
-    lastHeardNanos = System.nanoTime();
+    lastResponseNanos = System.nanoTime();
   }
 
   /** Starts a unary call. The caller must call {@link #requestDone} when it ends. */
@@ -174,43 +174,44 @@ final class Endpoint {
   }
 
   void connect() {
-    follow(channel);
+    monitor(channel);
   }
 
-  private void follow(ManagedChannel followed) {
-    ConnectivityState now = followed.getState(false);
-    enter(followed, now);
+  private void monitor(ManagedChannel monitored) {
+    ConnectivityState now = monitored.getState(false);
+    enter(monitored, now);
     if (now != ConnectivityState.SHUTDOWN) {
-      followed.notifyWhenStateChanged(now, () -> follow(followed));
+      monitored.notifyWhenStateChanged(now, () -> monitor(monitored));
     }
   }
 
-  private void enter(ManagedChannel followed, ConnectivityState entered) {
+  private void enter(ManagedChannel monitored, ConnectivityState entered) {
     long now = System.nanoTime();
-    long pauseNanos = 0;
+    long backoffNanos = 0;
     synchronized (this) {
-      if (closed || followed != channel) {
+      if (closed || monitored != channel) {
         return;
       }
-      boolean lasted = state == ConnectivityState.READY && now - stateSinceNanos >= LASTING_NANOS;
-      if (lasted) {
+      boolean wasStable =
+          state == ConnectivityState.READY && now - stateSinceNanos >= STABLE_CONNECTION_NANOS;
+      if (wasStable) {
         failures = 0;
       } else if (state == ConnectivityState.READY
           || entered == ConnectivityState.TRANSIENT_FAILURE) {
         failures++;
       }
       if (failures > 0) {
-        pauseNanos = backoff.nanos(failures);
+        backoffNanos = backoff.nanos(failures);
       }
       state = entered;
       stateSinceNanos = now;
     }
     switch (entered) {
-      case IDLE -> timer.after(pauseNanos, () -> followed.getState(true));
+      case IDLE -> timer.after(backoffNanos, () -> monitored.getState(true));
       // gRPC would retry by itself with its own backoff, for a while even after it was told to be
       // idle. Only a new channel waits until it is told to connect. It also resolves the host name
       // and reads the certificates again.
-      case TRANSIENT_FAILURE -> timer.execute(() -> askWhy(followed));
+      case TRANSIENT_FAILURE -> timer.execute(() -> fetchConnectionError(monitored));
       case READY -> {
         connectionError = ConnectionError.NONE;
         located = false;
@@ -223,41 +224,40 @@ final class Endpoint {
 
   /** Checks timeouts; called periodically by the timer. */
   void tick() {
-    ManagedChannel doubtful;
+    ManagedChannel suspect;
     synchronized (this) {
       long now = System.nanoTime();
       boolean silent = isSilent(now);
-      doubtful = channel;
+      suspect = channel;
       if (state == ConnectivityState.CONNECTING && now - stateSinceNanos > handshakeLimit()) {
         failures++;
         connectionError =
             new ConnectionError(
-                "no connection was made within "
-                    + DurationText.of(Duration.ofNanos(handshakeLimit())),
+                "failed to connect within " + DurationText.of(Duration.ofNanos(handshakeLimit())),
                 null);
       } else if (state == ConnectivityState.READY && !probing && (silent || isPenaltyOver(now))) {
         probing = true;
-        timer.execute(() -> probe(doubtful, silent));
+        timer.execute(() -> probe(suspect, silent));
         return;
       } else {
         return;
       }
     }
-    giveUp(doubtful);
+    replaceConnection(suspect);
   }
 
   /**
    * The connect timeout, which grows with each failure so that slow servers can be reached, too.
    */
   private long handshakeLimit() {
-    return handshakeLimitNanos * (1 + Math.min(failures, HANDSHAKE_GROWTH_MAX));
+    return handshakeLimitNanos * (1 + Math.min(failures, MAX_HANDSHAKE_GROWTH));
   }
 
   private boolean isSilent(long now) {
-    long silence = now - lastHeardNanos;
+    long silence = now - lastResponseNanos;
     // Each request has the whole limit, but does not make up for streams that hear nothing.
     return (requests.get() > 0 && Math.min(silence, now - requestsSinceNanos) > silenceLimitNanos)
-        || (streams.get() > 0 && silence > PATIENCE_WITH_STREAMS * silenceLimitNanos);
+        || (streams.get() > 0 && silence > STREAM_SILENCE_FACTOR * silenceLimitNanos);
   }
 
   /**
@@ -265,7 +265,7 @@ final class Endpoint {
    * interrupt. Requests that time out early would otherwise never make the server count as silent.
    */
   private boolean isUnused() {
-    return streams.get() == 0 && System.nanoTime() - lastHeardNanos > silenceLimitNanos;
+    return streams.get() == 0 && System.nanoTime() - lastResponseNanos > silenceLimitNanos;
   }
 
   private boolean isPenaltyOver(long now) {
@@ -278,54 +278,54 @@ final class Endpoint {
    * @param silent whether a response to something else is overdue; then the connection is replaced
    *     if there is none to this request either, not even an error
    */
-  private void probe(ManagedChannel doubtful, boolean silent) {
+  private void probe(ManagedChannel suspect, boolean silent) {
     try {
-      ask(doubtful, (status, answer) -> probed(doubtful, silent, status, answer));
-    } catch (RuntimeException | Error unasked) { // thrown by one of the application's interceptors
+      requestStatus(suspect, (status, response) -> probed(suspect, silent, status, response));
+    } catch (RuntimeException | Error notSent) { // thrown by one of the application's interceptors
       synchronized (this) {
         probing = false;
       }
-      throw unasked;
+      throw notSent;
     }
   }
 
   /** Sends a request to get the connection error, which gRPC reports only to calls. */
-  private void askWhy(ManagedChannel failed) {
+  private void fetchConnectionError(ManagedChannel failed) {
     try {
-      ask(
+      requestStatus(
           failed,
-          (status, answer) -> {
+          (status, response) -> {
             if (!isReady()) {
               connectionError = ConnectionError.of(status, connectionError);
-              giveUp(failed);
+              replaceConnection(failed);
             }
           });
-    } catch (RuntimeException | Error unasked) { // thrown by one of the application's interceptors
-      giveUp(failed);
-      throw unasked;
+    } catch (RuntimeException | Error notSent) { // thrown by one of the application's interceptors
+      replaceConnection(failed);
+      throw notSent;
     }
   }
 
   /**
    * @param then receives the status and the response, which is null after an error
    */
-  private void ask(ManagedChannel asked, BiConsumer<Status, StatusResponse> then) {
+  private void requestStatus(ManagedChannel target, BiConsumer<Status, StatusResponse> then) {
     ClientCall<StatusRequest, StatusResponse> call =
-        asked.newCall(
+        target.newCall(
             MaintenanceGrpc.getStatusMethod(),
             CallOptions.DEFAULT.withDeadlineAfter(silenceLimitNanos, TimeUnit.NANOSECONDS));
     call.start(
         new ClientCall.Listener<>() {
-          private StatusResponse answer;
+          private StatusResponse response;
 
           @Override
           public void onMessage(StatusResponse message) {
-            answer = message;
+            response = message;
           }
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            then.accept(status, answer);
+            then.accept(status, response);
           }
         },
         new Metadata());
@@ -335,18 +335,18 @@ final class Endpoint {
   }
 
   private void probed(
-      ManagedChannel doubtful, boolean silent, Status status, StatusResponse answer) {
+      ManagedChannel suspect, boolean silent, Status status, StatusResponse response) {
     synchronized (this) {
       probing = false;
     }
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       if (silent || isSilent(System.nanoTime()) || isUnused()) {
-        giveUp(doubtful);
+        replaceConnection(suspect);
       }
       return;
     }
     responseReceived();
-    if (answer != null && answer.getLeader() == 0) {
+    if (response != null && response.getLeader() == 0) {
       startPenalty();
     } else if (isPenaltyOver(System.nanoTime())) {
       penalized = false;
@@ -354,10 +354,10 @@ final class Endpoint {
   }
 
   /** Replaces the connection. Calls on the old one fail and can be retried on other servers. */
-  private void giveUp(ManagedChannel doubtful) {
+  private void replaceConnection(ManagedChannel suspect) {
     ManagedChannel fresh = channels.open(name);
     synchronized (this) {
-      if (closed || doubtful != channel) {
+      if (closed || suspect != channel) {
         fresh.shutdownNow();
         return;
       }
@@ -368,8 +368,8 @@ final class Endpoint {
     onChange.run();
     timer.execute(
         () -> {
-          doubtful.shutdownNow();
-          follow(fresh);
+          suspect.shutdownNow();
+          monitor(fresh);
         });
   }
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class EndpointPool {
 
   /** The maximum number of requests that wait for a connection. */
-  private static final int WAITING_MAX = 10_000;
+  private static final int MAX_WAITING = 10_000;
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CLOSING_MILLIS = 2_000;
@@ -30,7 +30,7 @@ final class EndpointPool {
   private final ChannelBuilder channels;
   private final ClientTimer timer;
   private final Runnable onReconnect;
-  private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
+  private final AtomicInteger nextIndex = new AtomicInteger(ThreadLocalRandom.current().nextInt());
   private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
   private final Set<Endpoint> retired = ConcurrentHashMap.newKeySet();
@@ -95,7 +95,7 @@ final class EndpointPool {
       return candidates[0];
     }
     Endpoint lastResort = null;
-    int first = (turn.getAndIncrement() & Integer.MAX_VALUE);
+    int first = (nextIndex.getAndIncrement() & Integer.MAX_VALUE);
     for (int i = 0; i < candidates.length; i++) {
       Endpoint candidate = candidates[(first + i) % candidates.length];
       if (candidate != avoid && !candidate.isPenalized()) {
@@ -117,7 +117,7 @@ final class EndpointPool {
   Endpoint pickForReading(Endpoint avoid) {
     if (!settings.zone().isEmpty()) {
       Endpoint[] candidates = ready;
-      int first = turn.getAndIncrement() & Integer.MAX_VALUE;
+      int first = nextIndex.getAndIncrement() & Integer.MAX_VALUE;
       for (int i = 0; i < candidates.length; i++) {
         Endpoint candidate = candidates[(first + i) % candidates.length];
         if (candidate != avoid && isPreferred(candidate)) {
@@ -163,7 +163,7 @@ final class EndpointPool {
     Throwable cause = null;
     for (Endpoint each : all) {
       ConnectionError its = each.connectionError();
-      texts.add(each.name() + ": " + (its.text().isEmpty() ? "no answer" : its.text()));
+      texts.add(each.name() + ": " + (its.text().isEmpty() ? "no response" : its.text()));
       cause = cause == null ? its.cause() : cause;
     }
     return new ConnectionError(String.join("; ", texts), cause);
@@ -178,15 +178,15 @@ final class EndpointPool {
    *
    * @return false if too many requests are waiting already; then neither will run
    */
-  boolean whenReady(long nanosMax, Runnable go, Runnable late) {
-    if (waiting.incrementAndGet() > WAITING_MAX) {
+  boolean whenReady(long maxNanos, Runnable go, Runnable late) {
+    if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
       return false;
     }
     Waiter waiter = new Waiter(go);
     waiter.alarm =
         timer.after(
-            nanosMax,
+            maxNanos,
             () -> {
               waiters.remove(waiter);
               if (waiter.leave()) {
@@ -226,7 +226,8 @@ final class EndpointPool {
   void replace(List<String> typed) {
     List<String> names = typed.stream().flatMap(this::each).distinct().toList();
     if (names.isEmpty()) {
-      throw new IllegalArgumentException("no endpoint, such as http://127.0.0.1:2379");
+      throw new IllegalArgumentException(
+          "at least one endpoint is required, such as http://127.0.0.1:2379");
     }
     List<Endpoint> fresh = new ArrayList<>();
     List<Endpoint> gone = new ArrayList<>();
@@ -258,10 +259,10 @@ final class EndpointPool {
     fresh.forEach(Endpoint::connect);
     changed();
     // Requests in flight may finish on removed servers; streams move when the timeout is over.
-    long patience = settings.requestTimeout().toNanos();
+    long timeout = settings.requestTimeout().toNanos();
     for (Endpoint each : gone) {
       retired.add(each);
-      ClientTimer.Alarm ignored = timer.after(patience, () -> close(each));
+      ClientTimer.Alarm ignored = timer.after(timeout, () -> close(each));
     }
   }
 

@@ -52,7 +52,8 @@ final class GrpcCompatibility {
               .getMethod("forAddress", String.class, int.class, ChannelCredentials.class)
               .invoke(null, address.host(), address.port(), credentials);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("gRPC's parts do not fit together: import grpc-bom", e);
+      throw new IllegalStateException(
+          "incompatible versions of gRPC artifacts: import grpc-bom", e);
     }
   }
 
@@ -70,7 +71,8 @@ final class GrpcCompatibility {
               .newInstance());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(
-          "gRPC's service files are missing: merge META-INF/services when jars are put together",
+          "gRPC's service files are missing: merge META-INF/services when you build a"
+              + " shaded jar",
           e);
     }
   }

@@ -13,19 +13,19 @@ import java.time.Duration;
  */
 public final class HeldLock implements AutoCloseable {
 
-  private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  private final QueueTicket place;
+  private final QueueTicket ticket;
   private final boolean ownsLease;
 
-  HeldLock(QueueTicket place, boolean ownsLease) {
-    this.place = place;
+  HeldLock(QueueTicket ticket, boolean ownsLease) {
+    this.ticket = ticket;
     this.ownsLease = ownsLease;
   }
 
   /** Returns the key that represents this owner in the lock's queue. */
   public Bytes key() {
-    return place.key();
+    return ticket.key();
   }
 
   /**
@@ -33,7 +33,7 @@ public final class HeldLock implements AutoCloseable {
    * the cluster is restored from a backup without {@code --bump-revision}.
    */
   public long fence() {
-    return place.createRevision();
+    return ticket.createRevision();
   }
 
   /**
@@ -41,17 +41,17 @@ public final class HeldLock implements AutoCloseable {
    * change what the lock protects.
    */
   public Compare held() {
-    return place.heldCondition();
+    return ticket.heldCondition();
   }
 
   /** Returns the lease that the lock depends on. */
   public Lease lease() {
-    return place.lease();
+    return ticket.lease();
   }
 
   /** Completes when the lock is lost because its lease ended. */
   public Reply<LeaseLostException> lost() {
-    return place.lease().lost();
+    return ticket.lease().lost();
   }
 
   /**
@@ -59,7 +59,7 @@ public final class HeldLock implements AutoCloseable {
    * because no server answers, the client keeps trying until the lease is over.
    */
   public Reply<Void> unlock() {
-    return ownsLease ? place.lease().revoke() : place.leave();
+    return ownsLease ? ticket.lease().revoke() : ticket.leave();
   }
 
   /**
@@ -69,10 +69,13 @@ public final class HeldLock implements AutoCloseable {
   @Override
   public void close() {
     try {
-      unlock().await(CLOSING_MAX);
+      unlock().await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
       System.getLogger(HeldLock.class.getName())
-          .log(System.Logger.Level.DEBUG, "a lock is left to end with its lease", e);
+          .log(
+              System.Logger.Level.DEBUG,
+              "failed to release lock; it is released when its lease expires",
+              e);
     }
   }
 }

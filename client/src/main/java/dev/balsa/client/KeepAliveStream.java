@@ -17,24 +17,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
 
-  private final LeaseRenewer keeper;
+  private final LeaseRenewer renewer;
   private final Endpoint endpoint;
   private final String token;
   private final RestoreDetector.Position opened;
-  private final Deque<Asked> asked = new ArrayDeque<>();
+  private final Deque<Asked> pending = new ArrayDeque<>();
   private ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
-  private boolean over;
+  private boolean ended;
 
   /** Whether the check for a restore is running or has succeeded. */
   private final AtomicBoolean checked = new AtomicBoolean();
 
   private record Asked(Lease lease, long nanos) {}
 
-  KeepAliveStream(LeaseRenewer keeper, Endpoint endpoint, String token) {
-    this.keeper = keeper;
+  KeepAliveStream(LeaseRenewer renewer, Endpoint endpoint, String token) {
+    this.renewer = renewer;
     this.endpoint = endpoint;
     this.token = token;
-    opened = keeper.calls.restores().position();
+    opened = renewer.calls.restores().position();
   }
 
   void open() {
@@ -55,13 +55,13 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
 
   /** Whether a response has been due for at least this long. */
   boolean isOverdue(long nanos) {
-    Asked first = asked.peek();
+    Asked first = pending.peek();
     return first != null && System.nanoTime() - first.nanos() >= nanos;
   }
 
   void renew(Lease lease) {
-    if (!over) {
-      asked.add(new Asked(lease, System.nanoTime()));
+    if (!ended) {
+      pending.add(new Asked(lease, System.nanoTime()));
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build());
     }
   }
@@ -74,9 +74,9 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     call.halfClose();
   }
 
-  void abandon(String why) {
-    over = true;
-    call.cancel(why, null);
+  void abandon(String reason) {
+    ended = true;
+    call.cancel(reason, null);
   }
 
   @Override
@@ -84,9 +84,9 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     endpoint.responseReceived();
     checkForRestore(response);
     Asked first;
-    synchronized (keeper) {
-      first = over ? null : asked.poll();
-      keeper.answered();
+    synchronized (renewer) {
+      first = ended ? null : pending.poll();
+      renewer.answered();
     }
     if (first != null && first.lease().id() == response.getID()) {
       first.lease().renewed(first.nanos(), response.getTTL());
@@ -97,9 +97,9 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   /** Renewals do not wait for the check, so that a lagging member costs no lease. */
   private void checkForRestore(LeaseKeepAliveResponse response) {
     if (checked.compareAndSet(false, true)) {
-      ByteString anyKey = keeper.calls.settings().namespace().plus("/").toByteString();
+      ByteString anyKey = renewer.calls.settings().namespace().plus("/").toByteString();
       var unused =
-          keeper
+          renewer
               .calls
               .restores()
               .verify(endpoint, opened, response.getHeader(), anyKey)
@@ -110,11 +110,11 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
   @Override
   public void onClose(Status status, Metadata trailers) {
     endpoint.streamDone();
-    synchronized (keeper) {
-      if (!over) {
-        over = true;
-        Asked first = asked.peek();
-        keeper.lost(this, RetryDecision.of(status, true), first == null ? null : first.lease());
+    synchronized (renewer) {
+      if (!ended) {
+        ended = true;
+        Asked first = pending.peek();
+        renewer.lost(this, RetryDecision.of(status, true), first == null ? null : first.lease());
       }
     }
   }

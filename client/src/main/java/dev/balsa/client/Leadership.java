@@ -12,21 +12,21 @@ package dev.balsa.client;
 public final class Leadership {
 
   private final Kv kv;
-  private final QueueTicket place;
+  private final QueueTicket ticket;
 
-  Leadership(Kv kv, QueueTicket place) {
+  Leadership(Kv kv, QueueTicket ticket) {
     this.kv = kv;
-    this.place = place;
+    this.ticket = ticket;
   }
 
   /** Returns the key that represents this leader in the election. */
   public Bytes key() {
-    return place.key();
+    return ticket.key();
   }
 
   /** Returns the fencing token: a number that is greater for every later leader. */
   public long fence() {
-    return place.createRevision();
+    return ticket.createRevision();
   }
 
   /**
@@ -34,12 +34,12 @@ public final class Leadership {
    * only the leader may execute.
    */
   public Compare held() {
-    return place.heldCondition();
+    return ticket.heldCondition();
   }
 
   /** Completes when the leadership is lost because its lease ended. */
   public Reply<LeaseLostException> lost() {
-    return place.lease().lost();
+    return ticket.lease().lost();
   }
 
   /**
@@ -48,13 +48,13 @@ public final class Leadership {
    */
   public Reply<Void> proclaim(Bytes proposal) {
     Txn proclaim =
-        Txn.when(held()).then(Put.of(key(), proposal).withLease(place.lease())).idempotent();
+        Txn.when(held()).then(Put.of(key(), proposal).withLease(ticket.lease())).idempotent();
     return (Reply<Void>)
         kv.commit(proclaim)
             .<Void>thenApply(
                 result -> {
                   if (!result.succeeded()) {
-                    throw new LeaseLostException("not the leader any longer: " + key(), null);
+                    throw new LeaseLostException("leadership lost: " + key(), null);
                   }
                   return null;
                 });
@@ -67,6 +67,6 @@ public final class Leadership {
 
   /** Gives up the leadership. The lease stays alive. */
   public Reply<Void> resign() {
-    return place.leave();
+    return ticket.leave();
   }
 }

@@ -20,18 +20,18 @@ import java.util.concurrent.TimeUnit;
 public final class Lease implements AutoCloseable {
 
   /** The maximum number of keys that are remembered for {@link #regrant}. */
-  private static final int KEYS_MAX = 10_000;
+  private static final int MAX_KEYS = 10_000;
 
   /** How many times per TTL the lease is renewed. */
-  private static final int RENEWALS_A_TTL = 3;
+  private static final int RENEWALS_PER_TTL = 3;
 
-  private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
-  private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
+  private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final Leases leases;
   private final Kv kv;
-  private final LeaseRenewer keeper;
+  private final LeaseRenewer renewer;
   private final long id;
   private final long ttlSeconds;
   private final long epoch;
@@ -46,14 +46,14 @@ public final class Lease implements AutoCloseable {
   private long alarmsSet;
   private ClientTimer.Alarm alarm = () -> {};
 
-  Lease(Leases leases, Kv kv, LeaseRenewer keeper, long id, long ttlSeconds, boolean granted) {
+  Lease(Leases leases, Kv kv, LeaseRenewer renewer, long id, long ttlSeconds, boolean granted) {
     this.leases = leases;
     this.kv = kv;
-    this.keeper = keeper;
+    this.renewer = renewer;
     this.id = id;
     this.ttlSeconds = ttlSeconds;
-    epoch = keeper.calls.restores().epoch();
-    queueKeys = new LeaseQueueKeys(keeper.calls, lost, granted);
+    epoch = renewer.calls.restores().epoch();
+    queueKeys = new LeaseQueueKeys(renewer.calls, lost, granted);
   }
 
   /** This lease's keys in the queues for locks and elections. */
@@ -109,10 +109,10 @@ public final class Lease implements AutoCloseable {
    */
   public Reply<PutResult> put(Bytes key, Bytes value) {
     synchronized (put) {
-      if (put.size() == KEYS_MAX && !put.containsKey(key)) {
+      if (put.size() == MAX_KEYS && !put.containsKey(key)) {
         throw new IllegalStateException(
-            "a lease remembers at most "
-                + KEYS_MAX
+            "a lease tracks at most "
+                + MAX_KEYS
                 + " keys: delete those that are no longer needed with Lease.delete, or use Kv.put"
                 + " with Put.withLease");
       }
@@ -211,10 +211,10 @@ public final class Lease implements AutoCloseable {
   @Override
   public void close() {
     try {
-      revoke().await(CLOSING_MAX);
+      revoke().await(CLOSE_TIMEOUT);
     } catch (BalsaException e) {
       System.getLogger(Lease.class.getName())
-          .log(System.Logger.Level.DEBUG, "a lease is left to end by itself", e);
+          .log(System.Logger.Level.DEBUG, "failed to revoke lease; it will expire", e);
     }
   }
 
@@ -228,35 +228,35 @@ public final class Lease implements AutoCloseable {
       last = alarm;
     }
     last.cancel();
-    keeper.remove(this);
+    renewer.remove(this);
     return true;
   }
 
   // --- Keeping alive. ---
 
-  void begin(long askedNanos, long leftSeconds) {
-    keeper.add(this);
+  void begin(long requestedNanos, long remainingSeconds) {
+    renewer.add(this);
     synchronized (this) {
-      endNanos = askedNanos;
+      endNanos = requestedNanos;
     }
-    renewed(askedNanos, leftSeconds);
+    renewed(requestedNanos, remainingSeconds);
   }
 
   /**
    * Extends the lease by the time that the server granted, counted from when the request was sent.
    */
-  void renewed(long askedNanos, long seconds) {
+  void renewed(long requestedNanos, long seconds) {
     if (seconds <= 0) {
-      lose("the server does not know the lease any longer", null);
+      lose("it has expired or was revoked on the server", null);
       return;
     }
     synchronized (this) {
-      long grantedNanos = askedNanos + TimeUnit.SECONDS.toNanos(seconds);
+      long grantedNanos = requestedNanos + TimeUnit.SECONDS.toNanos(seconds);
       if (over || grantedNanos - endNanos < 0) { // the answer to an earlier renewal came later
         return;
       }
       endNanos = grantedNanos;
-      nextNanos = askedNanos + TimeUnit.SECONDS.toNanos(seconds) / RENEWALS_A_TTL;
+      nextNanos = requestedNanos + TimeUnit.SECONDS.toNanos(seconds) / RENEWALS_PER_TTL;
     }
     schedule();
   }
@@ -265,14 +265,14 @@ public final class Lease implements AutoCloseable {
     if (finish()) {
       LeaseLostException reason =
           new LeaseLostException("lease " + Long.toHexString(id) + ": " + why, cause);
-      keeper.calls.execute(() -> lost.complete(reason));
+      renewer.calls.execute(() -> lost.complete(reason));
     }
   }
 
   /** How long a renewal may take before another server is asked. */
   long retryNanos() {
-    long sixth = TimeUnit.SECONDS.toNanos(ttlSeconds) / (2 * RENEWALS_A_TTL);
-    return Math.min(RETRY_NANOS_MAX, Math.max(RETRY_NANOS_MIN, sixth));
+    long sixth = TimeUnit.SECONDS.toNanos(ttlSeconds) / (2 * RENEWALS_PER_TTL);
+    return Math.min(MAX_RETRY_NANOS, Math.max(MIN_RETRY_NANOS, sixth));
   }
 
   /**
@@ -287,7 +287,7 @@ public final class Lease implements AutoCloseable {
       number = ++alarmsSet;
     }
     ClientTimer.Alarm fresh =
-        keeper.calls.timer().after(Math.max(0, wakeNanos - System.nanoTime()), this::step);
+        renewer.calls.timer().after(Math.max(0, wakeNanos - System.nanoTime()), this::step);
     ClientTimer.Alarm obsolete = fresh;
     synchronized (this) {
       if (!over && number == alarmsSet) {
@@ -313,11 +313,11 @@ public final class Lease implements AutoCloseable {
       }
     }
     if (ended) {
-      lose("it could not be renewed in time", keeper.lastFailure());
+      lose("it could not be renewed in time", renewer.lastFailure());
       return;
     }
     if (due) {
-      keeper.renew(this);
+      renewer.renew(this);
     }
     schedule();
   }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  */
 final class LeaseQueueKeys {
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ClientRuntime calls;
   private final Reply<?> leaseOver;
@@ -91,7 +91,7 @@ final class LeaseQueueKeys {
                   if (failure == null || !isTemporary(failure) || leaseOver.isDone()) {
                     done.complete(null);
                   } else {
-                    calls.pause(PAUSE_NANOS, () -> attempt(removal, first, done));
+                    calls.pause(RETRY_DELAY_NANOS, () -> attempt(removal, first, done));
                   }
                 });
   }

@@ -35,7 +35,7 @@ final class LeaseRenewer extends StreamOpener {
   synchronized void remove(Lease lease) {
     leases.remove(lease);
     if (leases.isEmpty() && stream != null) {
-      stream.abandon("no lease is left");
+      stream.abandon("no leases left to renew");
       stream = null;
     }
   }
@@ -50,7 +50,7 @@ final class LeaseRenewer extends StreamOpener {
       stream = null;
       avoid(silent.endpoint());
       silent.endpoint().penalize();
-      lastFailure = new UnavailableException("no answer from " + silent.endpoint().name(), null);
+      lastFailure = new UnavailableException("no response from " + silent.endpoint().name(), null);
       silent.finish();
     }
     if (stream == null) {
@@ -67,7 +67,7 @@ final class LeaseRenewer extends StreamOpener {
 
   @Override
   String token() {
-    return calls.tokens().currentOrDoubted();
+    return calls.tokens().currentOrSuspect();
   }
 
   @Override
@@ -93,18 +93,18 @@ final class LeaseRenewer extends StreamOpener {
   }
 
   /** Handles an unexpected end of the stream. The caller holds the monitor. */
-  void lost(KeepAliveStream ended, RetryDecision verdict, Lease offender) {
+  void lost(KeepAliveStream ended, RetryDecision decision, Lease offender) {
     if (stream != ended) {
       return;
     }
     stream = null;
     failedOn(ended.endpoint());
-    lastFailure = verdict.failure();
-    if (verdict.advice() == Advice.LOGIN && calls.tokens().canLogIn()) {
+    lastFailure = decision.failure();
+    if (decision.advice() == Advice.LOGIN_ERRORS && calls.tokens().canLogIn()) {
       calls.tokens().refused(ended.token());
-    } else if (verdict.failure() instanceof NotAllowedException && offender != null) {
+    } else if (decision.failure() instanceof NotAllowedException && offender != null) {
       leases.remove(offender);
-      offender.lose("it may not be renewed", verdict.failure());
+      offender.lose("permission to renew it was denied", decision.failure());
     } else {
       ended.endpoint().penalize();
     }

@@ -28,13 +28,13 @@ public final class Leases {
   private final ClientRuntime calls;
   private final KeyPrefix keys;
   private final Kv kv;
-  private final LeaseRenewer keeper;
+  private final LeaseRenewer renewer;
 
-  Leases(ClientRuntime calls, KeyPrefix keys, Kv kv, LeaseRenewer keeper) {
+  Leases(ClientRuntime calls, KeyPrefix keys, Kv kv, LeaseRenewer renewer) {
     this.calls = calls;
     this.keys = keys;
     this.kv = kv;
-    this.keeper = keeper;
+    this.renewer = renewer;
   }
 
   /**
@@ -46,12 +46,12 @@ public final class Leases {
   public Reply<Lease> grant(Duration ttl) {
     // A grant may be retried: if its response is lost, or comes after the caller has cancelled, the
     // lease is not renewed and expires.
-    long askedNanos = System.nanoTime();
+    long requestedNanos = System.nanoTime();
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
         RetrySafety.IDEMPOTENT,
-        granted -> kept(granted.getID(), granted.getTTL(), granted.getTTL(), askedNanos, true),
+        granted -> kept(granted.getID(), granted.getTTL(), granted.getTTL(), requestedNanos, true),
         Lease::detach);
   }
 
@@ -69,23 +69,24 @@ public final class Leases {
    * {@link LeaseLostException} if there is no such lease.
    */
   public Reply<Lease> keep(long id) {
-    long askedNanos = System.nanoTime();
+    long requestedNanos = System.nanoTime();
     return calls.unary(
         LeaseGrpc.getLeaseTimeToLiveMethod(),
         LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
         RetrySafety.READ,
         left -> {
           if (left.getTTL() < 0) {
-            throw new LeaseLostException("there is no lease " + Long.toHexString(id), null);
+            throw new LeaseLostException("lease not found: " + Long.toHexString(id), null);
           }
-          return kept(id, left.getGrantedTTL(), left.getTTL(), askedNanos, false);
+          return kept(id, left.getGrantedTTL(), left.getTTL(), requestedNanos, false);
         },
         Lease::detach);
   }
 
-  private Lease kept(long id, long ttlSeconds, long leftSeconds, long askedNanos, boolean granted) {
-    Lease lease = new Lease(this, kv, keeper, id, ttlSeconds, granted);
-    lease.begin(askedNanos, leftSeconds);
+  private Lease kept(
+      long id, long ttlSeconds, long remainingSeconds, long requestedNanos, boolean granted) {
+    Lease lease = new Lease(this, kv, renewer, id, ttlSeconds, granted);
+    lease.begin(requestedNanos, remainingSeconds);
     return lease;
   }
 

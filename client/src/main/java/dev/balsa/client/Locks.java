@@ -70,26 +70,26 @@ public final class Locks {
   }
 
   /**
-   * Acquires a lock, waiting at most for {@code patience}. If that is not enough, the result is
+   * Acquires a lock, waiting at most for {@code timeout}. If that is not enough, the result is
    * empty and the client has left the queue.
    *
    * @param ttl how long the lock stays held after its owner died
    */
-  public Reply<Optional<HeldLock>> tryAcquire(String name, Duration ttl, Duration patience) {
-    return lock(name).tryAcquire(ttl, patience);
+  public Reply<Optional<HeldLock>> tryAcquire(String name, Duration ttl, Duration timeout) {
+    return lock(name).tryAcquire(ttl, timeout);
   }
 
   /**
-   * Acquires a lock, waiting at most for {@code patience}. If that is not enough, the result is
+   * Acquires a lock, waiting at most for {@code timeout}. If that is not enough, the result is
    * empty and the client has left the queue.
    */
-  public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease, Duration patience) {
-    return lock(name).tryAcquire(lease, patience);
+  public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease, Duration timeout) {
+    return lock(name).tryAcquire(lease, timeout);
   }
 
   /** Returns a mutex: a lock with one holder at a time. */
   public NamedLock lock(String name) {
-    return named(name, QueuePolicy.alone(), Bytes.EMPTY);
+    return named(name, QueuePolicy.exclusive(), Bytes.EMPTY);
   }
 
   /**
@@ -98,7 +98,7 @@ public final class Locks {
    */
   public NamedLock semaphore(String name, int permits) {
     if (permits < 1) {
-      throw new IllegalArgumentException("not a number of permits: " + permits);
+      throw new IllegalArgumentException("invalid number of permits: " + permits);
     }
     return named(name, QueuePolicy.firstOf(permits), Bytes.EMPTY);
   }
@@ -124,7 +124,7 @@ public final class Locks {
     return new Barrier(kv, watches, named(name, QueuePolicy.free(), Bytes.EMPTY), name);
   }
 
-  private NamedLock named(String name, QueuePolicy rule, Bytes value) {
-    return new NamedLock(calls, kv, watches, leases, name, rule, value);
+  private NamedLock named(String name, QueuePolicy policy, Bytes value) {
+    return new NamedLock(calls, kv, watches, leases, name, policy, value);
   }
 }

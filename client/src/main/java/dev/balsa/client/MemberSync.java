@@ -18,7 +18,10 @@ record MemberSync(ClientRuntime calls, Cluster cluster) {
             .exceptionally(
                 failure -> {
                   System.getLogger(MemberSync.class.getName())
-                      .log(System.Logger.Level.DEBUG, "the members stay as they are", failure);
+                      .log(
+                          System.Logger.Level.DEBUG,
+                          "failed to sync the member list; keeping the current endpoints",
+                          failure);
                   return null;
                 });
   }

@@ -24,7 +24,7 @@ public final class NamedLock {
   private final Watches watches;
   private final Leases leases;
   private final String name;
-  private final QueuePolicy rule;
+  private final QueuePolicy policy;
   private final Bytes value;
 
   NamedLock(
@@ -33,14 +33,14 @@ public final class NamedLock {
       Watches watches,
       Leases leases,
       String name,
-      QueuePolicy rule,
+      QueuePolicy policy,
       Bytes value) {
     this.calls = calls;
     this.kv = kv;
     this.watches = watches;
     this.leases = leases;
     this.name = name;
-    this.rule = rule;
+    this.policy = policy;
     this.value = value;
   }
 
@@ -75,11 +75,11 @@ public final class NamedLock {
     }
     var unused =
         entering.whenComplete(
-            (place, failure) -> {
+            (ticket, failure) -> {
               if (failure != null) {
                 acquired.completeExceptionally(failure);
               }
-              if (failure != null || !acquired.complete(new HeldLock(place, true))) {
+              if (failure != null || !acquired.complete(new HeldLock(ticket, true))) {
                 var unusedRevoked = lease.revoke();
               }
             });
@@ -90,40 +90,40 @@ public final class NamedLock {
    * the lease ends. A second acquisition under the same lease waits like any other.
    */
   public Reply<HeldLock> acquire(Lease lease) {
-    QueueTicket place = queued(lease);
-    return place.tie(
-        (Reply<HeldLock>) place.enter(value, true).thenApply(it -> new HeldLock(it, false)));
+    QueueTicket ticket = queued(lease);
+    return ticket.tie(
+        (Reply<HeldLock>) ticket.enter(value, true).thenApply(it -> new HeldLock(it, false)));
   }
 
   /**
-   * Acquires the lock, waiting at most for {@code patience}. If that is not enough, the result is
+   * Acquires the lock, waiting at most for {@code timeout}. If that is not enough, the result is
    * empty and the client has left the queue.
    *
    * @param ttl how long the lock stays held after its owner died
    */
-  public Reply<Optional<HeldLock>> tryAcquire(Duration ttl, Duration patience) {
-    return TimedAcquisition.of(acquire(ttl), patience, calls, HeldLock::close);
+  public Reply<Optional<HeldLock>> tryAcquire(Duration ttl, Duration timeout) {
+    return TimedAcquisition.of(acquire(ttl), timeout, calls, HeldLock::close);
   }
 
   /**
-   * Acquires the lock, waiting at most for {@code patience}. If that is not enough, the result is
+   * Acquires the lock, waiting at most for {@code timeout}. If that is not enough, the result is
    * empty and the client has left the queue.
    */
-  public Reply<Optional<HeldLock>> tryAcquire(Lease lease, Duration patience) {
-    return TimedAcquisition.of(acquire(lease), patience, calls, HeldLock::close);
+  public Reply<Optional<HeldLock>> tryAcquire(Lease lease, Duration timeout) {
+    return TimedAcquisition.of(acquire(lease), timeout, calls, HeldLock::close);
   }
 
   /** Acquires the lock if that is possible without waiting. */
   Reply<Optional<HeldLock>> tryAcquire(Lease lease) {
-    QueueTicket place = queued(lease);
-    return place.tie(
+    QueueTicket ticket = queued(lease);
+    return ticket.tie(
         (Reply<Optional<HeldLock>>)
-            place
+            ticket
                 .enter(value, false)
                 .thenApply(got -> Optional.ofNullable(got).map(it -> new HeldLock(it, false))));
   }
 
   private QueueTicket queued(Lease lease) {
-    return new QueueTicket(kv, watches, name, lease, rule);
+    return new QueueTicket(kv, watches, name, lease, policy);
   }
 }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /** Observes the leader of an election until it is closed; see {@link Elections#observe}. */
 public final class Observation implements AutoCloseable, WatchListener {
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ClientRuntime calls;
   private final Elections elections;
@@ -17,8 +17,8 @@ public final class Observation implements AutoCloseable, WatchListener {
   private final Reply<Void> ended = new Reply<>();
   private Optional<KeyValue> last;
   private Watcher watcher;
-  private boolean looking;
-  private boolean lookAgain;
+  private boolean refreshing;
+  private boolean refreshAgain;
   private boolean closed;
 
   Observation(
@@ -45,7 +45,7 @@ public final class Observation implements AutoCloseable, WatchListener {
     }
     watcher = watches.listen(Watch.prefix(election + "/"), this);
     // Read the leader once the watch has started, to see changes from before.
-    var unused = watcher.started().thenRun(this::look);
+    var unused = watcher.started().thenRun(this::refresh);
   }
 
   /**
@@ -58,7 +58,7 @@ public final class Observation implements AutoCloseable, WatchListener {
 
   @Override
   public void onBatch(WatchBatch batch) {
-    look();
+    refresh();
   }
 
   @Override
@@ -70,13 +70,13 @@ public final class Observation implements AutoCloseable, WatchListener {
     }
   }
 
-  private void look() {
+  private void refresh() {
     synchronized (this) {
-      if (closed || looking) {
-        lookAgain = looking;
+      if (closed || refreshing) {
+        refreshAgain = refreshing;
         return;
       }
-      looking = true;
+      refreshing = true;
     }
     var unused = elections.leader(election).whenComplete(this::seen);
   }
@@ -87,24 +87,24 @@ public final class Observation implements AutoCloseable, WatchListener {
       close();
       return;
     }
-    boolean news;
+    boolean changed;
     synchronized (this) {
-      news = failure == null && !leader.equals(last) && !closed;
+      changed = failure == null && !leader.equals(last) && !closed;
       last = failure == null ? leader : last;
     }
-    if (news) {
-      tell(leader);
+    if (changed) {
+      notifyObserver(leader);
     }
     boolean again;
     synchronized (this) {
-      looking = false;
-      again = lookAgain;
-      lookAgain = false;
+      refreshing = false;
+      again = refreshAgain;
+      refreshAgain = false;
     }
     if (failure != null) {
-      calls.pause(PAUSE_NANOS, this::look);
+      calls.pause(RETRY_DELAY_NANOS, this::refresh);
     } else if (again) {
-      look();
+      refresh();
     }
   }
 
@@ -112,12 +112,15 @@ public final class Observation implements AutoCloseable, WatchListener {
     return failure instanceof UnavailableException || failure instanceof RetryLaterException;
   }
 
-  private void tell(Optional<KeyValue> leader) {
+  private void notifyObserver(Optional<KeyValue> leader) {
     try {
       observer.accept(leader);
     } catch (RuntimeException | Error thrown) {
       System.getLogger(Observation.class.getName())
-          .log(System.Logger.Level.ERROR, "an observer failed; its observation goes on", thrown);
+          .log(
+              System.Logger.Level.ERROR,
+              "election observer failed; the observation continues",
+              thrown);
     }
   }
 

@@ -67,7 +67,7 @@ record ProtoConverter(KeyPrefix keys) {
       case RESPONSE_PUT -> result(response.getResponsePut());
       case RESPONSE_DELETE_RANGE -> result(response.getResponseDeleteRange());
       case RESPONSE_TXN -> result(response.getResponseTxn());
-      case RESPONSE_NOT_SET -> throw new IllegalStateException("an answer without content");
+      case RESPONSE_NOT_SET -> throw new IllegalStateException("empty response");
     };
   }
 

@@ -24,7 +24,7 @@ interface QueuePolicy {
    * One holder at a time. Each waiter watches its direct predecessor, so that a release wakes only
    * one.
    */
-  static QueuePolicy alone() {
+  static QueuePolicy exclusive() {
     return firstOf(1);
   }
 

@@ -25,7 +25,7 @@ final class QueueTicket {
   private final Watches watches;
   private final Bytes prefix;
   private final Lease lease;
-  private final QueuePolicy rule;
+  private final QueuePolicy policy;
   private final Reply<QueueTicket> first = new Reply<>();
   private volatile Bytes key;
   private Bytes value;
@@ -35,17 +35,17 @@ final class QueueTicket {
   private volatile boolean outcomeUnknown;
 
   /** Done when the latest request to take a place has been answered; null if there was none. */
-  private volatile CompletableFuture<Void> answered;
+  private volatile CompletableFuture<Void> enqueueDone;
 
   private Watcher watcher;
   private boolean over;
 
   QueueTicket(Kv kv, Watches watches, String name, Lease lease) {
-    this(kv, watches, name, lease, QueuePolicy.alone());
+    this(kv, watches, name, lease, QueuePolicy.exclusive());
   }
 
-  QueueTicket(Kv kv, Watches watches, String name, Lease lease, QueuePolicy rule) {
-    this.rule = rule;
+  QueueTicket(Kv kv, Watches watches, String name, Lease lease, QueuePolicy policy) {
+    this.policy = policy;
     this.kv = kv;
     this.watches = watches;
     this.lease = lease;
@@ -96,7 +96,7 @@ final class QueueTicket {
           CompletableFuture.anyOf(lease.lost(), first)
               .whenComplete((reason, ended) -> leaseEnded(reason));
     }
-    var unusedPlace = lease.queueKeys().finished(prefix).thenRun(() -> takePlace(wait));
+    var unusedEnqueue = lease.queueKeys().finished(prefix).thenRun(() -> enqueue(wait));
     return first;
   }
 
@@ -105,15 +105,15 @@ final class QueueTicket {
       fail(
           reason instanceof LeaseLostException lost
               ? lost
-              : new LeaseLostException("its owner ended the lease", null));
+              : new LeaseLostException("the lease was closed by its owner", null));
     }
   }
 
-  private void takePlace(boolean wait) {
-    CompletableFuture<Void> answer = new CompletableFuture<>();
-    answered = answer;
+  private void enqueue(boolean wait) {
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    enqueueDone = response;
     if (first.isDone()) {
-      answer.complete(null);
+      response.complete(null);
       return;
     }
     boolean plain = lease.queueKeys().reservePlainKey(prefix, this);
@@ -123,11 +123,11 @@ final class QueueTicket {
     createKey(
         !plain,
         failure -> {
-          answer.complete(null);
+          response.complete(null);
           if (failure != null) {
-            fail(ofTheLease(failure));
+            fail(translateLeaseError(failure));
           } else {
-            look(wait);
+            checkQueue(wait);
           }
         });
   }
@@ -168,7 +168,7 @@ final class QueueTicket {
   }
 
   /** Translates a missing lease: the server may know of the loss before the client reports it. */
-  private static Throwable ofTheLease(Throwable failure) {
+  private static Throwable translateLeaseError(Throwable failure) {
     return NO_LEASE.equals(failure.getMessage())
         ? new LeaseLostException(failure.getMessage(), failure)
         : failure;
@@ -178,34 +178,34 @@ final class QueueTicket {
    * Ties a derived reply to this place: cancelling it leaves the queue, even if the place has just
    * been granted.
    */
-  <T> Reply<T> tie(Reply<T> coming) {
-    coming.onCancel(
+  <T> Reply<T> tie(Reply<T> source) {
+    source.onCancel(
         () -> {
           if (!first.cancel(true)) {
             leaveQuietly();
           }
         });
-    coming.cancelHasNoEffect();
-    return coming;
+    source.cancelHasNoEffect();
+    return source;
   }
 
-  private void look(boolean wait) {
-    look(wait, false);
+  private void checkQueue(boolean wait) {
+    checkQueue(wait, false);
   }
 
   /**
    * @param all whether to read all keys before this one, because there are keys of other queues
    *     among them
    */
-  private void look(boolean wait, boolean all) {
+  private void checkQueue(boolean wait, boolean all) {
     if (first.isDone()) { // cancelled or failed, which also removes the key
       return;
     }
-    Get before = rule.read(Get.prefix(prefix).descending(SortBy.CREATE_REVISION));
+    Get before = policy.read(Get.prefix(prefix).descending(SortBy.CREATE_REVISION));
     before = before.createdWithin(0, createRevision - 1);
-    Txn look = Txn.of(Get.key(key), all ? before.limit(0) : before);
-    var unusedLook =
-        kv.commit(look)
+    Txn checkQueue = Txn.of(Get.key(key), all ? before.limit(0) : before);
+    var unusedCheck =
+        kv.commit(checkQueue)
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null) {
@@ -220,14 +220,14 @@ final class QueueTicket {
     List<KeyValue> read = result.get(1).kvs();
     List<KeyValue> before = QueueKeys.own(read, prefix);
     if (before.size() < read.size() && !all) {
-      look(wait, true);
+      checkQueue(wait, true);
       return;
     }
     Optional<KeyValue> mine = result.get(0).first();
-    Optional<Watch> awaited = rule.awaited(before, prefix);
+    Optional<Watch> awaited = policy.awaited(before, prefix);
     boolean kept = mine.isPresent() && mine.get().createRevision() == createRevision;
     if (!kept) {
-      fail(new LeaseLostException("the key " + key + " is gone", null));
+      fail(new LeaseLostException("key " + key + " was deleted", null));
     } else if (awaited.isEmpty()) {
       first.complete(this);
     } else if (wait) {
@@ -248,13 +248,13 @@ final class QueueTicket {
             new WatchListener() {
               @Override
               public void onBatch(WatchBatch batch) {
-                lookAgain();
+                recheckQueue();
               }
 
               @Override
               public void onEnd(RuntimeException reason) {
                 if (reason instanceof CompactedException) {
-                  lookAgain();
+                  recheckQueue();
                 } else {
                   fail(reason);
                 }
@@ -262,7 +262,7 @@ final class QueueTicket {
             });
   }
 
-  private void lookAgain() {
+  private void recheckQueue() {
     synchronized (this) {
       if (over || watcher == null) {
         return;
@@ -270,7 +270,7 @@ final class QueueTicket {
       watcher.close();
       watcher = null;
     }
-    look(true);
+    checkQueue(true);
   }
 
   private void fail(Throwable reason) {
@@ -289,7 +289,10 @@ final class QueueTicket {
         .exceptionally(
             failure -> {
               System.getLogger(QueueTicket.class.getName())
-                  .log(System.Logger.Level.DEBUG, "the key is left to its lease", failure);
+                  .log(
+                      System.Logger.Level.DEBUG,
+                      "failed to delete queue key; it is deleted when its lease expires",
+                      failure);
               return null;
             });
   }
@@ -306,7 +309,7 @@ final class QueueTicket {
         watcher = null;
       }
     }
-    CompletableFuture<Void> asked = answered;
+    CompletableFuture<Void> asked = enqueueDone;
     return asked == null
         ? Reply.of(null)
         : lease.queueKeys().remove(prefix, this, asked, this::removeKey);

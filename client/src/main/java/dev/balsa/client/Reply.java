@@ -124,16 +124,16 @@ public final class Reply<T> extends CompletableFuture<T> {
    *     RetryLaterException} if a lock was not acquired or an election not won in time, and the
    *     client has left its queue
    */
-  public T await(Duration patience) {
+  public T await(Duration timeout) {
     try {
-      return get(TimeUnit.NANOSECONDS.convert(patience), TimeUnit.NANOSECONDS);
+      return get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       throw interrupted(e);
     } catch (TimeoutException e) {
-      giveUp();
+      cancelIfOwned();
       throw cancelHasNoEffect
-          ? new RetryLaterException("its turn did not come within " + DurationText.of(patience), e)
-          : unanswered("no answer within " + DurationText.of(patience), e);
+          ? new RetryLaterException("request still queued after " + DurationText.of(timeout), e)
+          : noResponse("no response within " + DurationText.of(timeout), e);
     } catch (ExecutionException e) {
       throw unwrapped(e);
     }
@@ -141,18 +141,18 @@ public final class Reply<T> extends CompletableFuture<T> {
 
   private BalsaException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
-    giveUp();
-    return unanswered("interrupted before the answer came", e);
+    cancelIfOwned();
+    return noResponse("interrupted while waiting for the response", e);
   }
 
-  private BalsaException unanswered(String message, Exception cause) {
+  private BalsaException noResponse(String message, Exception cause) {
     return readsOnly
         ? new UnavailableException(message, cause)
         : new OutcomeUnknownException(message, cause);
   }
 
   /** Cancels only replies that belong to one request; other threads may wait for the others. */
-  private void giveUp() {
+  private void cancelIfOwned() {
     if (onCancel != null) {
       boolean ignored = cancel(true);
     }
@@ -170,7 +170,7 @@ public final class Reply<T> extends CompletableFuture<T> {
 
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
-    boolean cancelled = completeExceptionally(new CancellationException("given up by the caller"));
+    boolean cancelled = completeExceptionally(new CancellationException("cancelled by the caller"));
     Runnable action = onCancel;
     if (cancelled && action != null) {
       action.run();

@@ -8,8 +8,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * Limits the requests in flight and queues the rest, so that a caller may send any number of
  * requests without waiting for responses. Thread-safe.
  *
- * <p>At most {@link #IN_FLIGHT_MAX} requests are in flight; when one completes, the next one is
- * sent. Up to {@link #HELD_MAX} more are queued. When the queue is full, the calling thread blocks
+ * <p>At most {@link #MAX_IN_FLIGHT} requests are in flight; when one completes, the next one is
+ * sent. Up to {@link #MAX_HELD} more are queued. When the queue is full, the calling thread blocks
  * until half of it has been sent, or the request fails if {@link
  * BalsaClient.Builder#refuseWhenBusy} is set. Threads that deliver responses never block here,
  * because that would be a deadlock.
@@ -19,24 +19,24 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class RequestQueue {
 
-  static final int IN_FLIGHT_MAX = 1_024;
-  static final long IN_FLIGHT_BYTES_MAX = 16 << 20;
-  static final int HELD_MAX = 8_192;
-  static final long HELD_BYTES_MAX = 16 << 20;
+  static final int MAX_IN_FLIGHT = 1_024;
+  static final long MAX_IN_FLIGHT_BYTES = 16 << 20;
+  static final int MAX_HELD = 8_192;
+  static final long MAX_HELD_BYTES = 16 << 20;
 
   /** Whether this thread delivers responses. */
   private static final ThreadLocal<Boolean> DELIVERING = ThreadLocal.withInitial(() -> false);
 
-  private final boolean refusing;
+  private final boolean rejectWhenFull;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition shorter = lock.newCondition();
+  private final Condition notFull = lock.newCondition();
 
   // Guarded by the lock.
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private int inFlight;
   private long inFlightBytes;
   private long heldBytes;
-  private long answeredNanos = System.nanoTime();
+  private long lastResponseNanos = System.nanoTime();
   private boolean sending;
   private boolean closed;
 
@@ -52,13 +52,13 @@ final class RequestQueue {
     void send(long sinceNanos);
   }
 
-  private record Held(QueuedRequest turn, long sinceNanos) {}
+  private record Held(QueuedRequest request, long sinceNanos) {}
 
   /**
-   * @param refusing whether to reject requests instead of blocking when the queue is full
+   * @param rejectWhenFull whether to reject requests instead of blocking when the queue is full
    */
-  RequestQueue(boolean refusing) {
-    this.refusing = refusing;
+  RequestQueue(boolean rejectWhenFull) {
+    this.rejectWhenFull = rejectWhenFull;
   }
 
   /** Runs a task that delivers responses, during which this thread does not block here. */
@@ -77,38 +77,38 @@ final class RequestQueue {
    *
    * @return false if the queue is full and requests are rejected
    */
-  boolean enter(QueuedRequest turn) {
+  boolean enter(QueuedRequest request) {
     long now;
     lock.lock();
     try {
       if (isLong(1) && !DELIVERING.get()) {
-        if (refusing) {
+        if (rejectWhenFull) {
           return false;
         }
-        waitUntilShorter();
+        awaitCapacity();
       }
       now = System.nanoTime();
-      if (!closed && (!held.isEmpty() || !hasRoom(turn))) {
-        held.add(new Held(turn, now));
-        heldBytes += turn.bytes();
+      if (!closed && (!held.isEmpty() || !hasRoom(request))) {
+        held.add(new Held(request, now));
+        heldBytes += request.bytes();
         return true;
       }
-      begin(turn);
+      begin(request);
     } finally {
       lock.unlock();
     }
-    turn.send(now);
+    request.send(now);
     return true;
   }
 
   private boolean isLong(int part) {
-    return held.size() >= HELD_MAX / part || heldBytes >= HELD_BYTES_MAX / part;
+    return held.size() >= MAX_HELD / part || heldBytes >= MAX_HELD_BYTES / part;
   }
 
-  private void waitUntilShorter() {
+  private void awaitCapacity() {
     try {
       while (!closed && isLong(2)) {
-        shorter.await();
+        notFull.await();
       }
     } catch (InterruptedException e) {
       // The request is queued all the same; waiting for its reply reports the interrupt.
@@ -116,14 +116,14 @@ final class RequestQueue {
     }
   }
 
-  private boolean hasRoom(QueuedRequest turn) {
+  private boolean hasRoom(QueuedRequest request) {
     return inFlight == 0
-        || (inFlight < IN_FLIGHT_MAX && inFlightBytes + turn.bytes() <= IN_FLIGHT_BYTES_MAX);
+        || (inFlight < MAX_IN_FLIGHT && inFlightBytes + request.bytes() <= MAX_IN_FLIGHT_BYTES);
   }
 
-  private void begin(QueuedRequest turn) {
+  private void begin(QueuedRequest request) {
     inFlight++;
-    inFlightBytes += turn.bytes();
+    inFlightBytes += request.bytes();
   }
 
   /**
@@ -131,13 +131,13 @@ final class RequestQueue {
    *
    * @param answered whether a server responded
    */
-  void leave(QueuedRequest turn, boolean answered) {
+  void leave(QueuedRequest request, boolean answered) {
     lock.lock();
     try {
       inFlight--;
-      inFlightBytes -= turn.bytes();
+      inFlightBytes -= request.bytes();
       if (answered) {
-        answeredNanos = System.nanoTime();
+        lastResponseNanos = System.nanoTime();
       }
       if (sending) { // another call is sending and will check again; it may be further up this
         // thread's stack
@@ -152,7 +152,7 @@ final class RequestQueue {
 
   private void sendAll() {
     for (Held next = next(); next != null; next = next()) {
-      next.turn().send(next.sinceNanos());
+      next.request().send(next.sinceNanos());
     }
   }
 
@@ -160,18 +160,18 @@ final class RequestQueue {
     lock.lock();
     try {
       Held next = held.peek();
-      if (next == null || !(closed || hasRoom(next.turn()))) {
+      if (next == null || !(closed || hasRoom(next.request()))) {
         sending = false;
         return null;
       }
       held.remove();
-      heldBytes -= next.turn().bytes();
-      begin(next.turn());
+      heldBytes -= next.request().bytes();
+      begin(next.request());
       if (!isLong(2)) {
-        shorter.signalAll();
+        notFull.signalAll();
       }
-      boolean moved = answeredNanos - next.sinceNanos() > 0;
-      return moved ? new Held(next.turn(), answeredNanos) : next;
+      boolean moved = lastResponseNanos - next.sinceNanos() > 0;
+      return moved ? new Held(next.request(), lastResponseNanos) : next;
     } finally {
       lock.unlock();
     }
@@ -184,7 +184,7 @@ final class RequestQueue {
     lock.lock();
     try {
       closed = true;
-      shorter.signalAll();
+      notFull.signalAll();
       if (sending) {
         return;
       }

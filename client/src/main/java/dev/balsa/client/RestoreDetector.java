@@ -151,7 +151,8 @@ final class RestoreDetector {
       return;
     }
     if (found != null && !expected.matches(found)) {
-      restored("revision " + expected.revision() + " is not the one that this client saw");
+      restored(
+          "revision " + expected.revision() + " differs from the one that this client saw earlier");
     } else if (expected.equals(unconfirmed)) {
       unconfirmed = null;
     }

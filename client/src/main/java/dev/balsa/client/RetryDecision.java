@@ -15,24 +15,24 @@ record RetryDecision(Advice advice, BalsaException failure) {
   /** Whether and how to retry. */
   enum Advice {
     /** The request had no effect. Retry on another member. */
-    ELSEWHERE,
+    FAILOVER_ERRORS,
     /** The request had no effect. Retry after a pause; the same member may accept it then. */
     LATER,
     /** The request had no effect. Log in again, because the token is no longer valid. */
-    LOGIN,
+    LOGIN_ERRORS,
     /** The request may have taken effect. */
     UNKNOWN,
     /** A retry does not help. */
     FINAL
   }
 
-  private static final Set<String> LOGIN =
+  private static final Set<String> LOGIN_ERRORS =
       Set.of(
           "etcdserver: invalid auth token",
           "etcdserver: revision of auth store is old",
           "auth: revision in header is old",
           "etcdserver: user name is empty");
-  private static final Set<String> ELSEWHERE =
+  private static final Set<String> FAILOVER_ERRORS =
       Set.of(
           "etcdserver: no leader",
           "etcdserver: not capable",
@@ -41,7 +41,7 @@ record RetryDecision(Advice advice, BalsaException failure) {
           "etcdserver: rpc not supported for learner");
 
   /** Refusals of membership changes, whose status codes do not show that they are definite. */
-  private static final Set<String> NOT_NOW =
+  private static final Set<String> MEMBERSHIP_REJECTIONS =
       Set.of(
           "etcdserver: unhealthy cluster",
           "etcdserver: re-configuration failed due to not enough started members");
@@ -84,18 +84,18 @@ record RetryDecision(Advice advice, BalsaException failure) {
     Throwable cause = status.asRuntimeException();
     if (!sent || text.startsWith(UNSENT) || text.contains(WITHOUT_TLS)) {
       return new RetryDecision(
-          Advice.ELSEWHERE, new UnavailableException(message(status, where), cause));
+          Advice.FAILOVER_ERRORS, new UnavailableException(message(status, where), cause));
     }
-    if (LOGIN.contains(text)) {
-      return new RetryDecision(Advice.LOGIN, new NotAllowedException(text, cause));
+    if (LOGIN_ERRORS.contains(text)) {
+      return new RetryDecision(Advice.LOGIN_ERRORS, new NotAllowedException(text, cause));
     }
-    if (ELSEWHERE.contains(text)) {
-      return new RetryDecision(Advice.ELSEWHERE, new RetryLaterException(text, cause));
+    if (FAILOVER_ERRORS.contains(text)) {
+      return new RetryDecision(Advice.FAILOVER_ERRORS, new RetryLaterException(text, cause));
     }
     if (text.equals(TOO_MANY_REQUESTS)) {
       return new RetryDecision(Advice.LATER, new RetryLaterException(text, cause));
     }
-    if (NOT_NOW.contains(text)) {
+    if (MEMBERSHIP_REJECTIONS.contains(text)) {
       return new RetryDecision(Advice.FINAL, new RetryLaterException(text, cause));
     }
     if (INVALID.contains(text)) {
@@ -112,7 +112,7 @@ record RetryDecision(Advice advice, BalsaException failure) {
   }
 
   /** Whether the server has executed the request, and only its response was too large. */
-  static boolean isAboutTheResponse(Status status) {
+  static boolean isResponseError(Status status) {
     String text = String.valueOf(status.getDescription());
     return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && (text.startsWith("grpc: trying to send message")

@@ -21,9 +21,10 @@ import java.util.function.Function;
  */
 final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
-  private static final Status LATE = Status.DEADLINE_EXCEEDED.withDescription("no answer in time");
+  private static final Status TIMED_OUT =
+      Status.DEADLINE_EXCEEDED.withDescription("no answer in time");
 
-  private static final Backoff PAUSES =
+  private static final Backoff BACKOFF =
       new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000));
 
   private final ClientRuntime calls;
@@ -37,7 +38,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final int depth;
   private final Reply<R> reply = new Reply<>();
 
-  private Consumer<R> unwanted = made -> {};
+  private Consumer<R> onDiscard = made -> {};
 
   /** Null if the request bypasses the queue or has left it. */
   private RequestQueue queue;
@@ -78,8 +79,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
    * Sets what to do with a result that arrives just when the caller cancels, such as a lease that
    * has to be released.
    */
-  RetryingCall<Q, A, R> ifUnwanted(Consumer<R> action) {
-    unwanted = action;
+  RetryingCall<Q, A, R> onDiscard(Consumer<R> action) {
+    onDiscard = action;
     return this;
   }
 
@@ -96,7 +97,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     queue = behind;
     if (!behind.enter(this)) {
       queue = null;
-      fail(new RetryLaterException("too many requests wait already", null));
+      fail(new RetryLaterException("too many queued requests", null));
     }
     return reply;
   }
@@ -151,7 +152,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     if (calls.isClosed()) {
       fail(new ClientClosedException("the client is closed", failure));
     } else if (leftNanos <= 0) {
-      timeIsUp();
+      onTimeout();
     } else {
       Endpoint endpoint = target != null ? target : pick();
       String token = withToken ? token() : "";
@@ -167,7 +168,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private String token() {
-    return isSerializable() ? calls.tokens().currentOrDoubted() : calls.tokens().current();
+    return isSerializable() ? calls.tokens().currentOrSuspect() : calls.tokens().current();
   }
 
   private boolean isSerializable() {
@@ -181,8 +182,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private void waitForConnection(long leftNanos) {
-    if (!calls.endpoints().whenReady(leftNanos, this::attempt, this::timeIsUp)) {
-      String text = "too many requests wait for a connection";
+    if (!calls.endpoints().whenReady(leftNanos, this::attempt, this::onTimeout)) {
+      String text = "too many requests are waiting for a connection";
       fail(
           outcomeUnknown && safety != RetrySafety.READ
               ? new OutcomeUnknownException(text, failure)
@@ -198,12 +199,12 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
   }
 
-  private void timeIsUp() {
+  private void onTimeout() {
     if (failure == null) {
-      ConnectionError why = calls.endpoints().connectionError();
+      ConnectionError reason = calls.endpoints().connectionError();
       fail(
           new UnavailableException(
-              "no answer in time; no server could be reached: " + why.text(), why.cause()));
+              "no answer in time; no server could be reached: " + reason.text(), reason.cause()));
       return;
     }
     String text = "no answer in time; the last attempt: " + failure.getMessage();
@@ -216,18 +217,19 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
   }
 
-  private void fail(Throwable why) {
+  private void fail(Throwable reason) {
     calls.execute(
         depth,
         reply,
         () -> {
-          reply.completeExceptionally(why);
+          reply.completeExceptionally(reason);
           forgetRequest();
         });
-    leaveQueue(!(why instanceof UnavailableException || why instanceof OutcomeUnknownException));
+    leaveQueue(
+        !(reason instanceof UnavailableException || reason instanceof OutcomeUnknownException));
   }
 
-  private void succeed(A answer) {
+  private void succeed(A response) {
     calls.execute(
         depth,
         reply,
@@ -236,9 +238,9 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
             return;
           }
           try {
-            R made = result.apply(answer);
+            R made = result.apply(response);
             if (!reply.complete(made)) {
-              unwanted.accept(made);
+              onDiscard.accept(made);
             }
           } catch (RuntimeException e) {
             reply.completeExceptionally(e);
@@ -253,14 +255,14 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       fail(new ClientClosedException("the client was closed", status.asRuntimeException()));
       return;
     }
-    RetryDecision verdict =
+    RetryDecision decision =
         RetryDecision.of(status, attempt.mayHaveArrived(), attempt.endpoint.name());
-    failure = verdict.failure();
+    failure = decision.failure();
     failed = attempt.endpoint;
-    switch (verdict.advice()) {
+    switch (decision.advice()) {
       case FINAL -> fail(definite(status));
-      case LOGIN -> logInAgain(attempt.token);
-      case ELSEWHERE -> {
+      case LOGIN_ERRORS -> logInAgain(attempt.token);
+      case FAILOVER_ERRORS -> {
         attempt.endpoint.penalize();
         again();
       }
@@ -280,7 +282,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   /** Keeps the last failure from promising that a write had no effect if it may have had one. */
   private BalsaException definite(Status status) {
     boolean mayHaveEffect =
-        RetryDecision.isAboutTheResponse(status)
+        RetryDecision.isResponseError(status)
             || (outcomeUnknown && failure instanceof RetryLaterException);
     return mayHaveEffect && safety != RetrySafety.READ
         ? new OutcomeUnknownException(failure.getMessage(), failure.reason())
@@ -301,7 +303,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
    * would otherwise keep the request for seconds and then report an unknown outcome. Only the first
    * attempt asks for that: during an election, the next member keeps the request until it ends.
    */
-  private boolean canGoElsewhere() {
+  private boolean canFailOver() {
     return target == null && calls.endpoints().size() > 1 && !isSerializable();
   }
 
@@ -314,7 +316,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     } else {
       long leftNanos = Math.max(0, endNanos - System.nanoTime());
       long pause =
-          Math.min(leftNanos, PAUSES.nanos(Math.max(1, failures - calls.endpoints().size() + 1)));
+          Math.min(leftNanos, BACKOFF.nanos(Math.max(1, failures - calls.endpoints().size() + 1)));
       calls.pause(pause, this::attempt);
     }
   }
@@ -332,10 +334,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
      */
     private volatile ClientCall<Q, A> sent;
 
-    private A answer;
+    private A response;
     private volatile boolean written;
     private volatile boolean expired;
-    private volatile boolean over;
+    private volatile boolean ended;
 
     private Attempt(Endpoint endpoint, String token) {
       this.endpoint = endpoint;
@@ -350,7 +352,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       ClientCall<Q, A> call = endpoint.newRequest(method, options);
       Metadata headers = new Metadata();
       TokenCache.addToken(headers, token);
-      if (failures == 0 && canGoElsewhere()) {
+      if (failures == 0 && canFailOver()) {
         headers.put(SharedWatchStream.REQUIRE_LEADER, "true");
       }
       call.start(this, headers);
@@ -362,7 +364,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         giveUp();
       }
       calls.deadlines().add(this);
-      if (over) {
+      if (ended) {
         calls.deadlines().remove(this);
       }
     }
@@ -370,7 +372,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     private void giveUp() {
       ClientCall<Q, A> call = sent;
       if (call != null) {
-        call.cancel("given up by the caller", null);
+        call.cancel("cancelled by the caller", null);
       }
     }
 
@@ -391,23 +393,23 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
     @Override
     public void onMessage(A message) {
-      answer = message;
+      response = message;
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      over = true;
+      ended = true;
       calls.deadlines().remove(this);
       endpoint.requestDone();
-      if (status.isOk() && answer != null) {
+      if (status.isOk() && response != null) {
         endpoint.responseReceived();
-        ResponseFacts facts = ResponseFacts.of(request, answer);
+        ResponseFacts facts = ResponseFacts.of(request, response);
         if (facts != null) {
           calls.restores().observe(before, facts);
         }
-        succeed(answer);
+        succeed(response);
       } else {
-        settle(this, expired && status.getCode() == Status.Code.CANCELLED ? LATE : status);
+        settle(this, expired && status.getCode() == Status.Code.CANCELLED ? TIMED_OUT : status);
       }
     }
 

@@ -39,8 +39,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private ClientCall<WatchRequest, WatchResponse> call;
   private ByteString firstKey = ByteString.EMPTY;
   private long lastId;
-  private boolean heard;
-  private boolean over;
+  private boolean hasResponded;
+  private boolean ended;
 
   SharedWatchStream(WatchStreamPool streams, Endpoint endpoint, String token) {
     this.streams = streams;
@@ -65,8 +65,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     return watchers.size();
   }
 
-  boolean isOver() {
-    return over;
+  boolean hasEnded() {
+    return ended;
   }
 
   Endpoint endpoint() {
@@ -82,15 +82,15 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   /** Whether the stream has worked for a while. */
-  boolean wasGood() {
-    return heard && System.nanoTime() - openedNanos > WatchStreamPool.GOOD_NANOS;
+  boolean wasStable() {
+    return hasResponded && System.nanoTime() - openedNanos > WatchStreamPool.STABLE_STREAM_NANOS;
   }
 
   void create(Watcher watcher) {
     long id = ++lastId;
     watchers.put(id, watcher);
     creating.add(id);
-    watcher.placedOn(this, id);
+    watcher.assignTo(this, id);
     WatchCreateRequest request = watcher.createRequest(id);
     if (id == 1) {
       firstKey = request.getKey();
@@ -100,13 +100,13 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
   /** Cancels a watch, and the stream if that was its last one. */
   void cancel(long id) {
-    if (over || watchers.remove(id) == null) {
+    if (ended || watchers.remove(id) == null) {
       return;
     }
     if (watchers.isEmpty()) {
-      over = true;
+      ended = true;
       streams.left(this);
-      call.cancel("no watch is left", null);
+      call.cancel("no watches left", null);
     } else {
       call.sendMessage(
           WatchRequest.newBuilder()
@@ -115,9 +115,9 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  void abandon(String why) {
-    over = true;
-    call.cancel(why, null);
+  void abandon(String reason) {
+    ended = true;
+    call.cancel(reason, null);
   }
 
   List<Watcher> watchers() {
@@ -130,8 +130,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     boolean first;
     ByteString key;
     synchronized (streams) {
-      first = !heard;
-      heard = true;
+      first = !hasResponded;
+      hasResponded = true;
       key = firstKey;
     }
     if (first) {
@@ -151,13 +151,13 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       return;
     }
     synchronized (streams) {
-      if (!over) {
+      if (!ended) {
         String text = endpoint.name() + " has not caught up: " + failure.getMessage();
         abandon(text);
         streams.lost(
             this,
             new RetryDecision(
-                RetryDecision.Advice.ELSEWHERE, new UnavailableException(text, failure)));
+                RetryDecision.Advice.FAILOVER_ERRORS, new UnavailableException(text, failure)));
       }
     }
   }
@@ -165,7 +165,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private void handle(WatchResponse response) {
     restores.observe(opened, ResponseFacts.of(response));
     synchronized (streams) {
-      if (over || epoch() != restores.epoch()) { // then the pool is about to replace this stream
+      if (ended || epoch() != restores.epoch()) { // then the pool is about to replace this stream
         return;
       }
       if (response.getCreated()) {
@@ -173,7 +173,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       } else if (response.getCanceled()) {
         canceled(response);
       } else {
-        told(response);
+        onResponse(response);
       }
     }
     call.request(1);
@@ -200,7 +200,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  private void told(WatchResponse response) {
+  private void onResponse(WatchResponse response) {
     Watcher watcher = watchers.get(response.getWatchId());
     if (watcher == null) {
       return;
@@ -216,8 +216,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   public void onClose(Status status, Metadata trailers) {
     endpoint.streamDone();
     synchronized (streams) {
-      if (!over) {
-        over = true;
+      if (!ended) {
+        ended = true;
         streams.lost(this, RetryDecision.of(status, true));
       }
     }

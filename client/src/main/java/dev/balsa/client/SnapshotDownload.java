@@ -49,21 +49,22 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   private void open(SnapshotRequest request, String token) {
     endpoint = calls.endpoints().pick(null);
     if (endpoint == null) {
-      long nanosMax = calls.settings().requestTimeout().toNanos();
+      long maxNanos = calls.settings().requestTimeout().toNanos();
       Runnable late =
           () -> {
-            ConnectionError why = calls.endpoints().connectionError();
+            ConnectionError reason = calls.endpoints().connectionError();
             done.completeExceptionally(
-                new UnavailableException("no server could be reached: " + why.text(), why.cause()));
+                new UnavailableException(
+                    "no server could be reached: " + reason.text(), reason.cause()));
           };
-      if (!calls.endpoints().whenReady(nanosMax, () -> open(request, token), late)) {
+      if (!calls.endpoints().whenReady(maxNanos, () -> open(request, token), late)) {
         done.completeExceptionally(
-            new RetryLaterException("too many requests wait for a connection", null));
+            new RetryLaterException("too many requests are waiting for a connection", null));
       }
       return;
     }
     call = endpoint.newStream(MaintenanceGrpc.getSnapshotMethod());
-    done.onCancel(() -> call.cancel("given up by the caller", null));
+    done.onCancel(() -> call.cancel("cancelled by the caller", null));
     Metadata headers = new Metadata();
     TokenCache.addToken(headers, token == null ? "" : token);
     call.start(this, headers);
@@ -87,7 +88,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       bytes += blob.size();
     } catch (IOException e) {
       done.completeExceptionally(new UncheckedIOException(e));
-      call.cancel("the snapshot cannot be written", e);
+      call.cancel("failed to write the snapshot", e);
       return;
     }
     synchronized (this) {

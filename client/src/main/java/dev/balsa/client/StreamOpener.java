@@ -9,19 +9,19 @@ import java.util.concurrent.TimeUnit;
  */
 abstract class StreamOpener {
 
-  private static final long PATIENCE_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long CONNECTION_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
 
   final ClientRuntime calls;
-  private final Backoff pauses;
+  private final Backoff backoff;
   private boolean opening;
   private int failures;
 
   /** The server whose stream was lost last; null for none. */
   private Endpoint failed;
 
-  StreamOpener(ClientRuntime calls, Backoff pauses) {
+  StreamOpener(ClientRuntime calls, Backoff backoff) {
     this.calls = calls;
-    this.pauses = pauses;
+    this.backoff = backoff;
   }
 
   /** Whether there is something for which a stream has to be opened. */
@@ -43,7 +43,7 @@ abstract class StreamOpener {
   }
 
   /** Whether a failed login is final, and was reported; otherwise it is tried again. */
-  boolean givesUp(Throwable loginFailure) {
+  boolean abortsOnLoginFailure(Throwable loginFailure) {
     return false;
   }
 
@@ -56,7 +56,7 @@ abstract class StreamOpener {
     Endpoint endpoint = select(failed);
     String token = token();
     if (endpoint == null) {
-      if (!calls.endpoints().whenReady(PATIENCE_NANOS, this::retry, this::retry)) {
+      if (!calls.endpoints().whenReady(CONNECTION_WAIT_NANOS, this::retry, this::retry)) {
         retryLater();
       }
     } else if (token == null) {
@@ -74,13 +74,13 @@ abstract class StreamOpener {
 
   private void retryLater() {
     opening = true;
-    ClientTimer.Alarm ignored = calls.timer().after(pauses.nanos(failures), this::retry);
+    ClientTimer.Alarm ignored = calls.timer().after(backoff.nanos(failures), this::retry);
   }
 
   private synchronized void loggedIn(Throwable refused) {
     if (refused == null) {
       retry();
-    } else if (givesUp(refused)) {
+    } else if (abortsOnLoginFailure(refused)) {
       opening = false;
     } else {
       failures++;

@@ -16,10 +16,10 @@ final class TimedAcquisition {
    * Returns the result of an acquisition, or, if it does not complete in time, cancels it and
    * returns an empty result.
    *
-   * @param unwanted releases a result that arrived just when the caller cancelled
+   * @param onDiscard releases a result that arrived just when the caller cancelled
    */
   static <T> Reply<Optional<T>> of(
-      Reply<T> awaited, Duration patience, ClientRuntime calls, Consumer<T> unwanted) {
+      Reply<T> awaited, Duration timeout, ClientRuntime calls, Consumer<T> onDiscard) {
     Reply<Optional<T>> inTime = new Reply<>();
     inTime.onCancel(() -> awaited.cancel(true));
     inTime.cancelHasNoEffect();
@@ -29,13 +29,13 @@ final class TimedAcquisition {
         calls
             .timer()
             .after(
-                TimeUnit.NANOSECONDS.convert(patience), () -> giveUp(awaited, inTime, callbacks));
+                TimeUnit.NANOSECONDS.convert(timeout), () -> onTimeout(awaited, inTime, callbacks));
     var unused =
         awaited.whenComplete(
-            (got, failure) -> {
+            (result, failure) -> {
               alarm.cancel();
               if (!(Reply.reason(failure) instanceof CancellationException)) {
-                callbacks.execute(() -> settle(inTime, got, Reply.reason(failure), unwanted));
+                callbacks.execute(() -> settle(inTime, result, Reply.reason(failure), onDiscard));
               }
             });
     return inTime;
@@ -45,18 +45,19 @@ final class TimedAcquisition {
    * Reports the end of the time only after the cancellation, so that the caller's next attempt
    * finds that this one is leaving the queue.
    */
-  private static <T> void giveUp(Reply<T> awaited, Reply<Optional<T>> inTime, Executor callbacks) {
+  private static <T> void onTimeout(
+      Reply<T> awaited, Reply<Optional<T>> inTime, Executor callbacks) {
     if (awaited.cancel(true)) {
       callbacks.execute(() -> inTime.complete(Optional.empty()));
     }
   }
 
   private static <T> void settle(
-      Reply<Optional<T>> inTime, T got, Throwable failure, Consumer<T> unwanted) {
+      Reply<Optional<T>> inTime, T result, Throwable failure, Consumer<T> onDiscard) {
     if (failure != null) {
       inTime.completeExceptionally(failure);
-    } else if (!inTime.complete(Optional.of(got))) {
-      unwanted.accept(got);
+    } else if (!inTime.complete(Optional.of(result))) {
+      onDiscard.accept(result);
     }
   }
 }

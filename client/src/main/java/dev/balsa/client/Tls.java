@@ -135,7 +135,7 @@ public final class Tls {
 
   /** Authenticates with a client certificate from PEM files. */
   public Tls identity(Path certificateChain, Path privateKey) {
-    return showing(
+    return withIdentity(
         () -> {
           requirePlain(privateKey);
           KeyPairFiles own = KeyPairFiles.read(certificateChain, privateKey);
@@ -148,18 +148,18 @@ public final class Tls {
     if (Files.exists(privateKey)
         && Files.readString(privateKey, StandardCharsets.ISO_8859_1).contains("ENCRYPTED")) {
       throw new IllegalArgumentException(
-          "the key in "
+          "the private key in "
               + privateKey
-              + " is encrypted: write it without its password (openssl pkey -in "
+              + " is encrypted: decrypt it (openssl pkey -in "
               + privateKey
-              + "), or show the certificate of a key store, which has one");
+              + "), or use a password-protected key store");
     }
   }
 
   /** Authenticates with a client certificate from a key store. */
   public Tls identity(KeyStore keys, char[] password) {
     char[] copy = password.clone();
-    return showing(
+    return withIdentity(
         () -> {
           KeyManagerFactory factory =
               KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -169,15 +169,17 @@ public final class Tls {
               return found;
             }
           }
-          throw new GeneralSecurityException("this Java runtime cannot show certificates");
+          throw new GeneralSecurityException("this Java runtime has no X.509 key manager");
         });
   }
 
-  private Tls showing(Identity shown) {
+  private Tls withIdentity(Identity presented) {
     if (context.isPresent()) {
-      throw new IllegalStateException("an SSLContext says itself which certificate it shows");
+      throw new IllegalStateException(
+          "cannot combine a client certificate with an SSLContext: configure it in the"
+              + " SSLContext");
     }
-    return new Tls(trust, ownAuthorities, shown, context);
+    return new Tls(trust, ownAuthorities, presented, context);
   }
 
   /** Returns credentials that work with every gRPC transport. */
@@ -239,7 +241,7 @@ public final class Tls {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("keys or certificates that cannot be used", e);
+      throw new IllegalArgumentException("invalid keys or certificates", e);
     }
   }
 

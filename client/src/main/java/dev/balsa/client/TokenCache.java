@@ -15,7 +15,7 @@ final class TokenCache {
 
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-  private static final String SWITCHED_OFF = "etcdserver: authentication is not enabled";
+  private static final String AUTH_DISABLED = "etcdserver: authentication is not enabled";
   private static final Pattern SIMPLE_TOKEN = Pattern.compile("[A-Za-z]+\\.[0-9]+");
 
   private final ClientRuntime calls;
@@ -25,7 +25,7 @@ final class TokenCache {
   private Reply<String> fetching;
 
   /** A token that is probably still valid, until the next login replaces it; else null. */
-  private volatile String doubted;
+  private volatile String suspectToken;
 
   TokenCache(ClientRuntime calls, Optional<String> user, String password) {
     this.calls = calls;
@@ -46,9 +46,9 @@ final class TokenCache {
   /**
    * Like {@link #current}, for requests that must not wait for a login because that needs a quorum.
    */
-  String currentOrDoubted() {
+  String currentOrSuspect() {
     String known = current();
-    String fallback = doubted;
+    String fallback = suspectToken;
     if (known != null || fallback == null) {
       return known;
     }
@@ -61,9 +61,9 @@ final class TokenCache {
    * names an index of the log, and a server whose log is shorter waits for that index instead of
    * rejecting the token.
    */
-  synchronized void doubt() {
+  synchronized void markSuspect() {
     if (token != null && SIMPLE_TOKEN.matcher(token).matches()) {
-      doubted = token;
+      suspectToken = token;
       token = null;
     }
   }
@@ -79,8 +79,8 @@ final class TokenCache {
     if (used.equals(token)) {
       token = null;
     }
-    if (used.equals(doubted)) {
-      doubted = null;
+    if (used.equals(suspectToken)) {
+      suspectToken = null;
     }
   }
 
@@ -118,11 +118,11 @@ final class TokenCache {
                 (response, failure) -> {
                   boolean off =
                       failure instanceof InvalidRequestException
-                          && SWITCHED_OFF.equals(failure.getMessage());
+                          && AUTH_DISABLED.equals(failure.getMessage());
                   synchronized (this) {
                     fetching = null;
                     token = off ? "" : failure == null ? response.getToken() : null;
-                    doubted = token == null ? doubted : null;
+                    suspectToken = token == null ? suspectToken : null;
                   }
                   if (failure == null || off) {
                     fetched.complete(off ? "" : response.getToken());

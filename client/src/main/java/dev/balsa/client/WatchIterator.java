@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class WatchIterator implements Iterator<WatchBatch>, AutoCloseable {
 
-  private static final int AHEAD = 16;
+  private static final int PREFETCH_BATCHES = 16;
 
   private final Watcher watcher;
   private final Deque<WatchBatch> batches = new ArrayDeque<>();
@@ -47,7 +47,7 @@ public final class WatchIterator implements Iterator<WatchBatch>, AutoCloseable 
                 ended(why);
               }
             },
-            AHEAD);
+            PREFETCH_BATCHES);
   }
 
   /** Returns the underlying watch. */
@@ -69,8 +69,8 @@ public final class WatchIterator implements Iterator<WatchBatch>, AutoCloseable 
    * Waits for the next batch for a limited time; empty if none arrives, or immediately if the
    * thread is interrupted or this is closed.
    */
-  public Optional<WatchBatch> poll(Duration patience) {
-    return await(System.nanoTime() + TimeUnit.NANOSECONDS.convert(patience), true)
+  public Optional<WatchBatch> poll(Duration timeout) {
+    return await(System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout), true)
         ? Optional.of(next())
         : Optional.empty();
   }

@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
 final class WatchStreamPool extends StreamOpener {
 
   /** The maximum number of watches on one stream. */
-  static final int WATCHES_A_STREAM_MAX = 500;
+  static final int MAX_WATCHES_PER_STREAM = 500;
 
   /**
    * A stream that lasted this long and delivered something does not count as a repeated failure.
    */
-  static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long STABLE_STREAM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final List<SharedWatchStream> streams = new ArrayList<>();
   private final Deque<Watcher> unassigned = new ArrayDeque<>();
@@ -42,9 +42,9 @@ final class WatchStreamPool extends StreamOpener {
     if (closed) {
       throw new ClientClosedException("the client is closed", null);
     }
-    if (!watcher.isOver()) {
+    if (!watcher.hasEnded()) {
       all.add(watcher);
-      place(watcher);
+      assign(watcher);
     }
   }
 
@@ -57,9 +57,9 @@ final class WatchStreamPool extends StreamOpener {
    * Assigns a watch to a stream with room, or to the next one that opens. The caller holds the
    * monitor.
    */
-  void place(Watcher watcher) {
+  void assign(Watcher watcher) {
     for (SharedWatchStream each : streams) {
-      if (!each.isOver() && each.size() < WATCHES_A_STREAM_MAX) {
+      if (!each.hasEnded() && each.size() < MAX_WATCHES_PER_STREAM) {
         each.create(watcher);
         return;
       }
@@ -85,7 +85,7 @@ final class WatchStreamPool extends StreamOpener {
 
   /** Ends the waiting watches if the user may not log in. */
   @Override
-  boolean givesUp(Throwable loginFailure) {
+  boolean abortsOnLoginFailure(Throwable loginFailure) {
     if (loginFailure instanceof NotAllowedException reason) {
       new ArrayList<>(unassigned).forEach(each -> each.end(reason));
       return true;
@@ -101,7 +101,7 @@ final class WatchStreamPool extends StreamOpener {
     }
     streams.add(stream);
     stream.open(calls.settings().requireLeader());
-    while (!stream.isOver() && !unassigned.isEmpty() && stream.size() < WATCHES_A_STREAM_MAX) {
+    while (!stream.hasEnded() && !unassigned.isEmpty() && stream.size() < MAX_WATCHES_PER_STREAM) {
       stream.create(unassigned.poll());
     }
     openIfNeeded();
@@ -115,11 +115,11 @@ final class WatchStreamPool extends StreamOpener {
       return;
     }
     for (SharedWatchStream each : List.copyOf(streams)) {
-      if (!each.isOver() && !each.endpoint().isInClientZone()) {
+      if (!each.hasEnded() && !each.endpoint().isInClientZone()) {
         streams.remove(each);
         each.watchers().forEach(Watcher::moved);
         unassigned.addAll(each.watchers());
-        each.abandon("the client's own zone has a server again");
+        each.abandon("a server in the client's zone is available again");
         avoid(null);
       }
     }
@@ -140,31 +140,31 @@ final class WatchStreamPool extends StreamOpener {
   }
 
   /** Handles an unexpected end of a stream. The caller holds the monitor. */
-  void lost(SharedWatchStream stream, RetryDecision verdict) {
+  void lost(SharedWatchStream stream, RetryDecision decision) {
     streams.remove(stream);
-    if (stream.wasGood()) {
+    if (stream.wasStable()) {
       succeeded();
     }
     failedOn(stream.endpoint());
-    if (verdict.advice() == Advice.LOGIN && calls.tokens().canLogIn()) {
+    if (decision.advice() == Advice.LOGIN_ERRORS && calls.tokens().canLogIn()) {
       calls.tokens().refused(stream.token());
-    } else if (verdict.advice() == Advice.FINAL && !isTemporary(verdict)) {
-      stream.watchers().forEach(each -> each.end(verdict.failure()));
+    } else if (decision.advice() == Advice.FINAL && !isTemporary(decision)) {
+      stream.watchers().forEach(each -> each.end(decision.failure()));
       return;
     }
     if (!closed) {
       stream.endpoint().penalize();
     }
     for (Watcher each : stream.watchers()) {
-      each.lost(verdict.failure());
+      each.lost(decision.failure());
       unassigned.add(each);
     }
     reopen();
   }
 
   /** Whether the error is temporary and does not concern the watches themselves. */
-  private static boolean isTemporary(RetryDecision verdict) {
-    return verdict.failure() instanceof RetryLaterException;
+  private static boolean isTemporary(RetryDecision decision) {
+    return decision.failure() instanceof RetryLaterException;
   }
 
   /** Handles a watch that the server cancelled or rejected. The caller holds the monitor. */
@@ -176,24 +176,25 @@ final class WatchStreamPool extends StreamOpener {
               "etcdserver: mvcc: required revision has been compacted",
               response.getCompactRevision(),
               null));
-    } else if (isAboutTheToken(reason) && calls.tokens().canLogIn()) {
-      stream.abandon("the token is no longer good");
-      RetryDecision verdict =
-          new RetryDecision(Advice.LOGIN, new NotAllowedException("etcdserver: " + reason, null));
+    } else if (isTokenError(reason) && calls.tokens().canLogIn()) {
+      stream.abandon("the auth token is no longer valid");
+      RetryDecision decision =
+          new RetryDecision(
+              Advice.LOGIN_ERRORS, new NotAllowedException("etcdserver: " + reason, null));
       unassigned.add(watcher);
-      watcher.lost(verdict.failure());
-      lost(stream, verdict);
-    } else if (reason.contains("permission denied") || isAboutTheToken(reason)) {
+      watcher.lost(decision.failure());
+      lost(stream, decision);
+    } else if (reason.contains("permission denied") || isTokenError(reason)) {
       watcher.end(new NotAllowedException(reason, null));
     } else if (response.getCreated()) {
       watcher.end(new InvalidRequestException(reason, null));
     } else {
       watcher.lost(new UnavailableException("the server ended the watch: " + reason, null));
-      place(watcher);
+      assign(watcher);
     }
   }
 
-  private static boolean isAboutTheToken(String reason) {
+  private static boolean isTokenError(String reason) {
     return reason.contains("invalid auth token")
         || reason.contains("revision of auth store is old")
         || reason.contains("user name is empty");

@@ -28,8 +28,8 @@ import java.util.Optional;
  */
 public final class Watcher implements AutoCloseable {
 
-  static final int EVENTS_WAITING_MAX = 4_096;
-  static final long BYTES_WAITING_MAX = 8 << 20;
+  static final int MAX_EVENTS_WAITING = 4_096;
+  static final long MAX_BYTES_WAITING = 8 << 20;
 
   /** The estimated size of an event without its keys and values. */
   private static final int EVENT_BYTES = 32;
@@ -62,11 +62,11 @@ public final class Watcher implements AutoCloseable {
   private int eventsWaiting;
   private long bytesWaiting;
   private long demand;
-  private boolean telling;
+  private boolean delivery;
   private boolean silenced;
 
   /** A pending call of the listener, with the number and size of its events. */
-  private record Signal(Runnable telling, int events, long bytes) {}
+  private record Signal(Runnable delivery, int events, long bytes) {}
 
   /**
    * @param demand how many batches may be delivered before {@link #request} is called
@@ -147,7 +147,7 @@ public final class Watcher implements AutoCloseable {
         .build();
   }
 
-  void placedOn(SharedWatchStream newStream, long newId) {
+  void assignTo(SharedWatchStream newStream, long newId) {
     stream = newStream;
     id = newId;
     held.clear();
@@ -161,7 +161,7 @@ public final class Watcher implements AutoCloseable {
     epoch = Math.max(epoch, restore.epoch());
   }
 
-  boolean isOver() {
+  boolean hasEnded() {
     return over;
   }
 
@@ -290,24 +290,24 @@ public final class Watcher implements AutoCloseable {
 
   // --- Delivery to the listener. ---
 
-  private void deliver(Runnable telling, int events, long bytes) {
-    boolean tooMuch;
+  private void deliver(Runnable delivery, int events, long bytes) {
+    boolean overLimit;
     synchronized (signals) {
       if (silenced) {
         return;
       }
-      signals.add(new Signal(telling, events, bytes));
+      signals.add(new Signal(delivery, events, bytes));
       eventsWaiting += events;
       bytesWaiting += bytes;
-      tooMuch =
+      overLimit =
           !paused
               && !over
-              && (eventsWaiting > EVENTS_WAITING_MAX || bytesWaiting > BYTES_WAITING_MAX);
-      if (tooMuch) {
+              && (eventsWaiting > MAX_EVENTS_WAITING || bytesWaiting > MAX_BYTES_WAITING);
+      if (overLimit) {
         paused = true;
       }
     }
-    if (tooMuch) {
+    if (overLimit) {
       held.clear();
       leaveStream();
     }
@@ -316,15 +316,15 @@ public final class Watcher implements AutoCloseable {
 
   private void scheduleDelivery() {
     synchronized (signals) {
-      if (telling || !canTell()) {
+      if (delivery || !canDeliver()) {
         return;
       }
-      telling = true;
+      delivery = true;
     }
     streams.calls.execute(depth, null, this::deliverAll);
   }
 
-  private boolean canTell() {
+  private boolean canDeliver() {
     Signal next = signals.peek();
     return next != null && (next.events() == 0 || demand > 0);
   }
@@ -332,10 +332,10 @@ public final class Watcher implements AutoCloseable {
   private void deliverAll() {
     for (Signal next = take(); next != null; next = take()) {
       try {
-        next.telling().run();
+        next.delivery().run();
       } catch (RuntimeException | Error thrown) {
         System.getLogger(Watcher.class.getName())
-            .log(System.Logger.Level.ERROR, "a listener failed; its watch goes on", thrown);
+            .log(System.Logger.Level.ERROR, "watch listener failed; the watch continues", thrown);
       }
       resumeIfPaused();
     }
@@ -343,8 +343,8 @@ public final class Watcher implements AutoCloseable {
 
   private Signal take() {
     synchronized (signals) {
-      if (!canTell()) {
-        telling = false;
+      if (!canDeliver()) {
+        delivery = false;
         return null;
       }
       Signal next = signals.remove();
@@ -362,14 +362,14 @@ public final class Watcher implements AutoCloseable {
       return;
     }
     synchronized (signals) {
-      if (eventsWaiting > EVENTS_WAITING_MAX / 2 || bytesWaiting > BYTES_WAITING_MAX / 2) {
+      if (eventsWaiting > MAX_EVENTS_WAITING / 2 || bytesWaiting > MAX_BYTES_WAITING / 2) {
         return;
       }
     }
     synchronized (streams) {
       if (paused && !over) {
         paused = false;
-        streams.place(this);
+        streams.assign(this);
       }
     }
   }

@@ -21,12 +21,12 @@ final class ZonePreference {
   /** How often a member in the zone is asked whether it knows a leader. */
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final ClientRuntime calls;
   private final WatchStreamPool watches;
   private final String zone;
-  private final Set<Endpoint> asked = ConcurrentHashMap.newKeySet();
+  private final Set<Endpoint> queried = ConcurrentHashMap.newKeySet();
 
   ZonePreference(ClientRuntime calls, WatchStreamPool watches) {
     this.calls = calls;
@@ -36,14 +36,14 @@ final class ZonePreference {
 
   void begin() {
     if (!zone.isEmpty()) {
-      ClientTimer.Alarm ignored = calls.timer().every(TICK_NANOS, this::look);
+      ClientTimer.Alarm ignored = calls.timer().every(TICK_NANOS, this::refresh);
     }
   }
 
-  private void look() {
+  private void refresh() {
     for (Endpoint each : calls.endpoints().ready()) {
-      if (each.needsLocating(RECHECK_NANOS) && asked.add(each)) {
-        ask(each);
+      if (each.needsLocating(RECHECK_NANOS) && queried.add(each)) {
+        queryZone(each);
       }
     }
     if (calls.endpoints().hasServerInClientZone()) {
@@ -51,7 +51,7 @@ final class ZonePreference {
     }
   }
 
-  private void ask(Endpoint member) {
+  private void queryZone(Endpoint member) {
     var unused =
         new RetryingCall<>(
                 calls,
@@ -59,14 +59,14 @@ final class ZonePreference {
                 StatusRequest.getDefaultInstance(),
                 RetrySafety.READ,
                 Function.identity(),
-                PATIENCE,
+                TIMEOUT,
                 member,
                 true)
             .begin()
             .whenComplete(
                 (status, failure) -> {
                   locate(member, status);
-                  asked.remove(member);
+                  queried.remove(member);
                 });
   }
 
@@ -79,8 +79,8 @@ final class ZonePreference {
     String label = status == null ? "" : ZoneLabel.of(status).strip();
     boolean inZone = zone.equalsIgnoreCase(label);
     // A learner that does not serve clients reports its zone only when it is promoted.
-    boolean mayTellLater = status == null || (status.getIsLearner() && label.isEmpty());
+    boolean mayReportLater = status == null || (status.getIsLearner() && label.isEmpty());
     // Linearizable reads would hang on a member that has lost its leader.
-    member.locate(inZone && status.getLeader() != 0, !inZone && !mayTellLater);
+    member.locate(inZone && status.getLeader() != 0, !inZone && !mayReportLater);
   }
 }

@@ -18,7 +18,7 @@ class AddressTest {
   }
 
   @Test
-  void aListFromAVariableIsTakenAsItStandsThere() {
+  void acceptsAListFromAnEnvironmentVariable() {
     assertEquals(
         Set.of("http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:2379"),
         endpoints(" HTTP://127.0.0.1:1/, 127.0.0.1:2,\n", "127.0.0.1"));
@@ -31,12 +31,12 @@ class AddressTest {
   }
 
   @Test
-  void whatIsNoEndpointIsNamed() {
+  void anInvalidEndpointIsNamedInTheError() {
     for (String wrong :
         List.of("my server:2379", "etcd://a:2379", "http://", "::1", "a:b", "a:65536", "a_b:0")) {
       IllegalArgumentException told =
           assertThrows(IllegalArgumentException.class, () -> endpoints(wrong));
-      assertTrue(told.getMessage().contains("not an endpoint"), told::getMessage);
+      assertTrue(told.getMessage().contains("invalid endpoint"), told::getMessage);
       assertTrue(told.getMessage().endsWith(": " + wrong), told::getMessage);
     }
     assertThrows(IllegalArgumentException.class, () -> endpoints(" "));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Callbacks that block do not delay others, up to a limit. */
 class CallbackExecutorTest {
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private final ClientTimer timer = new ClientTimer();
   private final CallbackExecutor callbacks = new CallbackExecutor(timer);
@@ -36,7 +36,7 @@ class CallbackExecutorTest {
             awaitQuietly(released);
           });
     }
-    assertTrue(inside.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "not begun: " + inside);
+    assertTrue(inside.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "not begun: " + inside);
   }
 
   private static void awaitQuietly(CountDownLatch latch) {
@@ -48,18 +48,18 @@ class CallbackExecutorTest {
   }
 
   @Test
-  void allButOneMayBlockAndTheLastStillServesEverybody() throws Exception {
-    block(CallbackExecutor.THREADS_MAX - 1);
+  void callbacksRunWhileAllThreadsButOneAreBlocked() throws Exception {
+    block(CallbackExecutor.MAX_THREADS - 1);
     CountDownLatch ran = new CountDownLatch(1_000);
     for (int i = 0; i < 1_000; i++) {
       callbacks.execute(ran::countDown);
     }
-    assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "not run: " + ran);
+    assertTrue(ran.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "not run: " + ran);
   }
 
   @Test
   void beyondTheBoundCallbacksWaitUntilOneIsDone() throws Exception {
-    block(CallbackExecutor.THREADS_MAX);
+    block(CallbackExecutor.MAX_THREADS);
     AtomicInteger before = new AtomicInteger();
     CountDownLatch ran = new CountDownLatch(1);
     callbacks.execute(
@@ -68,12 +68,12 @@ class CallbackExecutorTest {
           ran.countDown();
         });
     released.countDown();
-    assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(ran.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(1, before.get());
   }
 
   @Test
-  void threadsThatGetNoProcessorDoNotMakeThePoolGrow() throws Exception {
+  void threadsStarvedOfCpuDoNotGrowThePool() throws Exception {
     AtomicInteger started = new AtomicInteger();
     UnaryOperator<Runnable> starved =
         work -> {
@@ -96,13 +96,13 @@ class CallbackExecutorTest {
   }
 
   @Test
-  void whatWaitsRunsWhenTheClientIsClosedEvenIfEveryThreadIsBlocked() throws Exception {
+  void queuedCallbacksRunOnCloseEvenIfEveryThreadIsBlocked() throws Exception {
     block(Math.max(2, Runtime.getRuntime().availableProcessors()));
     CountDownLatch ran = new CountDownLatch(1);
     // Close the timer first, so that the queue is no longer checked.
     timer.close();
     callbacks.execute(ran::countDown);
     callbacks.close();
-    assertTrue(ran.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(ran.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class DurationTextTest {
 
   @Test
-  void aDurationIsWrittenAsFlagsTakeIt() {
+  void aDurationIsFormattedLikeAFlagValue() {
     Map.of(
             "12s", Duration.ofSeconds(12),
             "1m30s", Duration.ofSeconds(90),
@@ -24,12 +24,12 @@ class DurationTextTest {
   }
 
   @Test
-  void aReplyThatIsTooLateNamesThePatienceInWords() {
+  void aTimeoutMessageContainsTheFormattedTimeout() {
     try (BalsaClient client = BalsaClient.connect("127.0.0.1:1")) {
       Reply<?> reply = client.kv().get("k");
       BalsaException late =
           assertThrows(BalsaException.class, () -> reply.await(Duration.ofMillis(1)));
-      assertEquals("no answer within 1ms", late.getMessage());
+      assertEquals("no response within 1ms", late.getMessage());
     }
   }
 }

@@ -94,7 +94,7 @@ class GivenUpRequestTest {
   }
 
   @Test
-  void aLeaseThatIsGrantedAfterItsCallerHasGivenUpIsNotKeptAlive() throws Exception {
+  void aLeaseGrantedAfterCancellationIsNotKeptAlive() throws Exception {
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
     ClientRuntime calls = new ClientRuntime(settings(held::add));
     LeaseRenewer keeper = new LeaseRenewer(calls);
@@ -163,7 +163,7 @@ class GivenUpRequestTest {
   }
 
   @Test
-  void givingUpWhileTheNextAttemptBeginsEndsThatAttempt() throws Exception {
+  void cancellingWhileTheNextAttemptStartsCancelsThatAttempt() throws Exception {
     AtomicReference<Reply<?>> asked = new AtomicReference<>();
     CountDownLatch handedOut = new CountDownLatch(1);
     AtomicInteger attempts = new AtomicInteger();
@@ -191,7 +191,7 @@ class GivenUpRequestTest {
     try (BalsaClient client = through(way).build()) {
       asked.set(client.kv().get(KEY));
       handedOut.countDown();
-      assertEquals("given up by the caller", ends.take());
+      assertEquals("cancelled by the caller", ends.take());
       assertTrue(asked.get().isCancelled());
     }
   }
@@ -215,7 +215,7 @@ class GivenUpRequestTest {
   }
 
   @Test
-  void aLogInThatFailsOnTheSpotIsTriedAgainByTheNextRequest() {
+  void aLoginThatFailsImmediatelyIsRetriedByTheNextRequest() {
     AtomicInteger logIns = new AtomicInteger();
     ClientInterceptor way =
         new ClientInterceptor() {
@@ -250,7 +250,7 @@ class GivenUpRequestTest {
   }
 
   @Test
-  void aSilentServerIsAskedAgainIfAnInterceptorFailsTheFirstTime() throws Exception {
+  void aSilentServerIsProbedAgainIfAnInterceptorFailsTheFirstProbe() throws Exception {
     BlockingQueue<String> asked = new LinkedBlockingQueue<>();
     ClientInterceptor way =
         new ClientInterceptor() {
@@ -294,7 +294,7 @@ class GivenUpRequestTest {
   }
 
   @Test
-  void aServerThatKeepsSilentGivesNobodyInLineMoreTime() throws Exception {
+  void aSilentServerDoesNotExtendTheDeadlinesOfQueuedRequests() throws Exception {
     ClientRuntime calls = new ClientRuntime(settings(Runnable::run));
     RequestQueue line = new RequestQueue(false);
     Late late = new Late(new LinkedBlockingQueue<>());

@@ -25,7 +25,7 @@ class InterceptorsTest {
   }
 
   @Test
-  void interceptorsSeeEveryCallTheFirstOneFirst() throws Exception {
+  void interceptorsSeeEveryCallInOrder() throws Exception {
     Queue<String> seen = new ConcurrentLinkedQueue<>();
     ScriptedServer server = new ScriptedServer(3_600);
     try (BalsaClient client =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The client's queue, when there are more requests than servers can take. */
 final class RequestQueueTest {
 
-  private static final int ALL = RequestQueue.IN_FLIGHT_MAX + RequestQueue.HELD_MAX;
+  private static final int ALL = RequestQueue.MAX_IN_FLIGHT + RequestQueue.MAX_HELD;
 
   private final List<Request> gone = new ArrayList<>();
 
@@ -48,10 +48,10 @@ final class RequestQueueTest {
   }
 
   @Test
-  void soManyAreUnderWayAndTheOthersFollowInTheirOrder() {
+  void limitsRequestsInFlightAndSendsTheRestInOrder() {
     RequestQueue line = new RequestQueue(false);
     IntStream.range(0, ALL).forEach(i -> assertTrue(line.enter(request(i))));
-    assertEquals(RequestQueue.IN_FLIGHT_MAX, gone.size());
+    assertEquals(RequestQueue.MAX_IN_FLIGHT, gone.size());
     for (int i = 0; i < ALL; i++) {
       line.leave(gone.get(i), true);
     }
@@ -60,7 +60,7 @@ final class RequestQueueTest {
   }
 
   @Test
-  void largeRequestsAreFewerButOneAlwaysGoes() {
+  void limitsBytesInFlightButAlwaysSendsOneRequest() {
     RequestQueue line = new RequestQueue(false);
     Request huge = new Request(0, Integer.MAX_VALUE);
     assertTrue(line.enter(huge));
@@ -71,7 +71,7 @@ final class RequestQueueTest {
   }
 
   @Test
-  void whoAsksForItIsRefusedWhereOthersWait() {
+  void rejectsInsteadOfBlockingIfConfigured() {
     RequestQueue line = new RequestQueue(true);
     IntStream.range(0, ALL).forEach(i -> assertTrue(line.enter(request(i))));
     assertFalse(line.enter(request(ALL)));
@@ -80,7 +80,7 @@ final class RequestQueueTest {
   }
 
   @Test
-  void aThreadWaitsUntilTheLineIsHalfAsLong() throws Exception {
+  void aCallerBlocksUntilTheQueueIsHalfEmpty() throws Exception {
     RequestQueue line = new RequestQueue(false);
     IntStream.range(0, ALL).forEach(i -> line.enter(request(i)));
     BlockingQueue<Boolean> entered = new ArrayBlockingQueue<>(1);
@@ -89,38 +89,38 @@ final class RequestQueueTest {
     while (late.getState() != Thread.State.WAITING) {
       Thread.onSpinWait();
     }
-    for (int i = 0; i < RequestQueue.HELD_MAX / 2; i++) {
+    for (int i = 0; i < RequestQueue.MAX_HELD / 2; i++) {
       assertTrue(entered.isEmpty());
       line.leave(gone.get(i), true);
     }
-    line.leave(gone.get(RequestQueue.HELD_MAX / 2), true);
+    line.leave(gone.get(RequestQueue.MAX_HELD / 2), true);
     assertTrue(entered.take());
     late.join();
   }
 
   @Test
-  void aThreadThatTellsAnswersNeverWaitsSinceItWouldWaitForItself() {
+  void aThreadThatDeliversResponsesNeverBlocks() {
     RequestQueue line = new RequestQueue(false);
     RequestQueue.runDelivery(
         () -> IntStream.range(0, 2 * ALL).forEach(i -> line.enter(request(i))));
-    assertEquals(RequestQueue.IN_FLIGHT_MAX, gone.size());
+    assertEquals(RequestQueue.MAX_IN_FLIGHT, gone.size());
   }
 
   @Test
-  void waitingCostsNoTimeAsLongAsServersAnswerOthers() {
+  void queueTimeDoesNotCountWhileServersRespond() {
     RequestQueue line = new RequestQueue(false);
-    IntStream.range(0, RequestQueue.IN_FLIGHT_MAX + 2).forEach(i -> line.enter(request(i)));
+    IntStream.range(0, RequestQueue.MAX_IN_FLIGHT + 2).forEach(i -> line.enter(request(i)));
     long before = System.nanoTime();
     line.leave(gone.get(0), true);
-    assertTrue(gone.get(RequestQueue.IN_FLIGHT_MAX).sinceNanos - before >= 0);
+    assertTrue(gone.get(RequestQueue.MAX_IN_FLIGHT).sinceNanos - before >= 0);
     line.leave(gone.get(1), false);
     assertEquals(
-        gone.get(RequestQueue.IN_FLIGHT_MAX).sinceNanos,
-        gone.get(RequestQueue.IN_FLIGHT_MAX + 1).sinceNanos);
+        gone.get(RequestQueue.MAX_IN_FLIGHT).sinceNanos,
+        gone.get(RequestQueue.MAX_IN_FLIGHT + 1).sinceNanos);
   }
 
   @Test
-  void nobodyIsLeftInTheLineOfAClosedClient() {
+  void closingTheClientEmptiesTheQueue() {
     RequestQueue line = new RequestQueue(false);
     IntStream.range(0, ALL).forEach(i -> line.enter(request(i)));
     line.close();

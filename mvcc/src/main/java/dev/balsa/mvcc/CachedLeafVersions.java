@@ -44,11 +44,11 @@ final class CachedLeafVersions {
   /**
    * Reads all versions of a published leaf at a revision.
    *
-   * @param bytesMax the maximum size; if it is exceeded, the result is {@link #TOO_LARGE}
+   * @param maxBytes the maximum size; if it is exceeded, the result is {@link #TOO_LARGE}
    * @throws MissingVersionException if a compaction has removed a version; the newest index then
    *     has another leaf
    */
-  static CachedLeafVersions of(IndexNode leaf, long revision, ValueSource values, int bytesMax) {
+  static CachedLeafVersions of(IndexNode leaf, long revision, ValueSource values, int maxBytes) {
     KeyValue[] kvs = new KeyValue[leaf.count];
     int[] offsets = new int[leaf.count + 1];
     long size = 0;
@@ -58,7 +58,7 @@ final class CachedLeafVersions {
       if (position >= 0) {
         kvs[i] = values.value(leaf.key(i), history, position);
         size += ListParts.framedSize(kvs[i].wire().length);
-        if (size > bytesMax) {
+        if (size > maxBytes) {
           return TOO_LARGE;
         }
       }

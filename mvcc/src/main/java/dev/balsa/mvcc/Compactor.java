@@ -17,7 +17,7 @@ final class Compactor {
   private static final byte[] FIRST_KEY = {};
 
   /** The minimum work for progress: examining a key and removing one of its versions. */
-  private static final int WORK_A_CUT = 2;
+  private static final int WORK_PER_CUT = 2;
 
   private final KeyIndex index;
   private final Backend backend;
@@ -57,12 +57,18 @@ final class Compactor {
     if (revision <= state.compactRevision()) {
       throw new MvccException(
           Kind.COMPACTED,
-          "revision " + revision + " is compacted up to " + state.compactRevision());
+          "revision "
+              + revision
+              + " has been compacted; the compact revision is "
+              + state.compactRevision());
     }
     if (revision > state.revision()) {
       throw new MvccException(
           Kind.FUTURE_REVISION,
-          "revision " + revision + " has not happened yet; the current one is " + state.revision());
+          "revision "
+              + revision
+              + " is a future revision; the current revision is "
+              + state.revision());
     }
   }
 
@@ -92,7 +98,7 @@ final class Compactor {
     if (isDone()) {
       return 0;
     }
-    Selection selection = new Selection(Math.max(WORK_A_CUT, maxWork));
+    Selection selection = new Selection(Math.max(WORK_PER_CUT, maxWork));
     index.current().ascendUnsettled(cursor, selection::offer);
     write(selection);
     for (Cut cut : selection.cuts) {
@@ -144,7 +150,7 @@ final class Compactor {
     }
 
     boolean offer(byte[] key, KeyHistory history) {
-      if (work > maxWork - WORK_A_CUT) {
+      if (work > maxWork - WORK_PER_CUT) {
         next = key;
         return false;
       }

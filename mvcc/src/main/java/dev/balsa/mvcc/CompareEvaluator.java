@@ -92,9 +92,9 @@ final class CompareEvaluator {
     private boolean seen;
     private boolean holds = true;
 
-    void add(boolean verdict) {
+    void add(boolean decision) {
       seen = true;
-      holds &= verdict;
+      holds &= decision;
     }
   }
 }

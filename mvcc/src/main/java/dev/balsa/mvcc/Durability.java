@@ -51,11 +51,11 @@ final class Durability {
    * Calls a function with the current view, and again with the next one if the backend was replaced
    * and closed in the meantime.
    */
-  <T> T withCurrentView(Function<View, T> question) {
+  <T> T withCurrentView(Function<View, T> query) {
     View present = view.get();
     while (true) {
       try {
-        return question.apply(present);
+        return query.apply(present);
       } catch (MvccException e) {
         present = present.afterClosing(e);
       }

@@ -26,7 +26,7 @@ final class ImageFormat {
   static final int HAS_SUBS = 1;
 
   /** Flag in the header of a history: it does not begin with the key's first put. */
-  static final int HAS_ELDERS = 2;
+  static final int HAS_EARLIER_VERSIONS = 2;
 
   static final int FLAG_BITS = 2;
 

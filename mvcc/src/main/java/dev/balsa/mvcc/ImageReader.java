@@ -68,7 +68,7 @@ final class ImageReader {
         || reader.number() != reader.attachments.size()
         || reader.at != reader.end
         || in.read(ByteBuffer.allocate(1)) > 0) {
-      throw reader.damaged("its end does not fit");
+      throw reader.damaged("the trailer");
     }
     return new LoadedIndex(reader.revision, reader.index.build(), reader.attachments);
   }
@@ -86,7 +86,7 @@ final class ImageReader {
       throw damaged("the header");
     }
     if (version != ImageFormat.VERSION) {
-      throw new IOException("it has format version " + version);
+      throw new IOException("unsupported format version " + version);
     }
     following = ImageFormat.HEADER_BYTES;
   }
@@ -103,7 +103,7 @@ final class ImageReader {
     if (header.getInt() != ImageFormat.checksum(blocks, block, 0, checked)
         || length < 0
         || (kind != ImageFormat.KEYS && kind != ImageFormat.LEASES && kind != ImageFormat.END)) {
-      throw damaged("the head of block " + blocks);
+      throw damaged("the header of block " + blocks);
     }
     fill(Math.addExact(length, Integer.BYTES));
     if (ByteBuffer.wrap(block).getInt(length) != ImageFormat.checksum(blocks, block, 0, length)) {
@@ -123,7 +123,7 @@ final class ImageReader {
     ByteBuffer target = ByteBuffer.wrap(block, 0, bytes);
     while (target.hasRemaining()) {
       if (in.read(target) < 0) {
-        throw new EOFException("it ends early, in block " + blocks + " at byte " + offset);
+        throw new EOFException("the file is truncated in block " + blocks + " at byte " + offset);
       }
     }
   }
@@ -132,7 +132,7 @@ final class ImageReader {
     while (at < end) {
       byte[] key = name();
       if (greatestKey != null && Arrays.compareUnsigned(greatestKey, key) >= 0) {
-        throw damaged("the order of the keys in block " + blocks);
+        throw damaged("the key order in block " + blocks);
       }
       greatestKey = key;
       keys++;
@@ -170,11 +170,11 @@ final class ImageReader {
     long head = number();
     long size = head >>> ImageFormat.FLAG_BITS;
     if (size < 1 || size > end - at) {
-      throw damaged("a history in block " + blocks);
+      throw damaged("a key history in block " + blocks);
     }
-    boolean elders = (head & ImageFormat.HAS_ELDERS) != 0;
-    long create = elders ? number() : 0;
-    long version = elders ? number() : 1;
+    boolean earlierVersions = (head & ImageFormat.HAS_EARLIER_VERSIONS) != 0;
+    long create = earlierVersions ? number() : 0;
+    long version = earlierVersions ? number() : 1;
     long[] mains = new long[(int) size];
     boolean[] tombstones = new boolean[(int) size];
     int[] subs = (head & ImageFormat.HAS_SUBS) == 0 ? null : new int[(int) size];
@@ -189,9 +189,10 @@ final class ImageReader {
       }
     }
     if (mains[0] < 1 || main > revision) {
-      throw damaged("a history in block " + blocks);
+      throw damaged("a key history in block " + blocks);
     }
-    return KeyHistory.restored(mains, tombstones, subs, elders ? create : mains[0], version);
+    return KeyHistory.restored(
+        mains, tombstones, subs, earlierVersions ? create : mains[0], version);
   }
 
   private long number() throws IOException {

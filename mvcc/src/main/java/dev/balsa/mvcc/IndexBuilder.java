@@ -9,8 +9,8 @@ import java.util.List;
  */
 final class IndexBuilder {
 
-  private static final int KEYS_FILLED = IndexNode.KEYS_MAX * 7 / 8;
-  private static final int CHILDREN_FILLED = IndexNode.CHILDREN_MAX * 7 / 8;
+  private static final int KEYS_FILLED = IndexNode.MAX_KEYS * 7 / 8;
+  private static final int CHILDREN_FILLED = IndexNode.MAX_CHILDREN * 7 / 8;
   private static final long FIRST_EDIT = 0;
 
   private final List<IndexNode> leaves = new ArrayList<>();

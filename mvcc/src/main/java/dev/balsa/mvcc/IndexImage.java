@@ -135,10 +135,12 @@ final class IndexImage {
   private void history(KeyHistory history, int size) {
     boolean subs = hasSubs(history, size);
     boolean deleted = history.isTombstone(0);
-    boolean elders = deleted || history.version(0) != 1 || beganEarlier(history);
-    long flags = (subs ? ImageFormat.HAS_SUBS : 0) | (elders ? ImageFormat.HAS_ELDERS : 0);
+    boolean earlierVersions = deleted || history.version(0) != 1 || beganEarlier(history);
+    long flags =
+        (subs ? ImageFormat.HAS_SUBS : 0)
+            | (earlierVersions ? ImageFormat.HAS_EARLIER_VERSIONS : 0);
     number((long) size << ImageFormat.FLAG_BITS | flags);
-    if (elders) {
+    if (earlierVersions) {
       number(deleted ? 0 : history.createRevision(0));
       number(deleted ? 0 : history.version(0));
     }

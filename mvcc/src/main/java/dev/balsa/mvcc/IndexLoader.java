@@ -73,17 +73,17 @@ final class IndexLoader {
     if (savedRevision > recorded) {
       return "it was saved at revision "
           + savedRevision
-          + ", and the store is at "
+          + ", but the store is at "
           + recorded
-          + ": it is another store's, or this one's MANIFEST has lost its end";
+          + ": it belongs to another store, or this store's MANIFEST is truncated";
     }
     long removing = meta.removingCompactRevision();
     if (savedRevision < removing) {
       return "it was saved at revision "
           + savedRevision
-          + ", and a compaction at "
+          + ", before the compaction at "
           + removing
-          + " has begun since";
+          + " began";
     }
     return null;
   }
@@ -109,7 +109,7 @@ final class IndexLoader {
           Kind.CORRUPT,
           "the history up to revision "
               + revision
-              + " is damaged: the newest change of some key is missing");
+              + " is damaged: the latest version of a key is missing");
     }
     return rebuild;
   }

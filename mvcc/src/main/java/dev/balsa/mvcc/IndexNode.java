@@ -17,14 +17,14 @@ final class IndexNode {
    * The maximum number of items of an inner node. Copying a node on write costs an array of this
    * length.
    */
-  static final int CHILDREN_MAX = 48;
+  static final int MAX_CHILDREN = 48;
 
   /**
    * The maximum number of keys of a leaf. Each scattered insertion or deletion replaces a leaf that
    * the garbage collector has already moved to the old generation: small leaves keep that garbage
    * small.
    */
-  static final int KEYS_MAX = 24;
+  static final int MAX_KEYS = 24;
 
   final boolean leaf;
   final long owner;
@@ -71,7 +71,7 @@ final class IndexNode {
   IndexNode(boolean leaf, long owner) {
     this.leaf = leaf;
     this.owner = owner;
-    this.items = new Object[leaf ? KEYS_MAX : CHILDREN_MAX];
+    this.items = new Object[leaf ? MAX_KEYS : MAX_CHILDREN];
     this.keys = new byte[items.length][];
     this.prefix = new byte[0];
     this.abbreviations = new int[items.length];
@@ -253,9 +253,9 @@ final class IndexNode {
   }
 
   /** Adds one change to the subtree's sums. */
-  void account(int liveMore, int unsettledMore, long changedAt) {
-    live += liveMore;
-    unsettled += unsettledMore;
+  void account(int liveDelta, int unsettledDelta, long changedAt) {
+    live += liveDelta;
+    unsettled += unsettledDelta;
     if (changedAt > newest) {
       newest = changedAt;
     }

@@ -104,7 +104,8 @@ final class IndexRebuilder {
   private boolean addRecord(byte[] revisionKey, byte[] value) {
     if (!RevisionKey.isValid(revisionKey)) {
       throw new MvccException(
-          Kind.CORRUPT, "the history has a record at " + PrintableBytes.of(revisionKey));
+          Kind.CORRUPT,
+          "the history has a record with the invalid key " + PrintableBytes.of(revisionKey));
     }
     long main = RevisionKey.main(revisionKey);
     long sub = RevisionKey.sub(revisionKey);
@@ -129,7 +130,7 @@ final class IndexRebuilder {
           lastSub == Long.MAX_VALUE ? "the start at " + lastMain : lastMain + "_" + lastSub;
       throw new MvccException(
           Kind.CORRUPT,
-          "the history is damaged: after " + last + " comes revision " + main + "_" + sub);
+          "the history is damaged: " + last + " is followed by revision " + main + "_" + sub);
     }
     lastMain = main;
     lastSub = sub;
@@ -151,13 +152,13 @@ final class IndexRebuilder {
     if (before == null) {
       boolean whole = !tombstone && kv.createRevision() == main && kv.version() == 1;
       if (!whole && main > compactRevision) {
-        throw contradiction(key, main, sub, "its predecessors are missing");
+        throw contradiction(key, main, sub, "earlier versions are missing");
       }
       after = KeyHistory.of(main, (int) sub, tombstone, kv.createRevision(), kv.version());
       index.add(key, after);
     } else if (tombstone) {
       if (!before.isLive()) {
-        throw contradiction(key, main, sub, "it deletes what does not exist");
+        throw contradiction(key, main, sub, "it deletes a key that does not exist");
       }
       after = index.tombstone(key, main, (int) sub);
     } else {
@@ -174,7 +175,8 @@ final class IndexRebuilder {
     if (kv.modRevision() != main
         || kv.createRevision() != history.createRevision(last)
         || kv.version() != history.version(last)) {
-      throw contradiction(kv.key(), main, sub, "it says of itself " + kv);
+      throw contradiction(
+          kv.key(), main, sub, "its revisions or version do not match the history: " + kv);
     }
   }
 

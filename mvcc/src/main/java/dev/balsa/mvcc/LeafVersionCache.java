@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
  */
 final class LeafVersionCache {
 
-  private final long bytesMax;
-  private final int leafBytesMax;
+  private final long maxBytes;
+  private final int maxLeafBytes;
 
   /** In order of insertion; entries used again move to the end. Guarded by itself. */
   private final ArrayDeque<CachedLeafVersions> leaves = new ArrayDeque<>();
@@ -22,16 +22,16 @@ final class LeafVersionCache {
   /**
    * Creates an empty cache.
    *
-   * @param bytesMax the maximum total size
-   * @param leafBytesMax leaves with larger versions are not cached
+   * @param maxBytes the maximum total size
+   * @param maxLeafBytes leaves with larger versions are not cached
    */
-  LeafVersionCache(long bytesMax, int leafBytesMax) {
-    this.bytesMax = bytesMax;
-    this.leafBytesMax = leafBytesMax;
+  LeafVersionCache(long maxBytes, int maxLeafBytes) {
+    this.maxBytes = maxBytes;
+    this.maxLeafBytes = maxLeafBytes;
   }
 
-  int leafBytesMax() {
-    return leafBytesMax;
+  int maxLeafBytes() {
+    return maxLeafBytes;
   }
 
   /** Called when a list has found that a leaf's versions are too large for the cache. */
@@ -60,8 +60,8 @@ final class LeafVersionCache {
         leaf.listed = true;
         return null;
       }
-      ready = CachedLeafVersions.of(leaf, revision, values, leafBytesMax);
-      if (ready == CachedLeafVersions.TOO_LARGE || ready.sizeBytes() > bytesMax) {
+      ready = CachedLeafVersions.of(leaf, revision, values, maxLeafBytes);
+      if (ready == CachedLeafVersions.TOO_LARGE || ready.sizeBytes() > maxBytes) {
         leaf.records = CachedLeafVersions.TOO_LARGE;
         return null;
       }
@@ -80,7 +80,7 @@ final class LeafVersionCache {
       leaf.records = ready;
       leaves.add(ready);
       bytes += ready.sizeBytes();
-      while (bytes > bytesMax) {
+      while (bytes > maxBytes) {
         evictOne();
       }
     }

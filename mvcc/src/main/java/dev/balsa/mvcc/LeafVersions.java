@@ -11,27 +11,27 @@ final class LeafVersions {
    * If a leaf needs more reads than this, all its versions are written to the ring again, next to
    * each other.
    */
-  private static final int READS_MAX = 4;
+  private static final int MAX_READS = 4;
 
   /** Versions are collected up to about this length. */
-  private static final int BYTES_MAX = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private final StoredValues values;
   private final ValueRing ring;
   private final ListParts parts;
 
-  private final byte[][] keys = new byte[IndexNode.KEYS_MAX][];
-  private final KeyHistory[] histories = new KeyHistory[IndexNode.KEYS_MAX];
-  private final int[] positions = new int[IndexNode.KEYS_MAX];
+  private final byte[][] keys = new byte[IndexNode.MAX_KEYS][];
+  private final KeyHistory[] histories = new KeyHistory[IndexNode.MAX_KEYS];
+  private final int[] positions = new int[IndexNode.MAX_KEYS];
 
   /** Location of a version in the ring; 0 if it was read from the backend. */
-  private final long[] places = new long[IndexNode.KEYS_MAX];
+  private final long[] places = new long[IndexNode.MAX_KEYS];
 
-  private final KeyValue[] read = new KeyValue[IndexNode.KEYS_MAX];
-  private final int[] lengths = new int[IndexNode.KEYS_MAX];
+  private final KeyValue[] read = new KeyValue[IndexNode.MAX_KEYS];
+  private final int[] lengths = new int[IndexNode.MAX_KEYS];
 
   /** End offset of each framed version. */
-  private final int[] ends = new int[IndexNode.KEYS_MAX];
+  private final int[] ends = new int[IndexNode.MAX_KEYS];
 
   private int count;
 
@@ -47,12 +47,12 @@ final class LeafVersions {
     KeyValue kv =
         place == 0 ? values.value(key, history.main(position), history.sub(position)) : null;
     int length = kv == null ? ValueRing.lengthAt(place) : kv.wire().length;
-    if (length > ValueRing.LENGTH_MAX) {
+    if (length > ValueRing.MAX_LENGTH) {
       end();
       parts.add(kv);
       return;
     }
-    if (bytes() > BYTES_MAX) {
+    if (bytes() > MAX_BYTES) {
       end();
     }
     keys[count] = key;
@@ -86,7 +86,7 @@ final class LeafVersions {
       }
     }
     parts.add(framed, 0, framed.length);
-    keep(framed, reads > READS_MAX);
+    keep(framed, reads > MAX_READS);
     count = 0;
   }
 

@@ -21,7 +21,7 @@ import java.util.Arrays;
 public final class LeaseRows {
 
   private static final int PARTS = 256;
-  private static final int ROWS_MIN = 4;
+  private static final int MIN_ROWS = 4;
   private static final int PART_SHIFT = 56;
 
   /** Ids that differ only in this many low bits are in the same part. */
@@ -85,7 +85,7 @@ public final class LeaseRows {
    */
   public void add(long id) {
     if (id == 0) {
-      throw new IllegalArgumentException("there is no lease 0");
+      throw new IllegalArgumentException("lease ID must not be 0");
     }
     if (find(id)) {
       return;
@@ -93,7 +93,7 @@ public final class LeaseRows {
     long hash = hash(id);
     int number = partOf(id);
     if ((counts[number] + 1) * 4L > rows(part) * 3L) {
-      part = resized(part, Math.max(ROWS_MIN, 2 * rows(part)));
+      part = resized(part, Math.max(MIN_ROWS, 2 * rows(part)));
       parts[number] = part;
     }
     at = place(part, id, hash);
@@ -132,7 +132,7 @@ public final class LeaseRows {
       }
     }
     Arrays.fill(part, free, free + width, 0);
-    if (rows(part) > ROWS_MIN && counts[number] * 8L < rows(part)) {
+    if (rows(part) > MIN_ROWS && counts[number] * 8L < rows(part)) {
       part = resized(part, rows(part) / 2);
       parts[number] = part;
     }

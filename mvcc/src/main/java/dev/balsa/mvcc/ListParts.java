@@ -9,7 +9,7 @@ final class ListParts {
   /** Field 2, length delimited. */
   static final byte TAG = 0x12;
 
-  private static final int HEAD_BYTES_MAX = 6;
+  private static final int MAX_HEAD_BYTES = 6;
 
   private final List<EncodedRange.Part> parts = new ArrayList<>();
   private long bytes;
@@ -34,7 +34,7 @@ final class ListParts {
 
   /** Adds one version. */
   void add(KeyValue kv) {
-    byte[] head = new byte[HEAD_BYTES_MAX];
+    byte[] head = new byte[MAX_HEAD_BYTES];
     add(head, 0, putHead(head, 0, kv.wire().length));
     add(kv.wire(), 0, kv.wire().length);
   }

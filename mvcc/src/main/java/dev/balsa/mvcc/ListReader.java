@@ -51,13 +51,13 @@ final class ListReader {
     if (versions == null) {
       versions = new LeafVersions(values, parts);
     }
-    boolean goesOn = gather(leaf, from, to);
+    boolean hasMore = gather(leaf, from, to);
     long bytes = parts.bytes();
     versions.end();
-    if (parts.bytes() - bytes > leaves.leafBytesMax()) {
+    if (parts.bytes() - bytes > leaves.maxLeafBytes()) {
       leaves.tooLarge(leaf);
     }
-    return goesOn;
+    return hasMore;
   }
 
   private boolean take(CachedLeafVersions ready, IndexNode leaf, int from, int to) {

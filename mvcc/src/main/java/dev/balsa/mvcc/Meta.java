@@ -69,12 +69,15 @@ final class Meta {
     }
     if (Integer.parseInt(text) == ENCRYPTED_FORMAT_VERSION) {
       throw new MvccException(
-          Kind.NEWER_FORMAT, "the data is encrypted, and no encryption key was given");
+          Kind.NEWER_FORMAT, "the data is encrypted, but no encryption key was given");
     }
     if (Integer.parseInt(text) > FORMAT_VERSION) {
       throw new MvccException(
           Kind.NEWER_FORMAT,
-          "the data has format version " + text + "; this software reads up to " + FORMAT_VERSION);
+          "the data has format version "
+              + text
+              + "; this release supports up to "
+              + FORMAT_VERSION);
     }
     return true;
   }
@@ -192,6 +195,6 @@ final class Meta {
   private static MvccException damaged(byte[] name) {
     return new MvccException(
         Kind.CORRUPT,
-        "the record " + new String(name, StandardCharsets.US_ASCII) + " in meta is damaged");
+        "the metadata record " + new String(name, StandardCharsets.US_ASCII) + " is damaged");
   }
 }

@@ -52,7 +52,7 @@ public final class PreparedStore implements AutoCloseable {
 
   StoreContents take() {
     if (!over.compareAndSet(false, true)) {
-      throw new IllegalStateException("this copy is installed or closed already");
+      throw new IllegalStateException("this prepared store is already installed or closed");
     }
     return contents;
   }

@@ -90,7 +90,7 @@ public final class ProtoEncoding {
       long value = 0;
       for (int shift = 0; shift < 64; shift += 7) {
         if (position >= bytes.length) {
-          throw malformed("a varint runs over the end");
+          throw malformed("truncated varint");
         }
         byte b = bytes[position++];
         value |= (long) (b & 0x7f) << shift;
@@ -98,14 +98,14 @@ public final class ProtoEncoding {
           return value;
         }
       }
-      throw malformed("a varint is longer than ten bytes");
+      throw malformed("varint longer than ten bytes");
     }
 
     /** Reads a length and skips that many bytes; they start at {@code position() - length}. */
     int lengthDelimited() {
       long length = varint();
       if (length < 0 || length > bytes.length - position) {
-        throw malformed("a field runs over the end");
+        throw malformed("truncated field");
       }
       position += (int) length;
       return (int) length;
@@ -124,7 +124,7 @@ public final class ProtoEncoding {
 
     private void step(int count) {
       if (count > bytes.length - position) {
-        throw malformed("a field runs over the end");
+        throw malformed("truncated field");
       }
       position += count;
     }

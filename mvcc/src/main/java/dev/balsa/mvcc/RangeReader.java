@@ -86,7 +86,10 @@ final class RangeReader {
     if (at < compactRevision) {
       throw new MvccException(
           Kind.COMPACTED,
-          "revision " + at + " is compacted; the oldest readable one is " + compactRevision);
+          "revision "
+              + at
+              + " has been compacted; the oldest readable revision is "
+              + compactRevision);
     }
   }
 

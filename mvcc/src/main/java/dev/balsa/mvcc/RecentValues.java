@@ -38,11 +38,11 @@ final class RecentValues {
     }
   }
 
-  private final AtomicReferenceArray<Place> places;
+  private final AtomicReferenceArray<Place> slots;
   private final int shift;
-  private final int valueBytesMax;
+  private final int maxValueBytes;
   private final int countMax;
-  private final long bytesMax;
+  private final long maxBytes;
 
   /**
    * [INVARIANT] the total length of the versions in the table; every exchange of a slot adjusts it.
@@ -58,25 +58,25 @@ final class RecentValues {
    * Creates an empty cache.
    *
    * @param countMax the maximum number of versions: a power of two, 4 or more
-   * @param valueBytesMax versions larger than this are not cached
-   * @param bytesMax the maximum total size of all versions
+   * @param maxValueBytes versions larger than this are not cached
+   * @param maxBytes the maximum total size of all versions
    */
-  RecentValues(int countMax, int valueBytesMax, long bytesMax) {
+  RecentValues(int countMax, int maxValueBytes, long maxBytes) {
     this.countMax = countMax;
-    this.places = new AtomicReferenceArray<>(countMax * SLOTS_PER_VERSION);
-    this.shift = Integer.SIZE + 1 - Integer.numberOfTrailingZeros(places.length());
-    this.valueBytesMax = valueBytesMax;
-    this.bytesMax = bytesMax;
+    this.slots = new AtomicReferenceArray<>(countMax * SLOTS_PER_VERSION);
+    this.shift = Integer.SIZE + 1 - Integer.numberOfTrailingZeros(slots.length());
+    this.maxValueBytes = maxValueBytes;
+    this.maxBytes = maxBytes;
   }
 
   /** Caches a version that was read. */
   void put(int sub, KeyValue kv) {
-    int at = placeOf(kv);
+    int at = slotOf(kv);
     if (at >= 0) {
       replace(at, sub, kv);
     } else if (fits(kv)) {
       int first = first(kv.keyHash());
-      Place newer = places.get(first);
+      Place newer = slots.get(first);
       if (newer != null) {
         set(first + 1, newer);
       }
@@ -90,18 +90,18 @@ final class RecentValues {
    * otherwise fill the table and be promoted to the old generation for nothing.
    */
   void refresh(int sub, KeyValue kv) {
-    int at = placeOf(kv);
+    int at = slotOf(kv);
     if (at >= 0) {
       replace(at, sub, kv);
     }
   }
 
   private boolean fits(KeyValue kv) {
-    return kv.wire().length <= valueBytesMax;
+    return kv.wire().length <= maxValueBytes;
   }
 
   /** The slot with a version of this key; -1 if there is none. */
-  private int placeOf(KeyValue kv) {
+  private int slotOf(KeyValue kv) {
     int first = first(kv.keyHash());
     if (isOf(kv, first)) {
       return first;
@@ -110,7 +110,7 @@ final class RecentValues {
   }
 
   private boolean isOf(KeyValue kv, int at) {
-    Place place = places.getAcquire(at);
+    Place place = slots.getAcquire(at);
     return place != null && place.kv().hasSameKey(kv);
   }
 
@@ -119,7 +119,7 @@ final class RecentValues {
    * A version that is too large clears the slot, because the old one is stale.
    */
   private void replace(int at, int sub, KeyValue kv) {
-    Place old = places.getAcquire(at);
+    Place old = slots.getAcquire(at);
     if (old != null && old.kv().modRevision() <= kv.modRevision()) {
       set(at, fits(kv) ? new Place(kv, sub) : null);
       keepWithinLimits();
@@ -127,16 +127,16 @@ final class RecentValues {
   }
 
   private void keepWithinLimits() {
-    while (bytes.get() > bytesMax || count.get() > countMax) {
-      int at = hand.getAndIncrement() & (places.length() - 1);
-      if (places.get(at) != null) {
+    while (bytes.get() > maxBytes || count.get() > countMax) {
+      int at = hand.getAndIncrement() & (slots.length() - 1);
+      if (slots.get(at) != null) {
         set(at, null);
       }
     }
   }
 
   private void set(int at, Place place) {
-    Place old = places.getAndSet(at, place);
+    Place old = slots.getAndSet(at, place);
     bytes.addAndGet(bytesOf(place) - bytesOf(old));
     if ((old == null) != (place == null)) {
       count.addAndGet(old == null ? 1 : -1);
@@ -150,9 +150,9 @@ final class RecentValues {
   /** The version of {@code key} at a revision, or null if it is not cached. */
   KeyValue get(byte[] key, long main, int sub) {
     int first = first(KeyValue.hash(key, 0, key.length));
-    Place place = places.getAcquire(first);
+    Place place = slots.getAcquire(first);
     if (place == null || !place.isVersion(key, main, sub)) {
-      place = places.getAcquire(first + 1);
+      place = slots.getAcquire(first + 1);
     }
     return place != null && place.isVersion(key, main, sub) ? place.kv() : null;
   }

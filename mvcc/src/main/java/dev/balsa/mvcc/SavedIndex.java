@@ -20,12 +20,12 @@ public interface SavedIndex {
 
         @Override
         public void used(long savedRevision, long revision) {
-          throw new IllegalStateException("nothing was saved");
+          throw new IllegalStateException("no index was saved");
         }
 
         @Override
         public void refused(String reason) {
-          throw new IllegalStateException("nothing was saved");
+          throw new IllegalStateException("no index was saved");
         }
       };
 

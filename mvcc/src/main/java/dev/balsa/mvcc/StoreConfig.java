@@ -22,17 +22,17 @@ public record StoreConfig(
     LongConsumer rebuildProgress) {
 
   private static final int VALUE_MAX_BYTES = 4_096;
-  private static final int PLACES_MAX = 1 << 17;
-  private static final long BYTES_MAX = 64L << 20;
+  private static final int MAX_SLOTS = 1 << 17;
+  private static final long MAX_BYTES = 64L << 20;
 
   /**
-   * Recent versions may take {@code 1 / HEAP_PART} of the heap, and versions cached for lists the
-   * same amount.
+   * Recent versions may take {@code 1 / HEAP_DIVISOR} of the heap, and versions cached for lists
+   * the same amount.
    */
-  private static final int HEAP_PART = 16;
+  private static final int HEAP_DIVISOR = 16;
 
   /** Bytes per slot of the cache, assuming small versions. */
-  private static final int BYTES_A_PLACE = 512;
+  private static final int BYTES_PER_SLOT = 512;
 
   /** 16,384 versions of up to 4 KiB each, 8 MiB in all, and 8 MiB for lists. */
   public static final StoreConfig DEFAULT =
@@ -60,10 +60,10 @@ public record StoreConfig(
    * Settings for a process with this maximum heap: a sixteenth of it for recent versions, at most
    * 64 MiB and 131,072 versions, and as many bytes for lists.
    */
-  public static StoreConfig forHeap(long heapBytesMax) {
-    long bytes = Math.min(BYTES_MAX, heapBytesMax / HEAP_PART);
-    long places = Math.min(PLACES_MAX, Math.max(4, bytes / BYTES_A_PLACE));
-    int powerOfTwo = (int) Long.highestOneBit(places);
+  public static StoreConfig forHeap(long maxHeapBytes) {
+    long bytes = Math.min(MAX_BYTES, maxHeapBytes / HEAP_DIVISOR);
+    long slots = Math.min(MAX_SLOTS, Math.max(4, bytes / BYTES_PER_SLOT));
+    int powerOfTwo = (int) Long.highestOneBit(slots);
     return new StoreConfig(powerOfTwo, VALUE_MAX_BYTES, bytes, bytes, records -> {});
   }
 

@@ -10,7 +10,7 @@ import dev.balsa.mvcc.backend.WriteBehindBackend;
 final class StoreContents {
 
   /** A leaf whose versions take more than this is not cached on the heap for lists. */
-  private static final int LEAF_BYTES_MAX = 64 << 10;
+  private static final int MAX_LEAF_BYTES = 64 << 10;
 
   final WriteBehindBackend backend;
   final KeyIndex index;
@@ -49,7 +49,7 @@ final class StoreContents {
                 config.recentBytesMax()),
             new LeafVersionCache(
                 config.listedBytesMax(),
-                (int) Math.min(LEAF_BYTES_MAX, (long) IndexNode.KEYS_MAX * largeMin)));
+                (int) Math.min(MAX_LEAF_BYTES, (long) IndexNode.MAX_KEYS * largeMin)));
     this.writer =
         new Writer(index, values, leases, hash, rebuild.revision(), scheduled, rebuild.liveSum());
     this.compactor =

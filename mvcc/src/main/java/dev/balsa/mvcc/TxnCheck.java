@@ -91,7 +91,7 @@ final class TxnCheck {
     }
     if (leases.contains(id)) {
       throw new MvccException(
-          Kind.LEASE_EXISTS, "lease " + Long.toHexString(id) + " exists already");
+          Kind.LEASE_EXISTS, "lease " + Long.toHexString(id) + " already exists");
     }
   }
 

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 final class ValueRing {
 
   /** Versions longer than this are read from the backend. */
-  static final int LENGTH_MAX = (1 << 18) - 1;
+  static final int MAX_LENGTH = (1 << 18) - 1;
 
   private static final int LENGTH_BITS = 18;
   private static final int POSITION_SHIFT = 3;
@@ -30,16 +30,16 @@ final class ValueRing {
   private static final int HEAD_BYTES = Integer.BYTES;
 
   /** The location of a version that was read once; it is cached when it is read again. */
-  private static final long ONCE = 1;
+  private static final long READ_ONCE = 1;
 
   /** Room for the largest record, and for a whole leaf of versions of some KiB. */
-  private static final int BUFFER_BYTES = LENGTH_MAX + 1 + ALIGNMENT;
+  private static final int BUFFER_BYTES = MAX_LENGTH + 1 + ALIGNMENT;
 
   /** The ring checks the available space each time it has written this many bytes. */
-  private static final long LOOK_BYTES = 16L << 20;
+  private static final long SPACE_CHECK_BYTES = 16L << 20;
 
   /** With less space than this the ring is not used. */
-  private static final long ROOM_BYTES_MIN = 2L * BUFFER_BYTES;
+  private static final long MIN_SPACE_BYTES = 2L * BUFFER_BYTES;
 
   /**
    * The part of the position range that the scratch file holds.
@@ -62,7 +62,7 @@ final class ValueRing {
    */
   private volatile long head = ALIGNMENT;
 
-  private long nextLook;
+  private long nextSpaceCheck;
 
   ValueRing(ScratchSpace scratch) {
     this.scratch = scratch;
@@ -71,10 +71,10 @@ final class ValueRing {
   /** The location of a version; 0 if it is not in the ring. */
   long locationOf(KeyHistory history, int entry) {
     long place = history.location(entry);
-    return place > ONCE && isThere(positionOf(place)) ? place : 0;
+    return place > READ_ONCE && isPresent(positionOf(place)) ? place : 0;
   }
 
-  private boolean isThere(long position) {
+  private boolean isPresent(long position) {
     Extent now = extent;
     return now != null && position >= now.base && head - position <= now.bytes;
   }
@@ -84,7 +84,7 @@ final class ValueRing {
   }
 
   static int lengthAt(long place) {
-    return (int) place & LENGTH_MAX;
+    return (int) place & MAX_LENGTH;
   }
 
   private static int pieceBytes(int length) {
@@ -138,7 +138,7 @@ final class ValueRing {
     Extent now = extent;
     ByteBuffer buffer = buffers.get().clear().limit(bytes);
     boolean read = now != null && scratch.read(buffer, (position - now.base) % now.bytes, position);
-    return read && isThere(position) ? buffer.flip() : null;
+    return read && isPresent(position) ? buffer.flip() : null;
   }
 
   /** Copies the next version out of the buffer; false if its checksum does not match. */
@@ -161,11 +161,11 @@ final class ValueRing {
    * last version counts, so that a single scan of all keys does not write all of them.
    */
   boolean shouldCache(KeyHistory history, int entry, int length) {
-    if (length < scratch.minValueBytes() || length > LENGTH_MAX || entry != history.last()) {
+    if (length < scratch.minValueBytes() || length > MAX_LENGTH || entry != history.last()) {
       return false;
     }
     if (history.location(entry) == 0) {
-      history.setLocation(entry, ONCE);
+      history.setLocation(entry, READ_ONCE);
       return false;
     }
     return true;
@@ -227,8 +227,8 @@ final class ValueRing {
 
   /** Reserves contiguous space after the last record; -1 if there is none. */
   private synchronized long reserve(int bytes) {
-    if (head >= nextLook) {
-      nextLook = head + LOOK_BYTES;
+    if (head >= nextSpaceCheck) {
+      nextSpaceCheck = head + SPACE_CHECK_BYTES;
       adjustToSpace(scratch.availableBytes() & -ALIGNMENT);
     }
     Extent now = extent;
@@ -246,7 +246,7 @@ final class ValueRing {
   private void adjustToSpace(long room) {
     Extent now = extent;
     long used = now == null ? Long.MAX_VALUE : head - now.base;
-    if (room < ROOM_BYTES_MIN) {
+    if (room < MIN_SPACE_BYTES) {
       extent = null;
       scratch.clear();
     } else if (now == null || (used > room && room < now.bytes / 2) || room / 4 > now.bytes) {

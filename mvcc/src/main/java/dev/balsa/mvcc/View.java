@@ -103,8 +103,8 @@ public final class View {
     while (true) {
       try {
         return view.reader.range(op);
-      } catch (MissingVersionException vanished) {
-        view = view.after(vanished);
+      } catch (MissingVersionException missing) {
+        view = view.after(missing);
       } catch (MvccException e) {
         view = view.afterClosing(e);
       }
@@ -119,14 +119,14 @@ public final class View {
    */
   public EncodedRange list(Op.Range op) {
     if (!op.isPlainList()) {
-      throw new IllegalArgumentException("not a plain list: " + op);
+      throw new IllegalArgumentException("not a plain list request: " + op);
     }
     View view = this;
     while (true) {
       try {
         return view.listHere(op);
-      } catch (MissingVersionException vanished) {
-        view = view.after(vanished);
+      } catch (MissingVersionException missing) {
+        view = view.after(missing);
       } catch (MvccException e) {
         view = view.afterClosing(e);
       }
@@ -153,8 +153,8 @@ public final class View {
     while (true) {
       try {
         return view.run(txn);
-      } catch (MissingVersionException vanished) {
-        view = view.after(vanished);
+      } catch (MissingVersionException missing) {
+        view = view.after(missing);
       } catch (MvccException e) {
         view = view.afterClosing(e);
       }
@@ -173,10 +173,10 @@ public final class View {
   }
 
   /** The view to retry on if a compaction explains the missing version. */
-  private View after(MissingVersionException vanished) {
+  private View after(MissingVersionException missing) {
     View newer = newest.get();
     if (newer.compactRevision() <= compactRevision()) {
-      throw vanished.asCorruption();
+      throw missing.asCorruption();
     }
     return newer;
   }
@@ -248,9 +248,9 @@ public final class View {
       // Versions removed during the read were removed after a newer compaction was published.
       checkHistoryFrom(fromRevision);
       return page;
-    } catch (MissingVersionException vanished) {
+    } catch (MissingVersionException missing) {
       checkHistoryFrom(fromRevision);
-      throw vanished.asCorruption();
+      throw missing.asCorruption();
     } catch (MvccException e) {
       return afterClosing(e).history(range, fromRevision, to, maxRevisions, maxBytes);
     }
@@ -261,7 +261,7 @@ public final class View {
     if (fromRevision < mark) {
       throw new MvccException(
           Kind.COMPACTED,
-          "history from revision " + fromRevision + " on is compacted up to " + mark);
+          "cannot read history from revision " + fromRevision + ": compacted up to " + mark);
     }
   }
 
@@ -277,11 +277,11 @@ public final class View {
     }
     try {
       return previousFromStorage(event, before);
-    } catch (MissingVersionException vanished) {
+    } catch (MissingVersionException missing) {
       if (before < newest.get().compactRevision()) {
         return null;
       }
-      throw vanished.asCorruption();
+      throw missing.asCorruption();
     } catch (MvccException e) {
       return afterClosing(e).previous(event);
     }

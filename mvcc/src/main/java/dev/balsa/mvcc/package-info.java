@@ -180,8 +180,10 @@
  *   <li>compactRevision is -1, not 0, in a store that has never been compacted.
  * </ul>
  *
- * <p>Reading order: {@link dev.balsa.mvcc.Store#apply}, then {@code Writer}; {@code KeyHistory},
- * {@code KeyIndex}; {@link dev.balsa.mvcc.View}, {@code RangeReader}; {@code Compactor}, {@code
- * Startup}, {@code IndexRebuilder}, {@code IndexImage}.
+ * <p>Reading order: {@link dev.balsa.mvcc.Store#apply}, then {@link dev.balsa.mvcc.Writer}; {@link
+ * dev.balsa.mvcc.KeyHistory}, {@link dev.balsa.mvcc.KeyIndex}; {@link dev.balsa.mvcc.View}, {@link
+ * dev.balsa.mvcc.RangeReader}; {@link dev.balsa.mvcc.Compactor}, {@link
+ * dev.balsa.mvcc.IndexLoader}, {@link dev.balsa.mvcc.IndexRebuilder}, {@link
+ * dev.balsa.mvcc.IndexImage}.
  */
 package dev.balsa.mvcc;

@@ -73,7 +73,7 @@ class CompactionCostTest {
   }
 
   @Test
-  void deadRevisionsAreDeletedByNameInBoundedStepsAndNothingIsRead() {
+  void deadRevisionsAreDeletedByKeyInBoundedStepsWithoutReads() {
     for (int round = 0; round < 3; round++) {
       for (int key = 0; key < KEYS; key++) {
         put(key);
@@ -89,7 +89,7 @@ class CompactionCostTest {
   }
 
   @Test
-  void whatHasNotChangedSinceTheLastCompactionIsNotLookedAtAgain() {
+  void keysUnchangedSinceTheLastCompactionAreSkipped() {
     for (int key = 0; key < KEYS; key++) {
       put(key);
     }
@@ -114,7 +114,7 @@ class CompactionCostTest {
   }
 
   @Test
-  void whatACrashInterruptedIsFinishedByTheNextStartUnasked() {
+  void aCompactionInterruptedByACrashResumesAtStartup() {
     for (int version = 0; version < 4 * MAX_WORK; version++) {
       put(version % 3);
     }

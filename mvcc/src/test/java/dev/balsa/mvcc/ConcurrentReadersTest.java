@@ -35,29 +35,29 @@ class ConcurrentReadersTest {
   private static final StoreConfig SMALL = new StoreConfig(16, 64, records -> {});
 
   @Test
-  void overMemoryNoReadIsEverTorn() throws InterruptedException {
+  void readsAreConsistentOverMemory() throws InterruptedException {
     race(new MemoryBackend(), 6000);
   }
 
   @Test
-  void besideScratchNoReadIsEverTorn() throws InterruptedException {
+  void readsAreConsistentWithScratchSpace() throws InterruptedException {
     HeapScratch scratch = new HeapScratch(SEED);
     race(new MemoryBackend(scratch), 6000);
     assertTrue(scratch.read() > 0);
   }
 
   @Test
-  void overRocksNoReadIsEverTorn(@TempDir Path directory) throws InterruptedException {
+  void readsAreConsistentOverRocksDb(@TempDir Path directory) throws InterruptedException {
     race(RocksBackend.open(directory, new RocksConfig(256 << 10, 2, 1 << 20, 64)), 4000);
   }
 
   @Test
-  void overMemoryNoReadIsTornWhileCopiesTakeTheStoresPlace() throws InterruptedException {
+  void readsAreConsistentOverMemoryWhileSnapshotsAreInstalled() throws InterruptedException {
     raceCopies(new StoreInstallTest.OnHeap(), 20);
   }
 
   @Test
-  void overRocksNoReadIsTornWhileCopiesTakeTheStoresPlace(@TempDir Path directory)
+  void readsAreConsistentOverRocksDbWhileSnapshotsAreInstalled(@TempDir Path directory)
       throws InterruptedException {
     raceCopies(new StoreInstallTest.OnDisk(directory), 15);
   }

@@ -28,7 +28,7 @@ class CrashTest {
   private static final int KILLS = 4;
 
   @Test
-  void aKilledProcessLeavesAPrefixOfItsLifeOnDisk(@TempDir Path root)
+  void aKilledProcessLeavesAPrefixOfItsWritesOnDisk(@TempDir Path root)
       throws IOException, InterruptedException {
     long seed = 7_2026;
     Path directory = root.resolve("db");

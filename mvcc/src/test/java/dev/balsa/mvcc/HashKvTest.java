@@ -38,7 +38,7 @@ class HashKvTest {
   }
 
   @Test
-  void theHashIsEtcdsBeforeAndAfterCompactionHoweverFarTheRemovalHasCome() {
+  void theHashMatchesEtcdAtEveryStageOfACompaction() {
     live();
     assertHash(1935252773L, 0);
     assertHash(1125682900L, 5);
@@ -55,7 +55,7 @@ class HashKvTest {
   }
 
   @Test
-  void whereNoKeyExistsWhatTheCompactionKeptCountsAsInEtcd() {
+  void versionsKeptByCompactionAreHashedAsInEtcdWhenNoKeyExists() {
     store.beginBatch();
     put("a", "1");
     put("a", "2");
@@ -69,7 +69,7 @@ class HashKvTest {
   }
 
   @Test
-  void anEtcdsJumpOverRevisionsCountsInTheHashAsItDoesThere() {
+  void aRevisionBumpIsHashedAsInEtcd() {
     MemoryBackend backend = new MemoryBackend();
     try (Store etcd = Store.open(backend, StoreConfig.DEFAULT)) {
       etcd.beginBatch();
@@ -138,7 +138,7 @@ class HashKvTest {
   }
 
   @Test
-  void ofACompactedRevisionTheHashIsRememberedThatEtcdTakesAsItCompacts() {
+  void theHashTakenAtCompactionIsKeptAsInEtcd() {
     store.beginBatch();
     life();
     life();
@@ -159,7 +159,7 @@ class HashKvTest {
   }
 
   @Test
-  void aCompactionThatOvertakesAnotherHasNoHashOfItsOwnAndNeitherHasOneThatNobodyCanTake() {
+  void overlappingAndUnhashableCompactionsHaveNoHash() {
     store.beginBatch();
     life();
     life();

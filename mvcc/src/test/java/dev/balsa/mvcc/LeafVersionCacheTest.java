@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** When versions are cached for lists, for how long, and how many. */
 class LeafVersionCacheTest {
 
-  private static final int LEAF_BYTES_MAX = 64 << 10;
+  private static final int MAX_LEAF_BYTES = 64 << 10;
 
   private final KeyIndex index = new KeyIndex();
   private long revision = 1;
@@ -40,9 +40,9 @@ class LeafVersionCacheTest {
   }
 
   @Test
-  void aLeafIsMadeReadyByTheSecondListAndReadNoMore() {
+  void aLeafIsCachedByTheSecondListAndNotReadAgain() {
     put(0, 10);
-    LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
+    LeafVersionCache listed = new LeafVersionCache(1 << 20, MAX_LEAF_BYTES);
     IndexNode leaf = leaves().get(0);
     assertNull(listed.of(leaf, revision, values));
     assertEquals(0, reads);
@@ -55,9 +55,9 @@ class LeafVersionCacheTest {
   }
 
   @Test
-  void aChangedLeafStartsAnew() {
+  void aChangedLeafIsInvalidated() {
     put(0, 10);
-    LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
+    LeafVersionCache listed = new LeafVersionCache(1 << 20, MAX_LEAF_BYTES);
     IndexNode before = leaves().get(0);
     assertNull(listed.of(before, revision, values));
     assertNotNull(listed.of(before, revision, values));
@@ -71,7 +71,7 @@ class LeafVersionCacheTest {
   void anotherPutOfAKeyWithSeveralVersionsKeepsItsLeafButNotWhatWasCached() {
     put(0, 10);
     put(0, 10);
-    LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
+    LeafVersionCache listed = new LeafVersionCache(1 << 20, MAX_LEAF_BYTES);
     IndexNode leaf = leaves().get(0);
     assertNull(listed.of(leaf, revision, values));
     CachedLeafVersions before = listed.of(leaf, revision, values);
@@ -84,9 +84,9 @@ class LeafVersionCacheTest {
   }
 
   @Test
-  void allTogetherStayWithinTheirBoundAndThoseThatAreUsedStay() {
+  void theCacheStaysWithinItsLimitAndKeepsLeavesInUse() {
     put(0, 5_000);
-    LeafVersionCache listed = new LeafVersionCache(20_000, LEAF_BYTES_MAX);
+    LeafVersionCache listed = new LeafVersionCache(20_000, MAX_LEAF_BYTES);
     List<IndexNode> leaves = leaves();
     assertTrue(leaves.size() > 50);
     IndexNode favourite = leaves.get(0);
@@ -103,10 +103,10 @@ class LeafVersionCacheTest {
   }
 
   @Test
-  void whatIsTooLargeIsNeverMadeReady() {
+  void anOversizedLeafIsNeverCached() {
     put(0, 10);
-    valueBytes = LEAF_BYTES_MAX;
-    LeafVersionCache listed = new LeafVersionCache(1 << 20, LEAF_BYTES_MAX);
+    valueBytes = MAX_LEAF_BYTES;
+    LeafVersionCache listed = new LeafVersionCache(1 << 20, MAX_LEAF_BYTES);
     IndexNode leaf = leaves().get(0);
     assertNull(listed.of(leaf, revision, values));
     assertNull(listed.of(leaf, revision, values));

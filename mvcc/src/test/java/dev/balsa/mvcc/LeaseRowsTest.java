@@ -29,7 +29,7 @@ class LeaseRowsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void keepsWhatAMapKeeps(long seed) {
+  void behavesLikeAMap(long seed) {
     Random random = new Random(seed);
     int numbers = 1 + random.nextInt(4);
     LeaseRows rows = new LeaseRows(numbers);
@@ -92,7 +92,7 @@ class LeaseRowsTest {
   }
 
   @Test
-  void takesRoomForTheLeasesThatExistHoweverManyCameAndWent() {
+  void memoryDependsOnlyOnTheNumberOfLiveLeases() {
     LeaseRows rows = new LeaseRows(1);
     int live = 1_000;
     for (long id = 1; id <= 1_000_000; id++) {
@@ -105,7 +105,7 @@ class LeaseRowsTest {
   }
 
   @Test
-  void hasNoRowForNoLease() {
+  void hasNoRowForLeaseZero() {
     LeaseRows rows = new LeaseRows(1);
     assertThrows(IllegalArgumentException.class, () -> rows.add(0));
     rows.add(1);

@@ -19,16 +19,16 @@ import org.junit.jupiter.api.Test;
 class ListTest {
 
   private static final int KEYS = 400;
-  private static final long[] LISTED_BYTES_MAX = {0, 4_000, 1 << 20};
+  private static final long[] MAX_LISTED_BYTES = {0, 4_000, 1 << 20};
 
   /** A list that must stay the same, because the view that returned it is immutable. */
   private record Kept(View view, Op.Range op, byte[] bytes) {}
 
   @Property(tries = 60, shrinking = ShrinkingMode.OFF)
-  void aListHasTheBytesOfWhatARangeFinds(@ForAll long seed) {
+  void aListEncodesTheSameResultAsARange(@ForAll long seed) {
     Random random = new Random(seed);
-    long listedBytesMax = LISTED_BYTES_MAX[random.nextInt(LISTED_BYTES_MAX.length)];
-    StoreConfig config = new StoreConfig(64, 100, 3_000, listedBytesMax, records -> {});
+    long maxListedBytes = MAX_LISTED_BYTES[random.nextInt(MAX_LISTED_BYTES.length)];
+    StoreConfig config = new StoreConfig(64, 100, 3_000, maxListedBytes, records -> {});
     ScratchSpace scratch = random.nextBoolean() ? ScratchSpace.NONE : new HeapScratch(seed);
     try (Store store = Store.open(new MemoryBackend(scratch), config)) {
       List<Kept> kept = new ArrayList<>();
@@ -133,7 +133,7 @@ class ListTest {
   }
 
   @Test
-  void whatIsNoPlainListIsRefused() {
+  void rejectsRangesThatAreNotPlainLists() {
     try (Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
       View view = store.view();
       Op.Range single = Op.Range.of(KeyRange.single(key(1)), 0);

@@ -25,7 +25,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void aNewVersionTakesThePlaceOfTheOldOneAndAnOldOneIsNotTaken() {
+  void aNewVersionReplacesTheOldOneButNotViceVersa() {
     RecentValues recent = new RecentValues(4, 100, 1_000);
     KeyValue old = version(1, 5, 10);
     KeyValue young = version(1, 9, 10);
@@ -39,7 +39,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void aRevisionThatWasUndoneGivesWayToTheOneThatCameInstead() {
+  void aRolledBackRevisionIsReplacedByItsSuccessor() {
     RecentValues recent = new RecentValues(4, 100, 1_000);
     recent.put(0, version(1, 5, 10));
     KeyValue instead = version(1, 5, 20);
@@ -48,7 +48,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void theVersionsThatOneTransactionMadeOfAKeyAreToldApart() {
+  void versionsOfAKeyFromOneTransactionAreDistinguished() {
     RecentValues recent = new RecentValues(4, 100, 1_000);
     KeyValue last = version(1, 5, 20);
     recent.put(0, version(1, 5, 10));
@@ -58,7 +58,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void whatIsWrittenIsKeptOnlyForKeysThatWereRead() {
+  void writesAreCachedOnlyForKeysThatWereRead() {
     RecentValues recent = new RecentValues(4, 100, 1_000);
     recent.refresh(0, version(1, 5, 10));
     assertNull(recent.get(key(1), 5, 0));
@@ -71,7 +71,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void whatIsTooLargeToBeKeptTakesTheOldVersionAway() {
+  void anOversizedValueEvictsTheOldVersion() {
     RecentValues recent = new RecentValues(4, 100, 1_000);
     recent.put(0, version(1, 5, 10));
     recent.refresh(0, version(1, 6, 100));
@@ -81,7 +81,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void whatIsTooLargeIsNotKept() {
+  void anOversizedValueIsNotCached() {
     RecentValues recent = new RecentValues(4, 100, 1_000);
     recent.put(0, version(1, 5, 100));
     assertNull(recent.get(key(1), 5, 0));
@@ -89,7 +89,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void theBytesStayWithinTheirBoundAndTheNewestIsThere() {
+  void theCacheStaysWithinItsByteLimitAndKeepsTheNewestValue() {
     RecentValues recent = new RecentValues(1 << 10, 500, 20_000);
     long seed = new SplittableRandom(System.nanoTime()).nextLong();
     SplittableRandom random = new SplittableRandom(seed);
@@ -130,7 +130,7 @@ final class RecentValuesTest {
   }
 
   @Test
-  void threadsThatWriteTogetherNeverMixVersionsUp() throws InterruptedException {
+  void concurrentWritersNeverMixUpVersions() throws InterruptedException {
     RecentValues recent = new RecentValues(64, 500, 4_000);
     List<Thread> threads = new ArrayList<>();
     List<Throwable> failures = java.util.Collections.synchronizedList(new ArrayList<>());

@@ -149,7 +149,7 @@ class SavedIndexTest {
   }
 
   @Test
-  void aStoreOverASavedIndexIsTheStoreThatReadsItsWholeHistory() {
+  void aStoreLoadedFromASavedIndexEqualsOneRebuiltFromHistory() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     int used = 0;
@@ -223,7 +223,7 @@ class SavedIndexTest {
   }
 
   @Test
-  void blocksThatChangedPlacesAreNoticed() throws IOException {
+  void swappedBlocksAreDetected() throws IOException {
     Store store = Store.open(new MemoryBackend(), SMALL);
     fill(store, 20_000);
     byte[] image = save(store, () -> {});
@@ -256,7 +256,7 @@ class SavedIndexTest {
   }
 
   @Test
-  void anIndexOfManyBlocksAndLongHistoriesComesBack() {
+  void anIndexOfManyBlocksAndLongHistoriesRoundTrips() {
     MemoryBackend backend = new MemoryBackend();
     Store store = Store.open(backend, SMALL);
     fill(store, 20_000);
@@ -314,7 +314,7 @@ class SavedIndexTest {
   }
 
   @Test
-  void anIndexFromTheFutureOfItsStoreIsNotUsed() {
+  void anIndexNewerThanItsStoreIsNotUsed() {
     MemoryBackend backend = new MemoryBackend();
     Store store = Store.open(backend, SMALL);
     fill(store, 10);

@@ -58,7 +58,7 @@ class StoreDamageTest {
   }
 
   @Test
-  void aMissingChangeIsNoticedWhereverItIsMissing() {
+  void aMissingChangeIsDetectedAtAnyPosition() {
     List<byte[]> keys = new ArrayList<>();
     filled().scan(Space.KEY, null, null, (key, value) -> keys.add(key));
     assertEquals(5, keys.size());
@@ -70,7 +70,7 @@ class StoreDamageTest {
   }
 
   @Test
-  void aVersionThatContradictsItsHistoryIsNamed() {
+  void aVersionThatContradictsItsHistoryIsReported() {
     Batch damage = new Batch();
     KeyValue wrong = KeyValue.of(KEY, 2, 3, 7, Scenario.bytes("2"), 0);
     damage.put(Space.KEY, RevisionKey.of(3, 0, false), wrong.wire());
@@ -78,28 +78,28 @@ class StoreDamageTest {
   }
 
   @Test
-  void aVersionThatIsNoMessageIsNamed() {
+  void anUnparsableVersionIsReported() {
     Batch damage = new Batch();
     damage.put(Space.KEY, RevisionKey.of(3, 1, false), new byte[] {0x0a, 0x7f});
-    assertSays(refusalAfter(damage), "3_1", "runs over the end");
+    assertSays(refusalAfter(damage), "3_1", "truncated");
   }
 
   @Test
-  void aDeletionOfWhatDoesNotExistIsNamed() {
+  void aDeletionOfAMissingKeyIsReported() {
     Batch damage = new Batch();
     damage.put(Space.KEY, RevisionKey.of(6, 0, true), new byte[] {0x0a, 1, 'x'});
     assertSays(refusalAfter(damage), "\"x\"", "6_0");
   }
 
   @Test
-  void aRecordUnderAnUnknownFormOfKeyIsNamed() {
+  void aRecordWithAnInvalidKeyIsReported() {
     Batch damage = new Batch();
     damage.put(Space.KEY, new byte[] {1, 2, 3}, new byte[0]);
     assertSays(refusalAfter(damage), "\\x01\\x02\\x03");
   }
 
   @Test
-  void aFormatFromTheFutureIsRefused() {
+  void aNewerFormatIsRejected() {
     assertSays(refusalOfFormat("3"), "format version 3", "up to 1");
   }
 

@@ -89,12 +89,12 @@ class StoreInstallTest {
   }
 
   @Property(tries = 60, shrinking = ShrinkingMode.OFF)
-  void overMemoryTheStoreIsWhatItWouldHaveBecome(@ForAll long seed) {
+  void anInstalledSnapshotEqualsTheReplayedStoreOverMemory(@ForAll long seed) {
     live(seed, new OnHeap());
   }
 
   @Property(tries = 6, shrinking = ShrinkingMode.OFF)
-  void overRocksTheStoreIsWhatItWouldHaveBecome(@ForAll long seed) throws IOException {
+  void anInstalledSnapshotEqualsTheReplayedStoreOverRocksDb(@ForAll long seed) throws IOException {
     Path directory = Files.createTempDirectory("balsa-install");
     try {
       live(seed, new OnDisk(directory));
@@ -226,7 +226,7 @@ class StoreInstallTest {
   }
 
   @Test
-  void aCopyThatIsNotAheadIsRefusedAndStaysTheCallers() {
+  void aSnapshotThatIsNotNewerIsRejectedAndStaysOpen() {
     OnHeap kind = new OnHeap();
     try (Store store = Store.open(kind.fresh(), SMALL)) {
       new RandomLife(1).liveTo(5, store);

@@ -79,7 +79,7 @@ class ValueRingTest {
   }
 
   @Test
-  void theSecondListKeepsWhatTheFirstHasReadAndTheThirdKeepsNothing() {
+  void theSecondListCachesValuesAndTheThirdAddsNothing() {
     EncodedRange first = list();
     assertEquals(0, ring().bytes());
     assertEquals(first.bytes(), list().bytes());
@@ -90,7 +90,7 @@ class ValueRingTest {
   }
 
   @Test
-  void aChangedKeyIsReadAnewAndItsNeighboursAreNot() {
+  void onlyAChangedKeyIsReadAgain() {
     for (int i = 0; i < 3; i++) {
       assertEquals(KEYS, list().keys());
     }
@@ -104,7 +104,7 @@ class ValueRingTest {
   }
 
   @Test
-  void aCompactionLeavesWhatLiesThere() {
+  void aCompactionKeepsCachedValues() {
     put(7, 2);
     for (int i = 0; i < 3; i++) {
       assertEquals(KEYS, list().keys());
@@ -120,7 +120,7 @@ class ValueRingTest {
   }
 
   @Test
-  void singleReadsFindThereWhatTheyReadBefore() {
+  void singleReadsAreCached() {
     for (int i = 0; i < 4; i++) {
       List<KeyValue> found = store.view().range(Op.Range.of(KeyRange.single(key(3)), 0)).kvs();
       byte[] value = found.get(0).value();
@@ -130,7 +130,7 @@ class ValueRingTest {
   }
 
   @Test
-  void theDiskIsGivenTimeBetweenWrites() {
+  void writesAreThrottled() {
     stepNanos = 0;
     for (int i = 0; i < 6; i++) {
       assertEquals(KEYS, list().keys());
@@ -144,7 +144,7 @@ class ValueRingTest {
   }
 
   @Test
-  void theFileHasNoName() throws IOException {
+  void theFileIsUnlinked() throws IOException {
     for (int i = 0; i < 2; i++) {
       assertEquals(KEYS, list().keys());
     }

@@ -19,7 +19,7 @@ class ValuesTest {
   }
 
   @Test
-  void aVersionHasTheBytesThatProtobufGivesIt() {
+  void aVersionIsEncodedAsByProtobuf() {
     KeyValue kv = KeyValue.of(bytes("k"), 2, 300, 4, bytes("v"), -1);
     assertEquals(
         "0a016b" + "1002" + "18ac02" + "2004" + "2a0176" + "30ffffffffffffffffff01",
@@ -29,7 +29,7 @@ class ValuesTest {
   }
 
   @Property(tries = 500)
-  void aVersionSurvivesItsEncoding(
+  void aVersionRoundTrips(
       @ForAll byte[] key,
       @ForAll long create,
       @ForAll long mod,

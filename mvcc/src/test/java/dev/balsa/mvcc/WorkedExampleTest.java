@@ -52,7 +52,7 @@ class WorkedExampleTest {
   }
 
   @Test
-  void everyRevisionIsReadAsTold() {
+  void everyRevisionReadsAsDocumented() {
     live();
     List<String> seen = new ArrayList<>();
     for (long revision = 1; revision <= 6; revision++) {
@@ -64,7 +64,7 @@ class WorkedExampleTest {
   }
 
   @Test
-  void everyCompactionRemovesWhatIsTold() {
+  void everyCompactionRemovesWhatIsDocumented() {
     live();
     assertEquals("2_0 3_0 3_1 4_0t 5_0 6_0", storedAfterCompactionAt(2));
     assertEquals("3_0 3_1 4_0t 5_0 6_0", storedAfterCompactionAt(3));

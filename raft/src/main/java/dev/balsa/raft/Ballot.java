@@ -37,7 +37,7 @@ final class Ballot {
 
   void enterTerm(long newTerm) {
     if (newTerm <= term) {
-      throw new IllegalStateException("term " + newTerm + " does not follow term " + term);
+      throw new IllegalStateException("new term " + newTerm + " is not greater than term " + term);
     }
     term = newTerm;
     vote = 0;

@@ -18,23 +18,23 @@ import java.util.Set;
 final class Candidate implements MemberRole {
 
   private final MemberState member;
-  private final boolean inAdvance;
+  private final boolean preVote;
   private final int timeoutTicks;
   private final Set<Long> granted = new HashSet<>();
   private final Set<Long> refused = new HashSet<>();
   private int ticks;
 
-  Candidate(MemberState member, boolean inAdvance, int timeoutTicks) {
+  Candidate(MemberState member, boolean preVote, int timeoutTicks) {
     this.member = member;
-    this.inAdvance = inAdvance;
+    this.preVote = preVote;
     this.timeoutTicks = timeoutTicks;
   }
 
   /** Requests a vote from every other voter. If there is none, the election is decided at once. */
   RoleTransition requestVotes(boolean forced) {
     granted.add(member.id);
-    MessageType type = inAdvance ? MessageType.PRE_VOTE : MessageType.VOTE;
-    long term = inAdvance ? member.term() + 1 : member.term();
+    MessageType type = preVote ? MessageType.PRE_VOTE : MessageType.VOTE;
+    long term = preVote ? member.term() + 1 : member.term();
     RaftLog log = member.log;
     RoleTransition decision = outcome();
     if (decision == RoleTransition.STAY) {
@@ -52,7 +52,7 @@ final class Candidate implements MemberRole {
 
   @Override
   public RaftRole name() {
-    return inAdvance ? RaftRole.PRE_CANDIDATE : RaftRole.CANDIDATE;
+    return preVote ? RaftRole.PRE_CANDIDATE : RaftRole.CANDIDATE;
   }
 
   @Override
@@ -61,7 +61,7 @@ final class Candidate implements MemberRole {
   }
 
   @Override
-  public boolean hearsLeader() {
+  public boolean hasLeaderContact() {
     return false;
   }
 
@@ -81,8 +81,8 @@ final class Candidate implements MemberRole {
     if (message.isFromLeader()) {
       return RoleTransition.FOLLOW_SENDER;
     }
-    MessageType awaited = inAdvance ? MessageType.PRE_VOTE_REPLY : MessageType.VOTE_REPLY;
-    boolean isStale = inAdvance && !message.reject() && message.term() != member.term() + 1;
+    MessageType awaited = preVote ? MessageType.PRE_VOTE_REPLY : MessageType.VOTE_REPLY;
+    boolean isStale = preVote && !message.reject() && message.term() != member.term() + 1;
     if (message.type() != awaited || isStale) {
       return RoleTransition.STAY;
     }
@@ -110,8 +110,8 @@ final class Candidate implements MemberRole {
   private RoleTransition outcome() {
     VoteResult result = member.membership.quorum().tally(granted::contains, refused::contains);
     return switch (result) {
-      case WON -> inAdvance ? RoleTransition.WON_PRE_VOTE : RoleTransition.WON_ELECTION;
-      case LOST -> inAdvance ? RoleTransition.STEP_DOWN : RoleTransition.LOST_ELECTION;
+      case WON -> preVote ? RoleTransition.WON_PRE_VOTE : RoleTransition.WON_ELECTION;
+      case LOST -> preVote ? RoleTransition.STEP_DOWN : RoleTransition.LOST_ELECTION;
       case PENDING -> RoleTransition.STAY;
     };
   }

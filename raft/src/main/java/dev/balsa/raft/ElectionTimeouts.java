@@ -10,36 +10,38 @@ final class ElectionTimeouts {
 
   private final RaftConfig config;
   private final RandomGenerator random;
-  private int patienceTicks;
+  private int campaignDelayTicks;
 
   ElectionTimeouts(RaftConfig config, RandomGenerator random) {
     this.config = config;
     this.random = random;
-    this.patienceTicks = config.patienceTicks();
+    this.campaignDelayTicks = config.patienceTicks();
   }
 
   /**
-   * Sets whether {@code patienceTicks} are added.
+   * Sets whether {@code campaignDelayTicks} are added.
    *
    * @return whether that has changed
    */
-  boolean setPatient(boolean patient) {
-    int before = patienceTicks;
-    patienceTicks = patient ? config.patienceTicks() : 0;
-    return patienceTicks != before;
+  boolean setDelayed(boolean delayed) {
+    int before = campaignDelayTicks;
+    campaignDelayTicks = delayed ? config.patienceTicks() : 0;
+    return campaignDelayTicks != before;
   }
 
   /** The time to wait for a leader, or for votes (Raft paper, section 5.2). */
   int election() {
-    return config.electionTicks() + patienceTicks + random.nextInt(config.electionSpreadTicks());
+    return config.electionTicks()
+        + campaignDelayTicks
+        + random.nextInt(config.electionSpreadTicks());
   }
 
   /**
-   * For a follower that knows that the leader has exited. Only {@code patienceTicks} and the random
-   * part remain, which keeps the followers from campaigning at the same time.
+   * For a follower that knows that the leader has exited. Only {@code campaignDelayTicks} and the
+   * random part remain, which keeps the followers from campaigning at the same time.
    */
   int afterLeaderExit() {
-    return 1 + patienceTicks + random.nextInt(config.electionSpreadTicks());
+    return 1 + campaignDelayTicks + random.nextInt(config.electionSpreadTicks());
   }
 
   /**

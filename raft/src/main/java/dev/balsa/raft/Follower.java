@@ -49,7 +49,7 @@ final class Follower implements MemberRole {
   }
 
   @Override
-  public boolean hearsLeader() {
+  public boolean hasLeaderContact() {
     return leaderId != 0 && leaderSilentTicks < member.config.electionTicks();
   }
 
@@ -63,7 +63,7 @@ final class Follower implements MemberRole {
 
   @Override
   public int idleTicks() {
-    return hearsLeader() && pendingTransferTicks == 0
+    return hasLeaderContact() && pendingTransferTicks == 0
         ? Math.max(0, timeoutTicks - electionElapsedTicks - 1)
         : 0;
   }
@@ -113,10 +113,10 @@ final class Follower implements MemberRole {
    * Restarts the election timer because this member is not allowed to campaign; another member has
    * to.
    *
-   * @param told whether the leader has asked this member to take over
+   * @param requested whether the leader has asked this member to take over
    */
-  void deferCampaign(boolean told) {
-    if (told) {
+  void deferCampaign(boolean requested) {
+    if (requested) {
       pendingTransferTicks = member.config.electionTicks();
     }
     electionElapsedTicks = 0;
@@ -131,7 +131,7 @@ final class Follower implements MemberRole {
     switch (message.type()) {
       case APPEND, COMMIT -> {
         follow(message.from());
-        takeEntries(message);
+        handleAppend(message);
       }
       case HEARTBEAT -> {
         follow(message.from());
@@ -141,9 +141,9 @@ final class Follower implements MemberRole {
       }
       case SNAPSHOT -> {
         follow(message.from());
-        takeSnapshot(message);
+        handleSnapshot(message);
       }
-      case READ_INDEX_REPLY -> member.answerRead(message.context(), message.index());
+      case READ_INDEX_REPLY -> member.completeRead(message.context(), message.index());
       case TIMEOUT_NOW -> {
         return RoleTransition.CAMPAIGN_FORCED;
       }
@@ -165,18 +165,18 @@ final class Follower implements MemberRole {
     electionElapsedTicks = 0;
   }
 
-  private void takeEntries(Message message) {
+  private void handleAppend(Message message) {
     RaftLog log = member.log;
     long leader = message.from();
-    boolean isAsked = message.type() == MessageType.APPEND;
+    boolean isAppend = message.type() == MessageType.APPEND;
     if (message.index() < log.commit()) {
       // A delayed message: committed entries are equal on all members.
-      accept(isAsked, leader, log.commit());
+      accept(isAppend, leader, log.commit());
     } else if (log.matches(message.index(), message.logTerm())) {
       log.merge(message.entries());
       long newest = message.index() + message.entries().size();
       log.commitTo(Math.min(message.commit(), newest));
-      accept(isAsked, leader, newest);
+      accept(isAppend, leader, newest);
     } else {
       // Fast back-up (Raft paper, end of section 5.3): the logs cannot agree at an entry of a term
       // above the leader's there, so a whole run of such entries is skipped at once.
@@ -187,8 +187,8 @@ final class Follower implements MemberRole {
     }
   }
 
-  private void accept(boolean isAsked, long leader, long index) {
-    if (isAsked) {
+  private void accept(boolean isAppend, long leader, long index) {
+    if (isAppend) {
       accept(leader, index);
     }
   }
@@ -197,7 +197,7 @@ final class Follower implements MemberRole {
     member.outbox.send(Message.appendAccept(member.id, leader, member.term(), index));
   }
 
-  private void takeSnapshot(Message message) {
+  private void handleSnapshot(Message message) {
     RaftLog log = member.log;
     SnapshotMetadata mark = message.snapshot();
     Membership restored = new Membership(member.id, mark.members());

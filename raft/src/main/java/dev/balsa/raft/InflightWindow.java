@@ -40,7 +40,7 @@ final class InflightWindow {
 
   void add(long lastIndex, long messageBytes) {
     if (isFull()) {
-      throw new IllegalStateException("a message is sent through a full window");
+      throw new IllegalStateException("the inflight window is full");
     }
     if (count * 2 == ring.length) {
       grow();

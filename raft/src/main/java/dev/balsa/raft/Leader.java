@@ -83,7 +83,7 @@ final class Leader implements MemberRole {
   }
 
   @Override
-  public boolean hearsLeader() {
+  public boolean hasLeaderContact() {
     // With checkQuorum a leader without a quorum has already stepped down.
     return true;
   }
@@ -159,13 +159,13 @@ final class Leader implements MemberRole {
           "two leaders in term " + member.term() + ": " + member.id + " and " + message.from());
     }
     switch (message.type()) {
-      case READ_INDEX -> takeReadRequest(message);
+      case READ_INDEX -> handleReadRequest(message);
       case TRANSFER_LEADER -> transferLeadership(message.context());
       case APPEND_REPLY, HEARTBEAT_REPLY -> {
         Progress peer = peers.find(message.from());
         if (peer != null) {
           peer.markActive();
-          takeReply(peer, message);
+          handleReply(peer, message);
         }
       }
       default -> {
@@ -175,7 +175,7 @@ final class Leader implements MemberRole {
     return RoleTransition.STAY;
   }
 
-  private void takeReadRequest(Message request) {
+  private void handleReadRequest(Message request) {
     if (committedInTerm && isConfirmedBySender(request)) {
       reads.answer(request.from(), request.context(), log.commit());
       sendDue = true;
@@ -194,17 +194,17 @@ final class Leader implements MemberRole {
             == 1;
   }
 
-  private void takeReply(Progress peer, Message message) {
+  private void handleReply(Progress peer, Message message) {
     if (message.type() == MessageType.HEARTBEAT_REPLY) {
-      takeHeartbeatReply(peer, message.context());
+      handleHeartbeatReply(peer, message.context());
     } else if (message.reject()) {
-      takeRefusal(peer, message);
+      handleRejection(peer, message);
     } else {
-      takeAcceptance(peer, message.index());
+      handleAcceptance(peer, message.index());
     }
   }
 
-  private void takeHeartbeatReply(Progress peer, long round) {
+  private void handleHeartbeatReply(Progress peer, long round) {
     peer.ackRound(round);
     confirmReads();
     peer.allowProbe(member.ticks);
@@ -216,12 +216,12 @@ final class Leader implements MemberRole {
     }
   }
 
-  private void takeRefusal(Progress peer, Message message) {
+  private void handleRejection(Progress peer, Message message) {
     // The leader's half of the fast backup: entries with a greater term than the follower has at
     // the hint cannot match.
-    boolean tellsTerm = message.logTerm() != 0 || message.rejectHint() == 0;
+    boolean hasTermHint = message.logTerm() != 0 || message.rejectHint() == 0;
     long hint =
-        tellsTerm
+        hasTermHint
             ? log.lastIndexWithTermAtMost(message.rejectHint(), message.logTerm())
             : Math.min(message.rejectHint(), log.lastIndex()); // etcd 3.4 gives an index alone
     if (peer.refused(message.index(), hint)) {
@@ -229,7 +229,7 @@ final class Leader implements MemberRole {
     }
   }
 
-  private void takeAcceptance(Progress peer, long index) {
+  private void handleAcceptance(Progress peer, long index) {
     if (index > log.lastIndex()) {
       throw new IllegalStateException(
           "member "
@@ -242,7 +242,7 @@ final class Leader implements MemberRole {
     if (peer.accepted(index, log.floor())) {
       maybeCommit();
       if (peer.id == successor) {
-        handOverIfReady(peer);
+        transferIfCaughtUp(peer);
       }
     }
     sendDue = true;
@@ -295,9 +295,9 @@ final class Leader implements MemberRole {
       // Tells the others that the change is committed, and asks the most advanced voter to take
       // over.
       peers.replicate(true);
-      Progress heir = peers.mostAdvanced();
-      if (heir != null) {
-        member.outbox.send(Message.timeoutNow(member.id, heir.id, member.term()));
+      Progress transferee = peers.mostAdvanced();
+      if (transferee != null) {
+        member.outbox.send(Message.timeoutNow(member.id, transferee.id, member.term()));
       }
       return RoleTransition.STEP_DOWN;
     }
@@ -319,11 +319,11 @@ final class Leader implements MemberRole {
     successor = to;
     transferTicks = 0;
     sendDue = true;
-    handOverIfReady(peer);
+    transferIfCaughtUp(peer);
   }
 
   /** Sends TIMEOUT_NOW once the target has the whole log; until then replication continues. */
-  private void handOverIfReady(Progress peer) {
+  private void transferIfCaughtUp(Progress peer) {
     if (peer.match() == log.lastIndex()) {
       member.outbox.send(Message.timeoutNow(member.id, peer.id, member.term()));
     }

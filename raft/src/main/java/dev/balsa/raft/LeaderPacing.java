@@ -39,7 +39,7 @@ public final class LeaderPacing {
   public void expectRoundsToEnd(boolean soon) {
     Leader leader = core.leader();
     if (leader != null) {
-      leader.reads().setPatient(soon);
+      leader.reads().setBatching(soon);
     }
   }
 

@@ -15,7 +15,7 @@ sealed interface MemberRole permits Follower, Candidate, Leader {
    * Whether this member has heard a leader recently and therefore ignores candidates (Raft thesis,
    * section 4.2.3).
    */
-  boolean hearsLeader();
+  boolean hasLeaderContact();
 
   RoleTransition tick();
 

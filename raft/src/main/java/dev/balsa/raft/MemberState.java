@@ -40,7 +40,7 @@ final class MemberState {
     return ballot.term();
   }
 
-  void answerRead(long context, long index) {
+  void completeRead(long context, long index) {
     readStates.add(new ReadState(context, index));
   }
 

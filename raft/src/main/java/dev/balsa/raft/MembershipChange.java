@@ -41,7 +41,7 @@ final class MembershipChange {
       return leaveJoint(before);
     }
     if (before.isJoint()) {
-      throw new IllegalArgumentException("a joint configuration must be left before " + change);
+      throw new IllegalArgumentException("must leave the joint configuration before " + change);
     }
     MembershipChange next = new MembershipChange(before);
     return change.isEnterJoint() ? next.joint(change) : next.simple(change);
@@ -65,14 +65,15 @@ final class MembershipChange {
     differing = new TreeSet<>(before.voters());
     differing.removeAll(voters);
     if (added + differing.size() > 1) {
-      throw new IllegalArgumentException("more than one voter changes without a joint: " + change);
+      throw new IllegalArgumentException(
+          "changing more than one voter requires a joint configuration: " + change);
     }
     return new Members(List.copyOf(voters), List.copyOf(learners), List.of(), List.of(), false);
   }
 
   private Members joint(ConfChange change) {
     if (before.voters().isEmpty()) {
-      throw new IllegalArgumentException("a joint configuration cannot start from no voters");
+      throw new IllegalArgumentException("cannot enter a joint configuration without voters");
     }
     applyEach(change, before.voters());
     requireVoters(change);

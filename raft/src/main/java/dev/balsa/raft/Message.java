@@ -109,14 +109,14 @@ public record Message(
   }
 
   static Message appendReject(
-      long from, long to, long term, long askedIndex, long hintIndex, long hintTerm) {
+      long from, long to, long term, long rejectedIndex, long hintIndex, long hintTerm) {
     return new Message(
         MessageType.APPEND_REPLY,
         from,
         to,
         term,
         hintTerm,
-        askedIndex,
+        rejectedIndex,
         List.of(),
         0,
         true,
@@ -164,7 +164,7 @@ public record Message(
     return new Message(MessageType.PROPOSE, from, to, 0, 0, 0, entries, 0, false, 0, 0, null);
   }
 
-  static Message proposeRefused(Message proposal, ProposalResult why, List<Entry> entries) {
+  static Message proposeRefused(Message proposal, ProposalResult reason, List<Entry> entries) {
     return new Message(
         MessageType.PROPOSE_REFUSED,
         proposal.to,
@@ -176,7 +176,7 @@ public record Message(
         0,
         true,
         0,
-        why.number(),
+        reason.number(),
         null);
   }
 

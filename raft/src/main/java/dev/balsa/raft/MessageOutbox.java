@@ -141,7 +141,7 @@ final class MessageOutbox {
   /** Marks the batch in flight as durable. Returns the snapshot that it installed, or null. */
   SnapshotMetadata persisted(long term, long index) {
     if (!batchInFlight) {
-      throw new IllegalStateException("persisted() without a batch on its way to the disk");
+      throw new IllegalStateException("persisted() called without a batch in flight");
     }
     if (term != batchTerm || index != batchIndex) {
       throw new IllegalStateException(
@@ -149,7 +149,7 @@ final class MessageOutbox {
               + term
               + ", "
               + index
-              + ") does not answer the batch that ends at "
+              + ") does not match the batch in flight, which ends at "
               + batchTerm
               + "/"
               + batchIndex);

@@ -164,25 +164,25 @@ final class Progress {
    * @param floor the index before the first that the leader can still send
    */
   boolean accepted(long index, long floor) {
-    boolean isNews = index > match;
+    boolean advanced = index > match;
     match = Math.max(match, index);
     next = Math.max(next, match + 1);
     switch (state) {
       case REPLICATE -> window.freeUpTo(index);
       case PROBE -> {
-        if (isNews || (index == match && next == match + 1)) {
+        if (advanced || (index == match && next == match + 1)) {
           replicateFromMatch();
         }
       }
       case SNAPSHOT -> {
         // The follower has caught up, by the snapshot or otherwise: replication continues from the
         // log.
-        if (isNews && match >= floor) {
+        if (advanced && match >= floor) {
           replicateFromMatch();
         }
       }
     }
-    return isNews;
+    return advanced;
   }
 
   private void replicateFromMatch() {
@@ -197,21 +197,21 @@ final class Progress {
   }
 
   /**
-   * The member refused entries behind {@code asked}; the logs may agree at {@code hint}. Returns
-   * false for an outdated reply.
+   * The member refused entries behind {@code rejectedIndex}; the logs may agree at {@code hint}.
+   * Returns false for an outdated reply.
    */
-  boolean refused(long asked, long hint) {
+  boolean refused(long rejectedIndex, long hint) {
     if (state == PeerState.REPLICATE) {
-      if (asked <= match) {
+      if (rejectedIndex <= match) {
         return false;
       }
       probeFrom(match + 1);
       return true;
     }
-    if (state == PeerState.SNAPSHOT || asked != next - 1) {
+    if (state == PeerState.SNAPSHOT || rejectedIndex != next - 1) {
       return false;
     }
-    continueFrom(Math.max(Math.min(asked, hint + 1), match + 1));
+    continueFrom(Math.max(Math.min(rejectedIndex, hint + 1), match + 1));
     awaitsProbe = false;
     return true;
   }

@@ -38,6 +38,6 @@ public enum ProposalResult {
         return result;
       }
     }
-    throw new IllegalArgumentException("unknown result of a proposal: " + number);
+    throw new IllegalArgumentException("unknown proposal result " + number);
   }
 }

@@ -60,7 +60,7 @@ public final class RaftCore {
   public void step(Message message) {
     if (message.to() != member.id) {
       throw new IllegalArgumentException(
-          "member " + member.id + " got a message for " + message.to());
+          "member " + member.id + " received a message addressed to " + message.to());
     }
     if (message.from() == member.id) {
       return;
@@ -72,11 +72,11 @@ public final class RaftCore {
         return;
       }
     } else if (message.term() != 0 && message.term() < member.term()) {
-      answerStaleMessage(message);
+      replyToStaleMessage(message);
       return;
     }
     if (message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE) {
-      answerVoteRequest(message);
+      handleVoteRequest(message);
     } else if (message.type() == MessageType.PROPOSE) {
       ForwardedProposals.take(message, role, member);
       if (role instanceof Leader leader) {
@@ -182,11 +182,7 @@ public final class RaftCore {
   public void snapshotted(SnapshotMetadata mark) {
     if (mark.index() > member.log.commit()) {
       throw new IllegalStateException(
-          "a snapshot at index "
-              + mark.index()
-              + ", but only "
-              + member.log.commit()
-              + " is committed");
+          "snapshot index " + mark.index() + " is beyond the commit index " + member.log.commit());
     }
     member.snapshot = mark;
   }
@@ -218,7 +214,7 @@ public final class RaftCore {
 
   /** Sets whether to wait {@code patienceTicks} longer than others, as at the start. */
   public void setPatient(boolean patient) {
-    if (timeouts.setPatient(patient) && role instanceof Follower follower) {
+    if (timeouts.setDelayed(patient) && role instanceof Follower follower) {
       follower.setTimeout(timeouts.election());
     }
   }
@@ -285,9 +281,9 @@ public final class RaftCore {
    * candidates.
    */
   private boolean isIgnoredCandidate(Message message) {
-    boolean asksForVote =
+    boolean isVoteRequest =
         message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
-    return asksForVote && config.checkQuorum() && role.hearsLeader() && !message.isForced();
+    return isVoteRequest && config.checkQuorum() && role.hasLeaderContact() && !message.isForced();
   }
 
   private void enterTermOf(Message message) {
@@ -295,7 +291,7 @@ public final class RaftCore {
     becomeFollower(message.isFromLeader() ? message.from() : 0);
   }
 
-  private void answerStaleMessage(Message message) {
+  private void replyToStaleMessage(Message message) {
     switch (message.type()) {
       // A candidate with an old term learns the newer one (Raft paper, section 5.1).
       case PRE_VOTE -> replyToVote(MessageType.PRE_VOTE_REPLY, message.from(), member.term(), true);
@@ -317,29 +313,29 @@ public final class RaftCore {
     member.outbox.send(Message.voteReply(type, member.id, to, term, reject, commit, commitTerm));
   }
 
-  private void answerVoteRequest(Message message) {
-    boolean inAdvance = message.type() == MessageType.PRE_VOTE;
+  private void handleVoteRequest(Message message) {
+    boolean preVote = message.type() == MessageType.PRE_VOTE;
     long vote = member.ballot.vote();
-    boolean isFree =
+    boolean canVote =
         vote == message.from()
             || (vote == 0 && role.leaderId() == 0)
-            || (inAdvance && message.term() > member.term());
-    boolean hasEnough = member.log.isUpToDate(message.index(), message.logTerm());
-    boolean grant = isFree && hasEnough;
-    if (grant && !inAdvance) {
+            || (preVote && message.term() > member.term());
+    boolean isUpToDate = member.log.isUpToDate(message.index(), message.logTerm());
+    boolean grant = canVote && isUpToDate;
+    if (grant && !preVote) {
       member.ballot.voteFor(message.from());
     }
     if (role instanceof Follower follower) {
-      if (grant && !inAdvance) {
+      if (grant && !preVote) {
         follower.restartElectionTimer();
-      } else if (!hasEnough && !follower.hearsLeader() && config.patienceTicks() > 0) {
+      } else if (!isUpToDate && !follower.hasLeaderContact() && config.patienceTicks() > 0) {
         follower.shortenElectionTimer(timeouts.afterRejectedCandidate());
       }
     }
-    MessageType type = inAdvance ? MessageType.PRE_VOTE_REPLY : MessageType.VOTE_REPLY;
+    MessageType type = preVote ? MessageType.PRE_VOTE_REPLY : MessageType.VOTE_REPLY;
     long term = grant ? message.term() : member.term();
     replyToVote(type, message.from(), term, !grant);
-    if (inAdvance && role.name() == RaftRole.PRE_CANDIDATE) {
+    if (preVote && role.name() == RaftRole.PRE_CANDIDATE) {
       resolveConcurrentPreVote(message, grant);
     }
   }
@@ -352,10 +348,10 @@ public final class RaftCore {
    */
   private void resolveConcurrentPreVote(Message request, boolean granted) {
     RaftLog log = member.log;
-    boolean asMuch = request.index() == log.lastIndex() && request.logTerm() == log.lastTerm();
-    if (!granted && !asMuch) {
+    boolean sameLog = request.index() == log.lastIndex() && request.logTerm() == log.lastTerm();
+    if (!granted && !sameLog) {
       campaign(true, false);
-    } else if (granted && (!asMuch || Long.compareUnsigned(request.from(), member.id) > 0)) {
+    } else if (granted && (!sameLog || Long.compareUnsigned(request.from(), member.id) > 0)) {
       role = new Follower(member, 0, timeouts.afterLostElection());
     }
   }
@@ -380,14 +376,14 @@ public final class RaftCore {
     role = new Follower(member, leaderId, timeouts.election());
   }
 
-  private void campaign(boolean inAdvance, boolean forced) {
+  private void campaign(boolean preVote, boolean forced) {
     if (!mayCampaign()) {
       if (role instanceof Follower follower) {
         follower.deferCampaign(forced);
       } else {
         becomeFollower(0);
       }
-    } else if (inAdvance) {
+    } else if (preVote) {
       Candidate candidate = new Candidate(member, true, timeouts.preVoteRetry());
       role = candidate;
       decide(candidate.requestVotes(false), null);

@@ -222,7 +222,7 @@ final class RaftLog {
   private void truncateFrom(long from) {
     if (from <= commit) {
       throw new IllegalStateException(
-          "a leader wants to overwrite index " + from + ", but " + commit + " is committed");
+          "the leader tried to overwrite index " + from + ", but " + commit + " is committed");
     }
     memoryBytes -= bytesBetween(from - 1, lastIndex());
     int end = slot(from);
@@ -261,7 +261,7 @@ final class RaftLog {
     }
     if (index > lastIndex()) {
       throw new IllegalStateException(
-          "index " + index + " is said to be committed, but the log ends at " + lastIndex());
+          "commit index " + index + " is beyond the last log index " + lastIndex());
     }
     commit = index;
     return true;
@@ -375,11 +375,10 @@ final class RaftLog {
     }
     if (index > handedToApply) {
       throw new IllegalStateException(
-          "index "
+          "applied index "
               + index
-              + " is said to be applied, but only "
-              + handedToApply
-              + " was handed out");
+              + " is beyond the last index returned for applying, "
+              + handedToApply);
     }
     packTo(applied); // not the new ones: a member without peers is about to discard them
     applied = index;
@@ -403,7 +402,7 @@ final class RaftLog {
     }
     if (index > applied) {
       throw new IllegalStateException(
-          "cannot forget up to index " + index + ": only " + applied + " is applied");
+          "cannot compact the log up to index " + index + ": the applied index is " + applied);
     }
     memoryBytes -= bytesBetween(floor, index);
     floorTerm = termAt(index);

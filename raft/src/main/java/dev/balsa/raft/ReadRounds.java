@@ -38,16 +38,16 @@ final class ReadRounds {
 
   private final MemberState member;
   private final Replicator peers;
-  private final ArrayDeque<Round> underWay = new ArrayDeque<>();
+  private final ArrayDeque<Round> inFlight = new ArrayDeque<>();
   private List<Read> waiting = new ArrayList<>();
   private int pending;
   private long newest;
 
   /** See {@link LeaderPacing#expectRoundsToEnd}. */
-  private boolean patient;
+  private boolean batching;
 
   /** Whether the newest round went to a quorum only. */
-  private boolean askedFew;
+  private boolean sentToQuorumOnly;
 
   ReadRounds(MemberState member, Replicator peers) {
     this.member = member;
@@ -66,17 +66,17 @@ final class ReadRounds {
 
   /** Whether reads wait for a round that may start now. */
   boolean isDue() {
-    return !waiting.isEmpty() && underWay.size() < (patient ? 1 : MAX_ROUNDS);
+    return !waiting.isEmpty() && inFlight.size() < (batching ? 1 : MAX_ROUNDS);
   }
 
   boolean isInFlight() {
-    return !underWay.isEmpty();
+    return !inFlight.isEmpty();
   }
 
-  void setPatient(boolean isPatient) {
-    patient = isPatient;
-    if (!patient && askedFew && isInFlight()) {
-      ask();
+  void setBatching(boolean isBatching) {
+    batching = isBatching;
+    if (!batching && sentToQuorumOnly && isInFlight()) {
+      startRound();
     }
   }
 
@@ -87,14 +87,14 @@ final class ReadRounds {
   /** Starts a round for all waiting reads. */
   void start(long commit) {
     newest++;
-    underWay.add(new Round(newest, commit, waiting));
+    inFlight.add(new Round(newest, commit, waiting));
     waiting = new ArrayList<>();
-    ask();
+    startRound();
   }
 
-  private void ask() {
-    askedFew = patient && !member.membership.members().isJoint();
-    peers.confirmRound(newest, askedFew);
+  private void startRound() {
+    sentToQuorumOnly = batching && !member.membership.members().isJoint();
+    peers.confirmRound(newest, sentToQuorumOnly);
   }
 
   /**
@@ -102,9 +102,9 @@ final class ReadRounds {
    * any.
    */
   boolean confirm(long number) {
-    boolean any = !underWay.isEmpty() && underWay.peek().number() <= number;
-    while (!underWay.isEmpty() && underWay.peek().number() <= number) {
-      Round round = underWay.poll();
+    boolean any = !inFlight.isEmpty() && inFlight.peek().number() <= number;
+    while (!inFlight.isEmpty() && inFlight.peek().number() <= number) {
+      Round round = inFlight.poll();
       pending -= round.reads().size();
       for (Read read : round.reads()) {
         answer(read.from(), read.context(), round.index());
@@ -116,7 +116,7 @@ final class ReadRounds {
   /** Answers a read that needs no further confirmation. */
   void answer(long from, long context, long index) {
     if (from == member.id) {
-      member.answerRead(context, index);
+      member.completeRead(context, index);
     } else {
       member.outbox.send(Message.readIndexReply(member.id, from, member.term(), index, context));
       peers.awaitsCommit(from, index);

@@ -119,11 +119,12 @@ final class Replicator {
   /**
    * Sends a read round to the voters.
    *
-   * @param few whether only to as many as a quorum needs: those that answered the last round first
+   * @param quorumOnly whether only to as many as a quorum needs: those that answered the last round
+   *     first
    */
-  void confirmRound(long round, boolean few) {
-    long confirmed = few ? member.membership.quorum().reached(this::ackedRoundOf) : 0;
-    int left = few ? member.membership.members().voters().size() / 2 : peers.length;
+  void confirmRound(long round, boolean quorumOnly) {
+    long confirmed = quorumOnly ? member.membership.quorum().reached(this::ackedRoundOf) : 0;
+    int left = quorumOnly ? member.membership.members().voters().size() / 2 : peers.length;
     for (Progress peer : peers) {
       if (left > 0 && peer.ackedRound() >= confirmed && member.membership.isVoter(peer.id)) {
         sendHeartbeat(peer, round);
@@ -142,13 +143,13 @@ final class Replicator {
   /**
    * Sends each member the entries that it lacks, as far as its window allows.
    *
-   * @param withNews whether members that have all entries get a COMMIT with the new commit index;
-   *     one whose client waits for it always does
+   * @param sendCommitUpdates whether members that have all entries get a COMMIT with the new commit
+   *     index; one whose client waits for it always does
    */
-  void replicate(boolean withNews) {
+  void replicate(boolean sendCommitUpdates) {
     for (Progress peer : peers) {
       if (!peer.awaitsBatch()) {
-        replicate(peer, member.log.lastIndex(), withNews || peer.isAwaited());
+        replicate(peer, member.log.lastIndex(), sendCommitUpdates || peer.isAwaited());
       }
     }
   }
@@ -183,7 +184,7 @@ final class Replicator {
     }
   }
 
-  private void replicate(Progress peer, long end, boolean withNews) {
+  private void replicate(Progress peer, long end, boolean sendCommitUpdates) {
     RaftLog log = member.log;
     while (peer.maySend()) {
       boolean isNew = peer.next() <= end;
@@ -195,7 +196,7 @@ final class Replicator {
         return;
       }
       if (!isNew && peer.state() == PeerState.REPLICATE) {
-        if (withNews) {
+        if (sendCommitUpdates) {
           sendCommit(peer);
         }
         return;

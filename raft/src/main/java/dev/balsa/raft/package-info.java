@@ -87,18 +87,27 @@
  *
  * <h2>Classes</h2>
  *
- * <pre>
- *   RaftCore        terms, votes, changes of role: what holds for all servers (paper, figure 2)
- *   Follower, Candidate, Leader     what holds in one role; they return a Decision
- *   Replicator, Progress, InflightWindow    what a leader sends to each follower, and their progress
- *   LeaderPacing    what a leader may send later, for callers that have a clock
- *   ReadRounds      reads that wait for a proof of leadership
- *   RaftLog         entries in memory, and how far commit, disk and state machine are
- *   PackedEntries   the applied ones among them, in blocks that are reused
- *   Ballot, Outbox  term and vote; what may leave before the disk is done, and what may not
- *   Membership, MembershipChange    the configuration, and its changes
- *   quorum          majorities, as arithmetic
- * </pre>
+ * <ul>
+ *   <li>{@link dev.balsa.raft.RaftCore}: terms, votes and role changes: the rules for all servers
+ *       (paper, figure 2)
+ *   <li>{@link dev.balsa.raft.Follower}, {@link dev.balsa.raft.Candidate}, {@link
+ *       dev.balsa.raft.Leader}: the rules of one role; they return a {@link
+ *       dev.balsa.raft.RoleTransition}
+ *   <li>{@link dev.balsa.raft.Replicator}, {@link dev.balsa.raft.Progress}, {@link
+ *       dev.balsa.raft.InflightWindow}: what a leader sends to each follower, and the follower's
+ *       progress
+ *   <li>{@link dev.balsa.raft.LeaderPacing}: messages that a leader may delay, for callers that
+ *       have a clock
+ *   <li>{@link dev.balsa.raft.ReadRounds}: reads that wait for a confirmation of leadership
+ *   <li>{@link dev.balsa.raft.RaftLog}: entries in memory, and the committed, persisted and applied
+ *       indexes
+ *   <li>{@link dev.balsa.raft.PackedEntries}: applied entries, in reusable blocks
+ *   <li>{@link dev.balsa.raft.Ballot}, {@link dev.balsa.raft.MessageOutbox}: term and vote; which
+ *       messages may be sent before they are persisted
+ *   <li>{@link dev.balsa.raft.Membership}, {@link dev.balsa.raft.MembershipChange}: the
+ *       configuration and its changes
+ *   <li>{@link dev.balsa.raft.quorum}: majority arithmetic
+ * </ul>
  *
  * <h2>Learn the protocol from traces</h2>
  *

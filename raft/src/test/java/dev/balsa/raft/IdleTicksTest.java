@@ -26,7 +26,7 @@ class IdleTicksTest {
   }
 
   @Test
-  void ticksThatMayComeLateHaveNoEffectAndTheNextOneHas() {
+  void idleTicksHaveNoEffectButTheNextTickDoes() {
     assertEquals(0, group.core(2).idleTicks());
     group.elect(1);
     group.tickAll(2 * HEARTBEAT_TICKS);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class MixedGroupTest {
 
   private static final int ELECTION_TICKS = 10;
-  private static final int PATIENCE_TICKS = 20;
+  private static final int CAMPAIGN_DELAY_TICKS = 20;
 
   private static RaftCore member() {
     List<Entry> entries = new ArrayList<>();
@@ -27,7 +27,7 @@ class MixedGroupTest {
         RaftConfig.builder(1)
             .electionTicks(ELECTION_TICKS)
             .electionSpreadTicks(5)
-            .patienceTicks(PATIENCE_TICKS)
+            .patienceTicks(CAMPAIGN_DELAY_TICKS)
             .build();
     return new RaftCore(config, new SplittableRandom(3), restored);
   }
@@ -46,9 +46,9 @@ class MixedGroupTest {
   }
 
   @Test
-  void aPatientMemberLetsOthersCampaignFirstAndLeadsIfNoneOfThemDoes() {
+  void aDelayedMemberLetsOthersCampaignFirstAndLeadsIfNoneDoes() {
     RaftCore core = member();
-    for (int i = 1; i < ELECTION_TICKS + PATIENCE_TICKS; i++) {
+    for (int i = 1; i < ELECTION_TICKS + CAMPAIGN_DELAY_TICKS; i++) {
       core.tick();
       assertEquals(RaftRole.FOLLOWER, core.role());
     }
@@ -69,7 +69,7 @@ class MixedGroupTest {
   }
 
   @Test
-  void aPatientMemberStandsBeforeOneAsksAgainThatCannotWinBecauseItHasLessOfTheLog() {
+  void aDelayedMemberCampaignsBeforeACandidateWithAShorterLogRetries() {
     RaftCore core = member();
     for (int i = 0; i < ELECTION_TICKS; i++) {
       core.tick();
@@ -83,7 +83,7 @@ class MixedGroupTest {
   }
 
   @Test
-  void aHintWithoutATermIsTakenAsItIs() {
+  void aRejectHintWithoutATermIsUsedUnchanged() {
     RaftCore core = member();
     core.campaign();
     core.step(Message.voteReply(MessageType.PRE_VOTE_REPLY, 2, 1, 3, false, 0, 0));

@@ -14,7 +14,7 @@ import net.jqwik.api.Property;
 class PackedEntriesTest {
 
   @Property(tries = 100)
-  void everyEntryComesBackAsItWasAdded(@ForAll long seed) {
+  void everyEntryRoundTrips(@ForAll long seed) {
     Random random = new Random(seed);
     long floor = random.nextBoolean() ? 0 : Integer.MAX_VALUE - random.nextInt(500);
     PackedEntries packed = new PackedEntries(floor);
@@ -45,7 +45,7 @@ class PackedEntriesTest {
   }
 
   @Example
-  void theBlocksOfDroppedEntriesTakeTheNextOnes() {
+  void blocksOfDroppedEntriesAreReused() {
     PackedEntries packed = new PackedEntries(0);
     addBlocks(packed, 100);
     packed.dropTo(100);
@@ -55,7 +55,7 @@ class PackedEntriesTest {
   }
 
   @Example
-  void memoryComesBackWhenFewerEntriesAreKept() {
+  void memoryIsReleasedWhenFewerEntriesAreKept() {
     PackedEntries packed = new PackedEntries(0);
     addBlocks(packed, 100);
     packed.dropTo(100);

@@ -16,7 +16,7 @@ class PaperLeadershipTest {
 
   // Thesis 9.6: asking in advance changes nothing at the voter: it may say yes to many.
   @Test
-  void aVoteInAdvanceIsNoVote() {
+  void aPreVoteDoesNotCountAsAVote() {
     Group group = Group.of(3);
     RaftCore voter = group.core(3);
     for (long candidate = 1; candidate <= 2; candidate++) {
@@ -58,7 +58,7 @@ class PaperLeadershipTest {
   }
 
   @Test
-  void aFollowerPassesTheWishForATransferOn() {
+  void aFollowerForwardsATransferRequest() {
     Group group = Group.of(3).elect(1);
     group.core(2).transferLeadership(2);
     group.settle();
@@ -66,7 +66,7 @@ class PaperLeadershipTest {
   }
 
   @Test
-  void leadershipDoesNotGoToLearnersOrStrangers() {
+  void leadershipIsNotTransferredToLearnersOrNonMembers() {
     Members members = new Members(List.of(1L, 2L), List.of(3L), List.of(), List.of(), false);
     Group group = Group.of(members, settings -> {});
     group.elect(1);
@@ -80,7 +80,7 @@ class PaperLeadershipTest {
   // Paper 8: "If the client's first choice is not the leader, that server will reject the client's
   // request" - or, as here, pass it on.
   @Test
-  void aFollowerPassesProposalsOnAsOneMessage() {
+  void aFollowerForwardsProposalsAsOneMessage() {
     Group group = Group.of(3).elect(1);
     for (int i = 0; i < 5; i++) {
       assertEquals(

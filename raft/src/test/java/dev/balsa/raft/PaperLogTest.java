@@ -80,7 +80,7 @@ class PaperLogTest {
   // that index in future AppendEntries RPCs (including heartbeats) so that the other servers
   // eventually find out."
   @Test
-  void aWithheldCommitIsToldWithTheNextEntriesOrWhenTheWaitEnds() {
+  void aWithheldCommitIsSentWithTheNextEntriesOrWhenTheWaitEnds() {
     Group group = Group.of(3).elect(1);
     group.propose(1, "a");
     int told = group.sentBy(1, MessageType.COMMIT).size();
@@ -98,7 +98,7 @@ class PaperLogTest {
   }
 
   @Test
-  void aWithheldCommitIsToldWithTheNextHeartbeatAtTheLatest() {
+  void aWithheldCommitIsSentWithTheNextHeartbeatAtTheLatest() {
     Group group = Group.of(3).elect(1);
     new LeaderPacing(group.core(1)).withholdCommits(true);
     group.propose(1, "a");
@@ -111,7 +111,7 @@ class PaperLogTest {
   // refuses the new entries."
   @ParameterizedTest
   @CsvSource({"3, 1", "3, 3", "9, 2"})
-  void entriesAreRefusedWithoutTheOneBeforeThem(long prevIndex, long prevTerm) {
+  void entriesAreRejectedWithoutThePreviousEntry(long prevIndex, long prevTerm) {
     RaftCore core = member(1, disk(2, 1, 2));
     core.step(
         Message.append(
@@ -140,7 +140,7 @@ class PaperLogTest {
         "1 1 1 4 4 4 4", // e: has a run of its own
         "1 1 1 2 2 2 3 3 3 3 3" // f: has two
       })
-  void aLeaderBringsEveryFollowersLogToItsOwn(String followerTerms) {
+  void aLeaderMakesEveryFollowersLogMatchItsOwn(String followerTerms) {
     long[] leaderLog = {1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
     long[] followerLog = Stream.of(followerTerms.split(" ")).mapToLong(Long::parseLong).toArray();
     Group group = new Group();
@@ -165,7 +165,7 @@ class PaperLogTest {
   // Figure 2, AppendEntries 5: "set commitIndex = min(leaderCommit, index of last new entry)": what
   // lies behind the message may not agree.
   @Test
-  void aFollowerCommitsOnlyWhatTheMessageProvedToAgree() {
+  void aFollowerCommitsOnlyEntriesKnownToMatch() {
     RaftCore core = member(1, disk(2, 2, 2, 2));
     core.step(Message.append(2, 1, 3, 1, 1, entries(2), 4));
     assertEquals(2, core.commitIndex());
@@ -191,7 +191,7 @@ class PaperLogTest {
 
   // Thesis 10.2.1: the leader counts itself only "once the write completes".
   @Test
-  void aLeaderCountsItselfOnlyWhenItsOwnDiskIsDone() {
+  void aLeaderCountsItselfOnlyAfterPersisting() {
     Group group = Group.of(3).elect(1);
     group.isolate(3);
     group.stopDisk(1);
@@ -207,7 +207,7 @@ class PaperLogTest {
 
   // Figure 2: entries are on disk before the follower answers; a heartbeat does not wait for that.
   @Test
-  void aFollowerAcceptsEntriesAfterItsDiskAndAnswersHeartbeatsBefore() {
+  void aFollowerAcknowledgesEntriesAfterPersistingButHeartbeatsImmediately() {
     RaftCore core = member(1, disk(2));
     core.step(Message.append(2, 1, 2, 1, 1, entries(2), 1));
     Ready ready = core.ready();
@@ -220,7 +220,7 @@ class PaperLogTest {
   // An acceptance speaks of entries of its own term; when a newer leader replaces them before the
   // disk is done, it must not leave any more.
   @Test
-  void anAcceptanceDoesNotOutliveItsEntries() {
+  void anAcknowledgementIsDroppedWhenItsEntriesAreOverwritten() {
     RaftCore core = member(1, disk(2));
     core.step(Message.append(2, 1, 2, 1, 1, entries(2), 1));
     Ready first = core.ready();
@@ -234,7 +234,7 @@ class PaperLogTest {
   // Thesis 10.2.2: "the leader sends the next entries without waiting for the answer", up to the
   // window; and after a refusal it goes back to one message at a time.
   @Test
-  void messagesAreSentAheadUpToTheWindow() {
+  void messagesArePipelinedUpToTheWindow() {
     Group group = Group.of(3, settings -> settings.maxInflightMessages(4)).elect(1);
     group.stopDisk(2);
     group.sent.clear();

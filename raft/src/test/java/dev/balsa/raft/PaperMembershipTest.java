@@ -76,7 +76,7 @@ class PaperMembershipTest {
   // count
   // by the configuration that they have applied, so it is obeyed then.
   @Test
-  void whoIsToldToTakeOverDoesSoWhenItHasAppliedTheRemoval() {
+  void aTransferTargetCampaignsOnceItHasAppliedTheRemoval() {
     RaftCore late =
         new RaftCore(
             RaftConfig.of(2),
@@ -109,7 +109,7 @@ class PaperMembershipTest {
 
   // 4.2.3: "a server that is not part of the configuration" cannot disturb it.
   @Test
-  void aRemovedMemberDoesNotDisturb() {
+  void aRemovedMemberDoesNotDisruptTheCluster() {
     Group group = Group.of(3).elect(1);
     group.isolate(3);
     group.change(1, ConfChange.of(ConfChangeType.REMOVE_NODE, 3));
@@ -121,7 +121,7 @@ class PaperMembershipTest {
 
   // ... also if the leader that began it is gone.
   @Test
-  void aNewLeaderEndsTheJointConfigurationThatItFinds() {
+  void aNewLeaderLeavesAnInheritedJointConfiguration() {
     Group group = Group.of(3).elect(1);
     group.lose(
         message ->
@@ -185,7 +185,7 @@ class PaperMembershipTest {
   // 2 led, removed itself and stepped down with the longest log. 1 has a longer log than 3 and does
   // not know that 2 is out; 3 knows. The answers to 1's candidacy tell it.
   @Test
-  void aCandidateLearnsOfACommittedChangeFromThoseWhoRefuseIt() {
+  void aCandidateLearnsOfACommittedChangeFromVoteRejections() {
     Group group = Group.of(3).elect(2);
     group.isolate(1);
     group.lose(message -> message.type() == MessageType.TIMEOUT_NOW);
@@ -231,7 +231,7 @@ class PaperMembershipTest {
   }
 
   @Test
-  void aChangeThatMakesNoSenseIsRefusedAndChangesNothing() {
+  void anInvalidChangeIsRejectedAndChangesNothing() {
     Group group = Group.of(2);
     RaftCore core = group.core(1);
     Members before = core.members();

@@ -191,7 +191,7 @@ class RaftLogPropertyTest {
   }
 
   @Property(tries = 300)
-  void theLogDoesWhatANaiveListDoes(@ForAll long seed) {
+  void theLogMatchesAListModel(@ForAll long seed) {
     Run run = new Run(seed);
     for (int i = 0; i < STEPS; i++) {
       run.step();
@@ -201,7 +201,7 @@ class RaftLogPropertyTest {
 
   /** The window against the definition: free what ends at or before the index. */
   @Property(tries = 300)
-  void theWindowDoesWhatANaiveListDoes(@ForAll long seed) {
+  void theWindowMatchesAListModel(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     InflightWindow window = new InflightWindow(40, 200);
     List<long[]> naive = new ArrayList<>();

@@ -247,16 +247,16 @@ final class RandomSchedule {
   private void pace(TestMember member) {
     LeaderPacing pacing = new LeaderPacing(member.core);
     boolean withhold = random.nextInt(3) > 0;
-    boolean patient = random.nextInt(3) > 0;
+    boolean batching = random.nextInt(3) > 0;
     note(
         "withhold commits at "
             + member.id
             + ": "
             + withhold
             + ", expect rounds to end: "
-            + patient);
+            + batching);
     pacing.withholdCommits(withhold);
-    pacing.expectRoundsToEnd(patient);
+    pacing.expectRoundsToEnd(batching);
     pacing.sendBatches();
   }
 

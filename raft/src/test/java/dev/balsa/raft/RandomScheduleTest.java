@@ -20,7 +20,7 @@ class RandomScheduleTest {
   private static final int REPEAT = Integer.getInteger("balsa.raft.repeat", 1);
 
   @Property(tries = 150, shrinking = ShrinkingMode.OFF)
-  void everyScheduleIsSafeAndHealsInTheEnd(@ForAll long seed) {
+  void everyScheduleIsSafeAndEventuallyRecovers(@ForAll long seed) {
     Long given = Long.getLong("balsa.raft.seed");
     for (int i = 0; i < REPEAT; i++) {
       new RandomSchedule(given == null ? seed * REPEAT + i : given).run(STEPS);

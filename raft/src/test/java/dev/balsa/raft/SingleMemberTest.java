@@ -17,7 +17,7 @@ class SingleMemberTest {
   }
 
   @Test
-  void aRestartGoesOnWhereTheStateMachineStopped() {
+  void aRestartResumesAtTheAppliedIndex() {
     List<Entry> log =
         List.of(new Entry(1, 1, EntryType.NORMAL, null), new Entry(1, 2, EntryType.NORMAL, DATA));
     RaftCore core =

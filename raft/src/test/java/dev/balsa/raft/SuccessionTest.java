@@ -87,7 +87,7 @@ class SuccessionTest {
   }
 
   @Test
-  void ofTwoThatAskInAdvanceAtOnceTheOneWithTheGreaterIdIsElectedAtOnce() {
+  void ofTwoConcurrentPreCandidatesTheGreaterIdWinsImmediately() {
     Group group = group(3, 0);
     group.isolate(1);
     // Both have missed the leader for long enough; both ask before either hears of the other.
@@ -103,7 +103,7 @@ class SuccessionTest {
   }
 
   @Test
-  void anInvitationThatComesTooEarlyIsRepeatedSoon() {
+  void aPreVoteThatComesTooEarlyIsRetriedSoon() {
     Group group = group(3, 0);
     group.isolate(1);
     group.core(2).campaign(); // member 3 still believes in the leader, and does not answer
@@ -156,7 +156,7 @@ class SuccessionTest {
   // Raft paper, 5.2: the timeout says when a follower "assumes there is no viable leader"; a leader
   // that is known to be gone need not be waited for. 5.6: "safety must not depend on timing".
   @Test
-  void aLeaderThatIsKnownToBeGoneIsReplacedWithinTheSpreadAlone() {
+  void aLeaderKnownToHaveExitedIsReplacedWithinTheSpread() {
     int worst = 0;
     for (int salt = 0; salt < 200; salt++) {
       Group group = orphans(salt % 2 == 0 ? 3 : 5, salt);
@@ -177,7 +177,7 @@ class SuccessionTest {
   // Thesis, 4.2.3: "if a server receives a RequestVote request within the minimum election timeout
   // of hearing from a current leader, it does not update its term or grant its vote".
   @Test
-  void whoHearsOfTheLeaderDoesNotBelieveOneThatSaysItIsGone() {
+  void aFollowerInContactWithTheLeaderIgnoresAClaimThatItExited() {
     Group group = group(3, 0);
     long term = group.core(1).term();
     group.lose(message -> message.from() == 1 && message.to() == 2);
@@ -189,7 +189,7 @@ class SuccessionTest {
   }
 
   @Test
-  void aWordOfTheLeaderMakesTheReportOfItsEndUndone() {
+  void aMessageFromTheLeaderCancelsTheReportOfItsExit() {
     Group group = group(3, 0);
     group.core(2).reportGone(1);
     group.core(2).step(Message.heartbeat(1, 2, group.core(1).term(), 0, 0));
@@ -200,7 +200,7 @@ class SuccessionTest {
   }
 
   @Test
-  void thatAnotherMemberIsGoneIsNoReasonForAnElection() {
+  void theExitOfAFollowerTriggersNoElection() {
     Group group = group(3, 0);
     group.core(2).reportGone(3);
     group.core(1).reportGone(3);
@@ -218,7 +218,7 @@ class SuccessionTest {
   }
 
   @Test
-  void proposalsThatReachAMemberThatDoesNotLeadComeBack() {
+  void proposalsThatReachANonLeaderAreReturned() {
     Group group = Group.of(3).elect(1);
     group.core(2).step(proposal(3, 2, "a", "b"));
     group.settle();
@@ -230,7 +230,7 @@ class SuccessionTest {
   }
 
   @Test
-  void proposalsThatReachALeaderThatHandsOverComeBack() {
+  void proposalsAreReturnedDuringALeadershipTransfer() {
     Group group = Group.of(3).elect(1);
     group.isolate(2);
     group.core(1).transferLeadership(2);
@@ -253,7 +253,7 @@ class SuccessionTest {
   }
 
   @Test
-  void onlyWhatALeaderHasNoRoomForComesBack() {
+  void onlyProposalsBeyondTheLeadersLimitAreReturned() {
     Group group = Group.of(3, settings -> settings.maxUncommittedBytes(4)).elect(1);
     group.isolate(1);
     group.core(1).step(proposal(3, 1, "abc", "defgh", "i"));

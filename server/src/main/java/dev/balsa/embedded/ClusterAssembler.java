@@ -26,7 +26,7 @@ final class ClusterAssembler {
     List<Addresses> all = IntStream.range(0, plan.size()).mapToObj(plan::addresses).toList();
     List<BalsaConfig> configs = all.stream().map(self -> plan.config(self, all)).toList();
     LocalNetwork network =
-        plan.meetsOnPorts() ? null : new LocalNetwork(plan.size(), isNewborn(plan, configs));
+        plan.usesPeerPorts() ? null : new LocalNetwork(plan.size(), isNewCluster(plan, configs));
     ShiftedClock clock = new ShiftedClock();
     List<EmbeddedMember> members = new ArrayList<>();
     for (int i = 0; i < plan.size(); i++) {
@@ -47,7 +47,7 @@ final class ClusterAssembler {
   }
 
   /** Whether no member has ever run. */
-  private static boolean isNewborn(EmbeddedPlan plan, List<BalsaConfig> configs) {
+  private static boolean isNewCluster(EmbeddedPlan plan, List<BalsaConfig> configs) {
     if (plan.directory().isEmpty()) {
       return true;
     }

@@ -41,18 +41,18 @@ final class DirectoryStorage implements MemberStorage {
   }
 
   @Override
-  public ServerPlatform occupy(SocketAddress entrance, boolean listens) {
+  public ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens) {
     DataEncryption encryption = new DataEncryption(config, new FileDisk());
     Environment environment = environment(encryption.disk());
     QuorumCheck quorum = new QuorumCheck(plan.size());
-    startImpossible = quorum.impossible();
+    startImpossible = quorum.failure();
     return new ServerPlatform(
         environment,
         new StoreDirectory(
             config, encryption, task -> environment.maintain(BackgroundTask.SYNCING, task)),
         WalConfig.DEFAULT,
         Optional.ofNullable(network).map(meeting -> meeting.port(environment, quorum::tick)),
-        Optional.ofNullable(entrance),
+        Optional.ofNullable(inProcessAddress),
         listens,
         Optional.empty());
   }
@@ -100,7 +100,7 @@ final class DirectoryStorage implements MemberStorage {
 
   @Override
   public void crash() {
-    throw new IllegalStateException("only what lives on the heap can crash alone");
+    throw new IllegalStateException("only in-memory members can be crashed");
   }
 
   @Override

@@ -96,7 +96,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
                 members.stream()
                     .map(member -> member.addresses().clientUrl())
                     .toArray(String[]::new));
-    if (InProcessTransport.fits()) {
+    if (InProcessTransport.isUsable()) {
       return builder.channels(this::channelTo);
     }
     return plan.clientScheme().equals("https") ? builder.tls(EmbeddedTls.of(members)) : builder;
@@ -149,7 +149,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
    */
   public Faults faults() {
     return faults.orElseThrow(
-        () -> new IllegalStateException("ask for EmbeddedBalsa.builder().breakable()"));
+        () ->
+            new IllegalStateException(
+                "fault injection requires EmbeddedBalsa.builder().breakable()"));
   }
 
   /** Whether faults can be injected with {@link #faults()}. */
@@ -305,7 +307,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
      */
     public EmbeddedBalsa start() {
       FlagCheck.ports(anyPorts ? List.of() : ports, flags);
-      if (!anyPorts && (InProcessTransport.fits() || !ports.isEmpty())) {
+      if (!anyPorts && (InProcessTransport.isUsable() || !ports.isEmpty())) {
         return start(ports);
       }
       for (int attempt = 1; ; attempt++) {

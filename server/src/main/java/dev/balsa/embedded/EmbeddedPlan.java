@@ -44,7 +44,7 @@ record EmbeddedPlan(
   private static final String PEER_URLS = "initial-advertise-peer-urls";
 
   /** Flags whose value depends on the member, so that several members cannot share one. */
-  private static final List<String> OF_ONE =
+  private static final List<String> PER_MEMBER_FLAGS =
       List.of(
           "name",
           "data-dir",
@@ -60,17 +60,18 @@ record EmbeddedPlan(
     ports = List.copyOf(ports);
     // Not Map.copyOf, whose order differs from run to run.
     flags = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(flags));
-    for (String flag : OF_ONE) {
+    for (String flag : PER_MEMBER_FLAGS) {
       if (size > 1 && flags.containsKey(flag)) {
         throw new IllegalArgumentException("--" + flag + " cannot be the same for all members");
       }
     }
     if (observed.isPresent() && (size > 1 || breakable)) {
       throw new IllegalArgumentException(
-          "an observer of another cluster is one member, and faults" + " cannot be injected");
+          "observerOf() supports only one member and no fault injection");
     }
     if (breakable && (directory.isPresent() || flags.containsKey(LISTEN_PEER_URLS))) {
-      throw new IllegalArgumentException("only members on the heap, without peer ports, can break");
+      throw new IllegalArgumentException(
+          "breakable() requires in-memory members without peer ports");
     }
   }
 
@@ -89,7 +90,7 @@ record EmbeddedPlan(
   }
 
   /** Whether the members communicate through peer ports rather than within the JVM. */
-  boolean meetsOnPorts() {
+  boolean usesPeerPorts() {
     return observed.isPresent() || flags.containsKey(LISTEN_PEER_URLS);
   }
 
@@ -140,7 +141,7 @@ record EmbeddedPlan(
       asked.put("election-timeout", "500");
       asked.put(ADVERTISE_CLIENT_URLS, self.clientUrl());
     }
-    if (!meetsOnPorts()) {
+    if (!usesPeerPorts()) {
       asked.put(PEER_URLS, self.peerUrl());
       asked.put(
           "initial-cluster",
@@ -190,9 +191,10 @@ record EmbeddedPlan(
    */
   void startAll(List<EmbeddedMember> members) {
     CompletableFuture<Void> failure = new CompletableFuture<>();
-    CompletableFuture<Void> givenUp = failure.exceptionally(why -> null);
+    CompletableFuture<Void> cancelled = failure.exceptionally(why -> null);
     Map<String, Step> steps = new LinkedHashMap<>();
-    members.forEach(member -> steps.put("start " + member.name(), () -> member.startHere(givenUp)));
+    members.forEach(
+        member -> steps.put("start " + member.name(), () -> member.startHere(cancelled)));
     runAll(steps, failure);
   }
 

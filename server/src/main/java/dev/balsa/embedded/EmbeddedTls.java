@@ -36,7 +36,7 @@ final class EmbeddedTls {
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime cannot keep certificates", e);
+      throw new IllegalStateException("this Java runtime cannot create a key store", e);
     }
   }
 

@@ -106,7 +106,7 @@ final class FaultGate implements Executor {
     synchronized (this) {
       if (state == State.CLOSED) {
         if (waiting.size() == MAX_WAITING_CALLS) {
-          throw new RejectedExecutionException("too many calls wait for a member at a standstill");
+          throw new RejectedExecutionException("too many calls are waiting for a paused member");
         }
         waiting.add(call);
         return;

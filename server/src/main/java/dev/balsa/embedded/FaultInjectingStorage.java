@@ -35,7 +35,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   }
 
   @Override
-  public synchronized ServerPlatform occupy(SocketAddress entrance, boolean listens) {
+  public synchronized ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens) {
     gate = new FaultGate();
     disk = new FillableDisk(kept);
     disk.full(full);
@@ -47,7 +47,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
         home,
         HeapStorage.LOG,
         Optional.of(network.port(world)),
-        Optional.ofNullable(entrance),
+        Optional.ofNullable(inProcessAddress),
         listens,
         Optional.of(gate));
   }

@@ -14,11 +14,11 @@ import java.util.Optional;
 final class FlagCheck {
 
   private static final List<String> COMMANDS = List.of("help", "h", "version");
-  private static final List<String> FURTHER_PORTS =
+  private static final List<String> EXTRA_PORT_FLAGS =
       List.of("listen-metrics-urls", "listen-client-http-urls");
 
   /** Flags that only a server process acts on, and that are harmless to ignore. */
-  private static final List<String> OF_THE_PROCESS =
+  private static final List<String> PROCESS_ONLY_FLAGS =
       List.of(
           "log-level",
           "log-format",
@@ -71,17 +71,17 @@ final class FlagCheck {
                 throw refused(
                     flag, "would replace all settings of the builder: use flag(name, value)");
               } else if (onHeap && needsFiles(flag)) {
-                throw refused(flag, "has no effect on the heap: call directory(path), too");
-              } else if (FURTHER_PORTS.contains(flag) && !plan.listens()) {
-                throw refused(flag, "has no effect without a client port: call listen(), too");
-              } else if (!plan.meetsOnPorts() && namesPeers(flag, value)) {
+                throw refused(
+                    flag, "has no effect on an in-memory member: also call directory(path)");
+              } else if (EXTRA_PORT_FLAGS.contains(flag) && !plan.listens()) {
+                throw refused(flag, "has no effect without a client port: also call listen()");
+              } else if (!plan.usesPeerPorts() && namesPeers(flag, value)) {
                 throw refused(
                     flag,
-                    "needs a port for the other members: set listen-peer-urls and"
-                        + " initial-advertise-peer-urls, too");
+                    "requires a peer port: also set listen-peer-urls and initial-advertise-peer-urls");
               } else if (plan.observed().isPresent() && flag.equals("initial-cluster")) {
-                throw refused(flag, "has no effect with observerOf(), which finds the members");
-              } else if (OF_THE_PROCESS.contains(flag)) {
+                throw refused(flag, "has no effect with observerOf(), which discovers the members");
+              } else if (PROCESS_ONLY_FLAGS.contains(flag)) {
                 // The members' log drops warnings by default.
                 System.getLogger(EmbeddedBalsa.class.getName())
                     .log(

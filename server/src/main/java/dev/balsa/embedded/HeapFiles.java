@@ -26,7 +26,8 @@ record HeapFiles(Path directory, boolean exist) {
     try {
       return new HeapFiles(Files.createTempDirectory("balsa-"), true);
     } catch (IOException e) {
-      throw new UncheckedIOException("no place for certificates: " + e.getMessage(), e);
+      throw new UncheckedIOException(
+          "cannot create a directory for certificates: " + e.getMessage(), e);
     }
   }
 

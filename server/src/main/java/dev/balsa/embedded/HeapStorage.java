@@ -33,7 +33,7 @@ final class HeapStorage implements MemberStorage {
   }
 
   @Override
-  public synchronized ServerPlatform occupy(SocketAddress entrance, boolean listens) {
+  public synchronized ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens) {
     Environment environment =
         new SystemEnvironment(name, SystemEnvironment.SYSTEM_CLOCK, disk, plan::thread);
     return new ServerPlatform(
@@ -41,7 +41,7 @@ final class HeapStorage implements MemberStorage {
         home,
         LOG,
         Optional.ofNullable(network).map(meeting -> meeting.port(environment)),
-        Optional.ofNullable(entrance),
+        Optional.ofNullable(inProcessAddress),
         listens,
         Optional.empty());
   }
@@ -64,7 +64,7 @@ final class HeapStorage implements MemberStorage {
 
   @Override
   public void crash() {
-    throw new IllegalStateException("ask for EmbeddedBalsa.builder().breakable()");
+    throw new IllegalStateException("fault injection requires EmbeddedBalsa.builder().breakable()");
   }
 
   @Override

@@ -13,30 +13,32 @@ import java.net.SocketAddress;
  */
 final class InProcessTransport {
 
-  private static final boolean FITS = fits(new AnonymousInProcessSocketAddress());
+  private static final boolean USABLE = isUsable(new AnonymousInProcessSocketAddress());
 
   private InProcessTransport() {}
 
-  private static boolean fits(SocketAddress anywhere) {
+  private static boolean isUsable(SocketAddress anywhere) {
     try {
       return InProcessServerBuilder.forAddress(anywhere).build() != null;
     } catch (LinkageError e) {
       System.getLogger(InProcessTransport.class.getName())
           .log(
               System.Logger.Level.INFO,
-              "members open ports, for gRPC's parts are of several versions here: " + e);
+              "using ports instead of the in-process transport, because the gRPC artifacts"
+                  + " have different versions: "
+                  + e);
       return false;
     }
   }
 
   /** Whether the in-process transport is available. */
-  static boolean fits() {
-    return FITS;
+  static boolean isUsable() {
+    return USABLE;
   }
 
   /** Returns a new in-process address for one member; null if the transport is not available. */
   static SocketAddress newAddress() {
-    return FITS ? new AnonymousInProcessSocketAddress() : null;
+    return USABLE ? new AnonymousInProcessSocketAddress() : null;
   }
 
   /** Returns a builder for channels to such an address. */

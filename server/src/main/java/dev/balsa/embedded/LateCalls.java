@@ -26,7 +26,7 @@ final class LateCalls implements ClientInterceptor {
           delegate().start(listener, headers);
         } catch (NullPointerException e) { // a server that has ended has no executor
           throw Status.UNAVAILABLE
-              .withDescription("the member has ended")
+              .withDescription("the member has stopped")
               .withCause(e)
               .asException();
         }

@@ -33,7 +33,7 @@ final class LocalLink implements PeerLink {
 
   @Override
   public void sendSnapshot(Message message, StoreLocation.Outgoing snapshot) {
-    if (!environment.execute(() -> network.carry(self, message, snapshot))) {
+    if (!environment.execute(() -> network.transferSnapshot(self, message, snapshot))) {
       snapshot.close();
       self.snapshotEnded(message.to(), false);
     }

@@ -32,21 +32,21 @@ final class LocalNetwork {
   private final ConcurrentSkipListMap<Long, PeerHost> hosts = new ConcurrentSkipListMap<>();
 
   /** Members that accept messages: they have ticked since they joined. */
-  private final Set<PeerHost> awake = ConcurrentHashMap.newKeySet();
+  private final Set<PeerHost> ready = ConcurrentHashMap.newKeySet();
 
   private final Set<Way> cuts = ConcurrentHashMap.newKeySet();
 
   /** Whether a leader has sent a message, or the cluster has run before. */
-  private volatile boolean led;
+  private volatile boolean hadLeader;
 
   /**
    * @param size number of members
-   * @param newborn whether the members start for the first time: they then elect a leader at once
-   *     instead of waiting for an election timeout
+   * @param newCluster whether the members start for the first time: they then elect a leader at
+   *     once instead of waiting for an election timeout
    */
-  LocalNetwork(int size, boolean newborn) {
+  LocalNetwork(int size, boolean newCluster) {
     this.size = size;
-    this.led = !newborn;
+    this.hadLeader = !newCluster;
   }
 
   /** Cuts one direction. */
@@ -80,7 +80,7 @@ final class LocalNetwork {
   /** Removes a member: it neither sends nor receives messages any more. */
   void leave(PeerHost self) {
     boolean left = hosts.remove(self.memberId(), self);
-    awake.remove(self);
+    ready.remove(self);
     if (left) {
       hosts.values().forEach(other -> other.gone(self.memberId()));
     }
@@ -89,15 +89,15 @@ final class LocalNetwork {
   /** Marks a member as running; called at each of its ticks. */
   void alive(PeerHost self) {
     if (hosts.get(self.memberId()) == self) {
-      awake.add(self);
+      ready.add(self);
     }
-    if (!led && awake.size() == size && hosts.firstKey() == self.memberId()) {
+    if (!hadLeader && ready.size() == size && hosts.firstKey() == self.memberId()) {
       // In a new cluster no member is ahead of the others, so one is told to stand for election.
-      self.receive(standNow(hosts.lastKey(), self.memberId()));
+      self.receive(timeoutNow(hosts.lastKey(), self.memberId()));
     }
   }
 
-  private static Message standNow(long from, long to) {
+  private static Message timeoutNow(long from, long to) {
     return new Message(
         MessageType.TIMEOUT_NOW, from, to, FIRST_TERM, 0, 0, List.of(), 0, false, 0, 0, null);
   }
@@ -105,28 +105,28 @@ final class LocalNetwork {
   /** Returns the member with this id if the connection is open in both directions, else null. */
   PeerHost reachable(PeerHost self, long id) {
     boolean open = isOpen(self.memberId(), id) && isOpen(id, self.memberId());
-    return open && hosts.get(self.memberId()) == self ? awakeHost(id) : null;
+    return open && hosts.get(self.memberId()) == self ? readyHost(id) : null;
   }
 
   private boolean isOpen(long from, long to) {
     return cuts.isEmpty() || !cuts.contains(new Way(from, to));
   }
 
-  private PeerHost awakeHost(long id) {
+  private PeerHost readyHost(long id) {
     PeerHost host = hosts.get(id);
-    return host != null && awake.contains(host) ? host : null;
+    return host != null && ready.contains(host) ? host : null;
   }
 
   /** Delivers a message, or tells the sender that it was not delivered. */
   void send(PeerHost from, Message message) {
     boolean gone = hosts.get(from.memberId()) != from;
-    PeerHost to = gone || !isOpen(from.memberId(), message.to()) ? null : awakeHost(message.to());
+    PeerHost to = gone || !isOpen(from.memberId(), message.to()) ? null : readyHost(message.to());
     if (to != null && to.cluster().removed().contains(from.memberId())) {
       from.removed();
       return;
     }
     if (message.type() == MessageType.HEARTBEAT || message.type() == MessageType.APPEND) {
-      led = true;
+      hadLeader = true;
     }
     if (to != null && to.receive(message)) {
       return;
@@ -138,7 +138,7 @@ final class LocalNetwork {
   }
 
   /** Transfers a snapshot of the store; blocks until it is done. */
-  void carry(PeerHost from, Message message, StoreLocation.Outgoing snapshot) {
+  void transferSnapshot(PeerHost from, Message message, StoreLocation.Outgoing snapshot) {
     boolean arrived = false;
     StoreLocation.Incoming receiver = null;
     try (snapshot) {
@@ -156,11 +156,10 @@ final class LocalNetwork {
         }
       }
     } catch (IOException refused) {
-      LOG.warn(
-          "a snapshot of the store did not arrive", refused, "to", Long.toHexString(message.to()));
+      LOG.warn("failed to send snapshot", refused, "to", Long.toHexString(message.to()));
     }
     if (!arrived && receiver != null) {
-      receiver.abort("the way to the sender broke");
+      receiver.abort("lost connection to the sender");
     }
     from.snapshotEnded(message.to(), arrived);
   }

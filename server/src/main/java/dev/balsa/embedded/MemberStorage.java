@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 interface MemberStorage {
 
   /** Returns the platform for one start. */
-  ServerPlatform occupy(SocketAddress entrance, boolean listens);
+  ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens);
 
   /** Returns the disk that holds the member's log, which may be encrypted there. */
   Disk disk();

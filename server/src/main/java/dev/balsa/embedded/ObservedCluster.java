@@ -36,7 +36,7 @@ final class ObservedCluster {
   private static final Log LOG = Log.of(ObservedCluster.class);
 
   /** How long closing an application may wait for the cluster. */
-  private static final Duration FAREWELL = Duration.ofSeconds(3);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
   private final BalsaClient.Builder connection;
 
@@ -113,7 +113,7 @@ final class ObservedCluster {
     long clusterId = found.getHeader().getClusterId();
     if (owner.clusterId() != clusterId) {
       throw new StartException(
-          "the data in %s belong to another cluster (%x, not %x)"
+          "the data in %s belongs to another cluster (%x, not %x)"
               .formatted(config.dataDir(), owner.clusterId(), clusterId));
     }
     for (Member each : found.getMembersList()) {
@@ -121,7 +121,7 @@ final class ObservedCluster {
         return each;
       }
     }
-    LOG.info("the observer was removed from the cluster and joins it again");
+    LOG.info("observer was removed from the cluster; rejoining");
     storage.discard();
     return null;
   }
@@ -153,11 +153,11 @@ final class ObservedCluster {
       return;
     }
     try (BalsaClient client = connection.copy().build()) {
-      var unused = client.cluster().remove(memberId).await(FAREWELL);
+      var unused = client.cluster().remove(memberId).await(LEAVE_TIMEOUT);
       memberId = 0;
     } catch (BalsaException e) {
       LOG.warn(
-          "the observer is still a member of the cluster",
+          "failed to remove observer from the cluster",
           "member-id",
           Long.toHexString(memberId),
           "error",

@@ -47,7 +47,7 @@ record ObserverAddress(List<String> listen, List<String> advertised) {
             || config.get(PeerTlsSettings.PEER_AUTO_TLS);
     if (!secure && members.stream().allMatch(url -> url.getScheme().equals("https"))) {
       throw new StartException(
-          "the members use TLS among themselves: set the flags peer-cert-file, peer-key-file and"
+          "the cluster uses peer TLS: set the flags peer-cert-file, peer-key-file and"
               + " peer-trusted-ca-file");
     }
     boolean listens = config.isGiven(MemberSettings.LISTEN_PEER_URLS);

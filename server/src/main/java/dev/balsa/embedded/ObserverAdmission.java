@@ -24,9 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 record ObserverAdmission(Cluster cluster, List<String> peerUrls) {
 
   /** Members refuse changes until all others have been connected for five seconds. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final int CONNECT_MILLIS = 1_000;
 
   ObserverAdmission {
@@ -40,17 +40,17 @@ record ObserverAdmission(Cluster cluster, List<String> peerUrls) {
    * @throws BalsaException if the cluster refuses
    */
   long add() {
-    long end = SystemEnvironment.SYSTEM_CLOCK.nanoTime() + PATIENCE_NANOS;
+    long end = SystemEnvironment.SYSTEM_CLOCK.nanoTime() + TIMEOUT_NANOS;
     while (true) {
       try {
         return addOnce();
       } catch (NotAllowedException | InvalidRequestException refused) {
         throw refused;
-      } catch (BalsaException mayPass) {
+      } catch (BalsaException transientFailure) {
         if (SystemEnvironment.SYSTEM_CLOCK.nanoTime() - end >= 0) {
-          throw mayPass;
+          throw transientFailure;
         }
-        LockSupport.parkNanos(PAUSE_NANOS);
+        LockSupport.parkNanos(RETRY_DELAY_NANOS);
       }
     }
   }
@@ -60,7 +60,7 @@ record ObserverAdmission(Cluster cluster, List<String> peerUrls) {
       if (member.peerUrls().equals(peerUrls) && member.learner()) {
         if (member.name().isEmpty()) {
           return member.id();
-        } else if (!isAnswering()) {
+        } else if (!isReachable()) {
           var unused = cluster.remove(member.id()).await();
         }
       }
@@ -69,7 +69,7 @@ record ObserverAdmission(Cluster cluster, List<String> peerUrls) {
   }
 
   /** Whether a member with these peer URLs is running. */
-  private boolean isAnswering() {
+  private boolean isReachable() {
     HostPort place = HostPort.of(URI.create(peerUrls.get(0)));
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(place.host(), place.port()), CONNECT_MILLIS);

@@ -13,7 +13,7 @@ final class QuorumCheck {
   private static final int IDLE_TICKS = 100;
 
   private final int localMembers;
-  private final CompletableFuture<String> impossible = new CompletableFuture<>();
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
   private long appliedIndex;
   private int idleTicks;
 
@@ -22,8 +22,8 @@ final class QuorumCheck {
   }
 
   /** Completes with the reason if a quorum is impossible. */
-  CompletableFuture<String> impossible() {
-    return impossible;
+  CompletableFuture<String> failure() {
+    return failure;
   }
 
   void tick(PeerHost self) {
@@ -38,7 +38,7 @@ final class QuorumCheck {
     idleTicks = applied == appliedIndex ? idleTicks + 1 : 0;
     appliedIndex = applied;
     if (idleTicks == IDLE_TICKS) {
-      impossible.complete(
+      failure.complete(
           "belongs to a cluster of %d voting members, whose majority is not in this JVM: start it with its former members(), observerOf() or listen-peer-urls"
               .formatted(voters));
     }

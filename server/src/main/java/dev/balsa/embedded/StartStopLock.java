@@ -9,21 +9,21 @@ import java.util.concurrent.CompletableFuture;
 final class StartStopLock {
 
   private int stops;
-  private CompletableFuture<Void> givenUp = new CompletableFuture<>();
+  private CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
   /** Begins a start; the returned future completes when the start has to be cancelled. */
   synchronized CompletableFuture<Void> startBegins() {
-    givenUp = new CompletableFuture<>();
+    cancelled = new CompletableFuture<>();
     if (stops > 0) {
-      givenUp.complete(null);
+      cancelled.complete(null);
     }
-    return givenUp;
+    return cancelled;
   }
 
   /** Begins a stop: starts are cancelled until {@link #stopEnds}. */
   synchronized void stopBegins() {
     stops++;
-    givenUp.complete(null);
+    cancelled.complete(null);
   }
 
   synchronized void stopEnds() {

@@ -164,7 +164,8 @@ public final class BalsaExtension
         return found.get();
       }
     }
-    throw new IllegalStateException("neither @BalsaTest nor a builder says what to start");
+    throw new IllegalStateException(
+        "no server is configured: use @BalsaTest or register the extension with a builder");
   }
 
   private static EmbeddedBalsa fromAnnotation(ExtensionContext context) {
@@ -176,7 +177,7 @@ public final class BalsaExtension
     for (String flag : settings.flags()) {
       String[] parts = flag.split("=", 2);
       if (parts.length < 2) {
-        throw new IllegalArgumentException("not name=value: " + flag);
+        throw new IllegalArgumentException("expected name=value: " + flag);
       }
       builder.flag(parts[0], parts[1]);
     }
@@ -197,8 +198,8 @@ public final class BalsaExtension
     boolean ofOneTest = context.getTestMethod().isPresent();
     if (!ofOneTest && find(context).isEmpty()) {
       throw new ParameterResolutionException(
-          "each test has a server of its own, which is not there yet: "
-              + "ask for it in the test, or share one with @BalsaTest(shared = true)");
+          "the server is started per test and is not available yet: inject it into the"
+              + " test method, or share one with @BalsaTest(shared = true)");
     }
     EmbeddedBalsa balsa = find(context).orElseGet(() -> start(context)).balsa;
     Parameter asked = parameter.getParameter();

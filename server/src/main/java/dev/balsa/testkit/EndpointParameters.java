@@ -21,7 +21,7 @@ final class EndpointParameters {
       return false;
     }
     if (parameter.getType() != List.class) {
-      throw new IllegalArgumentException("@Endpoints is for a List<String>, not for " + parameter);
+      throw new IllegalArgumentException("@Endpoints requires a List<String>, not " + parameter);
     }
     return true;
   }

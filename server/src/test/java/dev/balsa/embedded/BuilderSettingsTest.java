@@ -76,7 +76,7 @@ class BuilderSettingsTest {
   }
 
   @Test
-  void theNameAndTheClientUrlOfFlagsAreThoseOfTheMember() {
+  void flagsSetTheMembersNameAndClientUrl() {
     String url = "http://127.0.0.1:" + FreePorts.choose(1).get(0);
     EmbeddedBalsa.Builder builder =
         EmbeddedBalsa.builder().flag("name", "shop").flag("listen-client-urls", url);
@@ -89,7 +89,7 @@ class BuilderSettingsTest {
   }
 
   @Test
-  void theDirectoryOfOneMemberIsNotThatOfSeveral() {
+  void aSingleMemberDirectoryIsRejectedForSeveralMembers() {
     write(inDirectory());
     assertRefused(UncheckedIOException.class, inDirectory().members(3), "members(1)");
     assertFalse(Files.exists(directory.resolve("m1")));
@@ -107,7 +107,7 @@ class BuilderSettingsTest {
   }
 
   @Test
-  void theDirectoryOfSeveralMembersIsNotThatOfOneOrOfMore() {
+  void aClusterDirectoryIsRejectedForADifferentMemberCount() {
     write(inDirectory().members(2));
     assertRefused(UncheckedIOException.class, inDirectory(), "members(2)");
     assertRefused(UncheckedIOException.class, inDirectory().members(3), "members(2)");

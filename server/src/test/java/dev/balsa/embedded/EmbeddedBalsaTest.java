@@ -45,7 +45,7 @@ class EmbeddedBalsaTest {
   }
 
   @Test
-  void aMemberThatWasStoppedHasEverythingWhenItComesBack() {
+  void aRestartedMemberHasAllData() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
       balsa.client().kv().put("a", "1").await();
       balsa.member(0).stop();
@@ -56,7 +56,7 @@ class EmbeddedBalsaTest {
   }
 
   @Test
-  void whatIsInADirectoryIsFoundAgain(@TempDir Path directory) {
+  void dataInADirectorySurvivesARestart(@TempDir Path directory) {
     EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder().directory(directory);
     try (EmbeddedBalsa balsa = builder.start()) {
       balsa.client().kv().put("a", "1").await();
@@ -67,7 +67,7 @@ class EmbeddedBalsaTest {
   }
 
   @Test
-  void portsServeClientsThatKnowNothingOfThisJvm() {
+  void portsServeExternalClients() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().start();
         BalsaClient client = BalsaClient.connect(balsa.endpoints().toArray(String[]::new))) {
       client.kv().put("a", "1").await();
@@ -117,7 +117,7 @@ class EmbeddedBalsaTest {
   }
 
   @Test
-  void aCertificateThatWasMadeForMembersOnTheHeapIsNobodyElsesAndGoneWithThem() throws Exception {
+  void aGeneratedCertificateOfInMemoryMembersIsPrivateAndDeletedOnClose() throws Exception {
     Path home;
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().flag("auto-tls", "true").start()) {
       home = balsa.member(0).config().dataDir();
@@ -130,7 +130,7 @@ class EmbeddedBalsaTest {
   }
 
   @Test
-  void permissionsCountForClientsWithinTheJvmToo() {
+  void permissionsApplyToInProcessClients() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
       BalsaClient nobody = balsa.client();
       nobody.auth().addUser("root", "secret").await();
@@ -152,7 +152,7 @@ class EmbeddedBalsaTest {
   }
 
   @Test
-  void whatMembersSayGoesWhereItWasAskedToGo() {
+  void memberLogsGoToTheConfiguredLogger() {
     Said said = new Said();
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().log(said).start()) {
       balsa.client().kv().put("a", "1").await();

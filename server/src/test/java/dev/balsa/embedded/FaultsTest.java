@@ -83,7 +83,7 @@ class FaultsTest {
   }
 
   @Test
-  void whatWasAcknowledgedOutlivesALeaderThatIsKilled() {
+  void acknowledgedWritesSurviveAKilledLeader() {
     EmbeddedMember leader = leader();
     put("a", "1");
     faults.kill(leader);
@@ -103,7 +103,7 @@ class FaultsTest {
   }
 
   @Test
-  void aPausedLeaderIsReplacedAndFollowsWhenItGoesOn() {
+  void aPausedLeaderIsReplacedAndFollowsWhenResumed() {
     EmbeddedMember leader = leader();
     faults.pause(leader);
     put("a", "1");
@@ -112,7 +112,7 @@ class FaultsTest {
   }
 
   @Test
-  void aPausedMemberAnswersNobody() {
+  void aPausedMemberDoesNotRespond() {
     EmbeddedMember member = balsa.member(1);
     faults.pause(member);
     try (BalsaClient one =
@@ -130,7 +130,7 @@ class FaultsTest {
   }
 
   @Test
-  void aLeaderThatIsCutOffIsReplacedAndForgetsWhatItCouldNotCommit() {
+  void anIsolatedLeaderIsReplacedAndDropsUncommittedEntries() {
     EmbeddedMember leader = leader();
     faults.isolate(leader);
     await(() -> balsa.members().stream().anyMatch(each -> each != leader && each.isLeader()));
@@ -141,7 +141,7 @@ class FaultsTest {
   }
 
   @Test
-  void aLeaderThatIsHeardByNobodyIsReplacedAlthoughItHearsEverybody() {
+  void aLeaderThatCanReceiveButNotSendIsReplaced() {
     EmbeddedMember leader = leader();
     for (EmbeddedMember other : balsa.members()) {
       if (other != leader) {
@@ -155,7 +155,7 @@ class FaultsTest {
   }
 
   @Test
-  void aMemberThatWasAwayForLongGetsACopyOfTheStore() {
+  void aMemberFarBehindReceivesASnapshot() {
     EmbeddedMember away = balsa.member(2);
     away.stop();
     put("a", "1");
@@ -167,7 +167,7 @@ class FaultsTest {
   }
 
   @Test
-  void aLeaseCanBeEndedAtOnce() {
+  void aLeaseCanBeExpiredImmediately() {
     Lease lease = client.leases().grant(Duration.ofMinutes(10)).await();
     lease.put("mine", "1").await();
     faults.expireLease(lease.id());
@@ -187,7 +187,7 @@ class FaultsTest {
   }
 
   @Test
-  void historyIsForgottenOnDemand() {
+  void historyIsCompactedOnDemand() {
     long old = client.kv().put("a", "1").await().revision();
     put("a", "2");
     assertEquals(faults.compact(), faults.compact());
@@ -197,7 +197,7 @@ class FaultsTest {
   }
 
   @Test
-  void aMemberWhoseDiskIsFullStopsAndComesBackWhenThereIsRoom() {
+  void aMemberWithAFullDiskStopsAndRestartsWhenSpaceIsFreed() {
     EmbeddedMember full = leader();
     faults.fillDisk(full);
     await(() -> !full.isRunning());
@@ -209,7 +209,7 @@ class FaultsTest {
   }
 
   @Test
-  void aClusterThatNobodyCanBreakSaysSo() {
+  void faultsRequireABreakableCluster() {
     try (EmbeddedBalsa plain = EmbeddedBalsa.start()) {
       assertThrows(IllegalStateException.class, plain::faults);
     }

@@ -24,7 +24,7 @@ class GivenUpStartTest {
   private static final int LOOK_EVERY_MILLIS = 5;
 
   @Test
-  void aMemberThatCannotStartEndsTheWaitOfTheOthers(@TempDir Path directory) throws Exception {
+  void aMemberThatFailsToStartAbortsTheStartOfTheOthers(@TempDir Path directory) throws Exception {
     EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder().members(2).directory(directory);
     String second;
     try (EmbeddedBalsa balsa = builder.start()) {

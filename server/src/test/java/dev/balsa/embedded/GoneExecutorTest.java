@@ -46,7 +46,7 @@ class GoneExecutorTest {
   }
 
   @Test
-  void doNotTakeTheMemberWithThem() throws Exception {
+  void terminatedClientExecutorsDoNotStopTheMember() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
       ExecutorService pool = Executors.newSingleThreadExecutor();
       ManagedChannel gone = balsa.member(0).channelBuilder().executor(pool).build();

@@ -19,7 +19,7 @@ class ManyPutsTest {
   private static final int KEYS = 25_000;
 
   @Test
-  void aLoopThatLooksAtNoAnswerStoresEveryKey() {
+  void aLoopThatIgnoresResponsesStoresEveryKey() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.start();
         BalsaClient client = balsa.clientBuilder().build()) {
       List<Reply<PutResult>> replies = new ArrayList<>();
@@ -32,7 +32,7 @@ class ManyPutsTest {
   }
 
   @Test
-  void whoDoesNotWantToWaitIsRefused() {
+  void aNonBlockingClientRejectsRequestsWhenTheQueueIsFull() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.start();
         BalsaClient client = balsa.clientBuilder().refuseWhenBusy().build()) {
       balsa.member(0).stop();

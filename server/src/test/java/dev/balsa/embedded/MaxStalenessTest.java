@@ -21,7 +21,7 @@ class MaxStalenessTest {
   }
 
   @Test
-  void aMemberThatIsCutOffAnswersUntilItsDataAreTooOld() {
+  void anIsolatedMemberServesReadsUntilItsDataIsTooStale() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).breakable().start()) {
       EmbeddedMember follower =
           balsa.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();

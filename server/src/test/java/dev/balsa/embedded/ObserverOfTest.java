@@ -124,7 +124,7 @@ class ObserverOfTest {
       EmbeddedBalsa.Builder elsewhere =
           EmbeddedBalsa.builder().directory(directory).observerOf(other.endpoints().get(0));
       String refusal = assertThrows(UncheckedIOException.class, elsewhere::start).getMessage();
-      assertTrue(refusal.contains("belong to another cluster"), refusal);
+      assertTrue(refusal.contains("belongs to another cluster"), refusal);
     }
   }
 
@@ -158,7 +158,7 @@ class ObserverOfTest {
   }
 
   @Test
-  void anObserverTakesThePlaceThatAnOperatorOrItsPredecessorHas() {
+  void anObserverReusesAMembershipFromAnOperatorOrItsPredecessor() {
     String url = "http://127.0.0.1:" + Ports.free(1)[0];
     long id = cluster.client().cluster().addObserver(url).await().id();
     EmbeddedBalsa.Builder builder = observer().flag("initial-advertise-peer-urls", url);
@@ -174,7 +174,7 @@ class ObserverOfTest {
   }
 
   @Test
-  void aPlaceCanBeTakenAgainRightAfterItWasGivenUp() {
+  void anObserverCanRejoinRightAfterLeaving() {
     String url = "http://127.0.0.1:" + Ports.free(1)[0];
     for (int i = 0; i < 3; i++) {
       long id = cluster.client().cluster().addObserver(url).await().id();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class PublicNamesTest {
 
   @Test
-  void everyNameThatWasOnceReleasedIsThere() throws IOException {
+  void everyReleasedNameStillExists() throws IOException {
     // By the released classes: one that no signature exposes any more is still promised.
     List<String> classes =
         PublicNames.released(PublicNamesTest.class, "public-names.txt").stream()

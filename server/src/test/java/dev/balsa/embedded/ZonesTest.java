@@ -43,7 +43,7 @@ class ZonesTest {
   private final AtomicBoolean promoted = new AtomicBoolean();
 
   @Test
-  void aMemberTellsItsZoneToClientsThatAsk() {
+  void aMemberReportsItsZoneOnRequest() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().flag("balsa-zone", "eu-1").start()) {
       StatusResponse status =
           balsa
@@ -56,7 +56,7 @@ class ZonesTest {
   }
 
   @Test
-  void readsAndWatchesLeaveTheZoneOnlyWhileItsMemberIsAway() throws Exception {
+  void readsAndWatchesLeaveTheZoneOnlyWhileItsMemberIsDown() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).start()) {
       EmbeddedMember near =
           balsa.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();

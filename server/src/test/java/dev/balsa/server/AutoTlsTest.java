@@ -44,7 +44,7 @@ class AutoTlsTest extends ServerTrio {
   }
 
   @Test
-  void membersAndClientsMeetInPrivateAndTheCertificatesAreKept() throws Exception {
+  void membersAndClientsUseTlsAndTheCertificatesAreKept() throws Exception {
     form();
     put(0, "a", "1");
     assertEquals("1", getOverTls(2, "a"));

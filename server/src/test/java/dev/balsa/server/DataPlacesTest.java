@@ -61,8 +61,7 @@ class DataPlacesTest {
   }
 
   @Test
-  void theLogMayLieBehindALinkInsideTheDataDirectoryBesideWhatAFileSystemPutsThere()
-      throws IOException {
+  void theLogMayBeASymlinkToAMountPointWithLostAndFound() throws IOException {
     Path other = Files.createDirectories(root.resolve("quick-disk"));
     Files.createDirectory(other.resolve("lost+found"));
     Path link = Files.createDirectories(root.resolve("data")).resolve("wal");

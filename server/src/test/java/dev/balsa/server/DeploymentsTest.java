@@ -224,7 +224,7 @@ class DeploymentsTest {
   }
 
   @Test
-  void leavesTheClientPortToGrpcWhereHttpHasOneOfItsOwn() throws Exception {
+  void servesOnlyGrpcOnTheClientPortWhenHttpHasItsOwn() throws Exception {
     CommandLine line =
         parse(
             Map.of(),

@@ -37,7 +37,7 @@ class FailedStartTest {
   }
 
   @Test
-  void whatFailsOnceClientsGetInLeavesNeitherPortNorDataTaken(@TempDir Path directory)
+  void aLateStartupFailureReleasesThePortAndTheDataDirectory(@TempDir Path directory)
       throws IOException {
     BalsaConfig config =
         BalsaConfig.builder()

@@ -82,7 +82,7 @@ class PeerCertificatesTest {
   }
 
   @Test
-  void namesOfHostsAndTheListOfWhatWasRevokedCount() throws IOException {
+  void hostNamesAndTheRevocationListAreChecked() throws IOException {
     BalsaConfig config =
         as(own)
             .set(PeerTlsSettings.PEER_CERT_ALLOWED_HOSTNAME, "elsewhere.test,m.test")
@@ -101,7 +101,7 @@ class PeerCertificatesTest {
   }
 
   @Test
-  void soDoesTheCommonName() throws IOException {
+  void theCommonNameIsChecked() throws IOException {
     BalsaConfig config = as(own).set(PeerTlsSettings.PEER_CERT_ALLOWED_CN, "x,member").build();
     try (BalsaServer server = BalsaServer.start(config)) {
       expectAnother(server);

@@ -11,7 +11,7 @@ import java.net.URI;
 /** Connects to a member as another member would. */
 final class PeerProbe {
 
-  private static final long PATIENCE_MILLIS = 10_000;
+  private static final long TIMEOUT_MILLIS = 10_000;
 
   private PeerProbe() {}
 
@@ -27,7 +27,7 @@ final class PeerProbe {
             tls,
             "");
     try {
-      return ClusterLookup.ask(transport, URI.create(url), PATIENCE_MILLIS).join();
+      return ClusterLookup.ask(transport, URI.create(url), TIMEOUT_MILLIS).join();
     } finally {
       transport.close();
       environment.close();

@@ -92,14 +92,14 @@ class SecretsTest {
   }
 
   @Test
-  void noneIsToldOfWithSimpleTokens() throws Exception {
+  void noSecretIsExposedWithSimpleTokens() throws Exception {
     useEverything("simple");
     slowRequestsWereTold();
     nothingSecretWasTold();
   }
 
   @Test
-  void noneIsToldOfWithSignedTokens() throws Exception {
+  void noSecretIsExposedWithSignedTokens() throws Exception {
     Path key = directory.resolve("key");
     Files.writeString(key, secret("a key of thirty-two bytes or more "));
     useEverything("jwt,sign-method=HS256,priv-key=" + key);

@@ -64,7 +64,7 @@ class SecuredClusterTest extends ServerTrio {
   }
 
   @Test
-  void agreesOverTlsAndTakesOverNewCertificatesUnderLoad() throws Exception {
+  void replicatesOverTlsAndReloadsCertificatesUnderLoad() throws Exception {
     makeCertificates();
     form();
     put(0, "a", "1");

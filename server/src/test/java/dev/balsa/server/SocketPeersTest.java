@@ -44,7 +44,7 @@ class SocketPeersTest extends ServerTrio {
   }
 
   @Test
-  void agreeAndTakeBackOneThatWasAway() throws Exception {
+  void membersReplicateAndARestartedOneRejoins() throws Exception {
     form();
     agreeAndTakeBackOne();
     assertThrows(IOException.class, () -> BalsaServer.start(config(0)).close(), "taken");
@@ -55,7 +55,7 @@ class SocketPeersTest extends ServerTrio {
   }
 
   @Test
-  void agreeWithTlsToo() throws Exception {
+  void membersReplicateOverTls() throws Exception {
     scheme = "unixs";
     authority = TestAuthority.in(directory.resolve("certificates"), "known");
     member = authority.issue("member", Wish.of("member", "localhost"));
@@ -75,7 +75,7 @@ class SocketPeersTest extends ServerTrio {
   }
 
   @Test
-  void haveUrlsOfEtcdsForms() {
+  void acceptsEtcdsUrlFormats() {
     assertEquals("m1:1", pathOf("unix://m1:1"));
     assertEquals("run/m1.sock", pathOf("unixs://run/m1.sock"));
     assertEquals("/run/m1.sock", pathOf("unix:///run/m1.sock"));

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UpkeepBesideWritesTest {
 
   private static final String ENTRANCE = "upkeep-beside-writes";
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   /** More than there are background threads. */
@@ -65,7 +65,7 @@ class UpkeepBesideWritesTest {
     if (SLOW.contains(method)) {
       begun.incrementAndGet();
       (method.equals("defragment") ? defragmenting : givingBack).countDown();
-      assertTrue(goOn.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertTrue(goOn.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
     return null;
   }
@@ -109,7 +109,7 @@ class UpkeepBesideWritesTest {
         var unused =
             MaintenanceGrpc.newFutureStub(channel)
                 .defragment(DefragmentRequest.getDefaultInstance());
-        assertTrue(defragmenting.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(defragmenting.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         assertFalse(server.hasEnded());
       }
       assertEquals(0, goOn.getCount(), "the merge was told to end");
@@ -120,8 +120,8 @@ class UpkeepBesideWritesTest {
   }
 
   @Test
-  void putsAndReadsAreAnsweredWhileTheStoreIsDefragmentedAndSpaceIsGivenBack(
-      @TempDir Path directory) throws Exception {
+  void putsAndReadsAreServedDuringDefragmentationAndSpaceIsReclaimed(@TempDir Path directory)
+      throws Exception {
     ManagedChannel channel = InProcessChannelBuilder.forName(ENTRANCE).build();
     try (BalsaServer server = start(directory)) {
       put(channel, 1);
@@ -131,22 +131,22 @@ class UpkeepBesideWritesTest {
             MaintenanceGrpc.newFutureStub(channel)
                 .defragment(DefragmentRequest.getDefaultInstance()));
       }
-      assertTrue(defragmenting.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertTrue(defragmenting.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       for (int i = 2; i <= 200; i++) {
         put(channel, i);
       }
       var unused =
           KVGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+              .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .compact(CompactionRequest.newBuilder().setRevision(150).setPhysical(true).build());
       put(channel, 201);
       assertEquals(1, begun.get(), "one at a time");
       assertFalse(defragmented.get(0).isDone(), "it waits, and nobody waits for it");
       goOn.countDown();
       for (ListenableFuture<DefragmentResponse> each : defragmented) {
-        assertFalse(each.get(PATIENCE_SECONDS, TimeUnit.SECONDS).hasHeader());
+        assertFalse(each.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).hasHeader());
       }
-      assertTrue(givingBack.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertTrue(givingBack.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       assertFalse(server.hasEnded());
     } finally {
       goOn.countDown();
@@ -159,7 +159,7 @@ class UpkeepBesideWritesTest {
     ByteString key = ByteString.copyFromUtf8("key");
     ByteString value = ByteString.copyFromUtf8(Integer.toString(number));
     KVGrpc.KVBlockingStub kv =
-        KVGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     var unused = kv.put(PutRequest.newBuilder().setKey(key).setValue(value).build());
     var found = kv.range(RangeRequest.newBuilder().setKey(key).build());
     assertEquals(value, found.getKvs(0).getValue());

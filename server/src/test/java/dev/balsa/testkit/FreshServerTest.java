@@ -40,7 +40,7 @@ class FreshServerTest {
   }
 
   @Test
-  void flagsCount(BalsaClient client) {
+  void flagsAreApplied(BalsaClient client) {
     Txn two = Txn.of(Put.of("a", "1"), Put.of("b", "2"));
     assertThrows(InvalidRequestException.class, () -> client.kv().commit(two).await());
   }

@@ -44,7 +44,7 @@ class ParallelTestsTest {
   @BalsaTest(shared = true)
   static class Sharing {
     @RepeatedTest(8)
-    void findsNothingButItsOwn(BalsaClient client, RepetitionInfo test) {
+    void seesOnlyItsOwnKeys(BalsaClient client, RepetitionInfo test) {
       writeAndCheck(client, "test/" + test.getCurrentRepetition());
     }
   }
@@ -52,7 +52,7 @@ class ParallelTestsTest {
   @BalsaTest
   static class Alone {
     @RepeatedTest(4)
-    void findsNothingButItsOwn(BalsaClient client, RepetitionInfo test) {
+    void seesOnlyItsOwnKeys(BalsaClient client, RepetitionInfo test) {
       writeAndCheck(client, "test/" + test.getCurrentRepetition());
     }
   }
@@ -73,7 +73,7 @@ class ParallelTestsTest {
   }
 
   @Test
-  void testsWithServersOfTheirOwnDoNotMeet() {
+  void testsWithTheirOwnServersAreIsolated() {
     assertEquals(4, passedIn(Alone.class));
   }
 

@@ -24,7 +24,8 @@ class SharedServerTest {
   }
 
   @RepeatedTest(2)
-  void theNextTestFindsItEmptyAndWhole(EmbeddedBalsa balsa, BalsaClient client, Faults faults) {
+  void theNextTestFindsTheServerEmptyAndHealthy(
+      EmbeddedBalsa balsa, BalsaClient client, Faults faults) {
     assertSame(given, balsa);
     assertEquals(List.of(), client.kv().get(Get.prefix("")).await().kvs());
     assertEquals(List.of(), client.leases().list().await());

@@ -16,7 +16,7 @@ public final class EncryptedLogGuard {
   static final SegmentName SEGMENT = new SegmentName(Long.MAX_VALUE, 1);
 
   private static final String BUILDING = "guard.tmp";
-  private static final SnapshotMetadata BEYOND_ALL =
+  private static final SnapshotMetadata MAX_SNAPSHOT =
       new SnapshotMetadata(1L << 62, 1, Members.NONE);
 
   private EncryptedLogGuard() {}
@@ -37,7 +37,7 @@ public final class EncryptedLogGuard {
     discard(disk, building);
     WalConfig small = WalConfig.DEFAULT.withSegmentBytes(1 << 10).withAllocateAheadBytes(0);
     try (Wal wal = Wal.create(disk, building, small, new WalMetadata(0, 0).encode())) {
-      wal.saveSnapshot(BEYOND_ALL);
+      wal.saveSnapshot(MAX_SNAPSHOT);
     }
     disk.rename(building.resolve(new SegmentName(0, 0).fileName()), segment);
     disk.syncDirectory(directory);

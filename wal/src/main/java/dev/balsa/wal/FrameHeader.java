@@ -37,7 +37,7 @@ final class FrameHeader {
       return "invalid length field " + Long.toHexString(field);
     }
     if (frameBytes > availableBytes) {
-      return "a record of " + recordBytes + " bytes reaches beyond the end of the file";
+      return "a record of " + recordBytes + " bytes extends beyond the end of the file";
     }
     if (frameBytes > MAX_FRAME_BYTES) {
       return "a record of " + recordBytes + " bytes is too long";
@@ -64,7 +64,7 @@ final class FrameHeader {
   String checkPadding(byte[] bytes, int start) {
     for (long at = recordEnd(); at < frameBytes; at++) {
       if (bytes[start + (int) at] != 0) {
-        return "the padding of a record is not zero";
+        return "record padding is not zero";
       }
     }
     return null;
@@ -77,10 +77,10 @@ final class FrameHeader {
     int limit = start + knownBytes;
     cursor = start + LENGTH_FIELD_BYTES;
     if (cursor + 3 > limit) {
-      return "a record that ends early";
+      return "truncated record";
     }
     if (bytes[cursor] != 0x08 || bytes[cursor + 2] != 0x10) {
-      return "a record without type or checksum";
+      return "record without type or checksum";
     }
     int number = bytes[cursor + 1];
     if (number < RecordType.METADATA.number() || number > RecordType.SNAPSHOT.number()) {
@@ -90,7 +90,7 @@ final class FrameHeader {
     cursor += 3;
     long value = varint(bytes, limit);
     if (value < 0 || value > 0xffffffffL) {
-      return "a record with an invalid checksum field";
+      return "record with an invalid checksum field";
     }
     crc = (int) value;
     return parseData(bytes, start, limit);
@@ -101,15 +101,15 @@ final class FrameHeader {
     if (cursor == recordEnd) {
       dataOffset = cursor - start;
       dataLength = 0;
-      return type == RecordType.CRC ? null : "a record without data";
+      return type == RecordType.CRC ? null : "record without data";
     }
     if (cursor == limit || bytes[cursor] != 0x1a || type == RecordType.CRC) {
-      return "a record with an unknown field";
+      return "record with an unknown field";
     }
     cursor++;
     long size = varint(bytes, limit);
     if (size < 0 || cursor + size != recordEnd) {
-      return "the length field does not fit the record";
+      return "the length field does not match the record";
     }
     dataOffset = cursor - start;
     dataLength = (int) size;

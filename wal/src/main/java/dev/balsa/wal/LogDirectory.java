@@ -31,7 +31,7 @@ final class LogDirectory {
   static List<SegmentName> segments(Disk disk, Path directory) throws IOException {
     List<SegmentName> all = SegmentName.among(disk.list(directory));
     if (all.isEmpty()) {
-      throw new NoSuchFileException(directory.toString(), null, "no segment of a log in there");
+      throw new NoSuchFileException(directory.toString(), null, "no WAL segments found");
     }
     int first = all.size() - 1;
     while (first > 0 && all.get(first - 1).sequence() == all.get(first).sequence() - 1) {

@@ -105,7 +105,7 @@ final class LogReplay {
 
   void state(HardState next) {
     if (next.term() < state.term() || next.commit() < state.commit()) {
-      throw new IllegalArgumentException("hard state goes back: " + next + " after " + state);
+      throw new IllegalArgumentException("hard state regressed: " + next + " after " + state);
     }
     if (next.term() == state.term() && state.vote() != 0 && next.vote() != state.vote()) {
       throw new IllegalArgumentException("a second vote in one term: " + next + " after " + state);
@@ -162,21 +162,26 @@ final class LogReplay {
     long start = entries.isEmpty() ? oldestIndex : entries.get(0).index();
     if (start > snapshot.index() + 1) {
       throw new IllegalArgumentException(
-          "the log starts at entry " + start + " and no snapshot mark stands for what preceded it");
+          "the log starts at entry "
+              + start
+              + ", but no snapshot record covers the earlier entries");
     }
     if (state.commit() > lastIndex()) {
       throw new IllegalArgumentException(
-          "entry " + state.commit() + " was committed and the log ends at " + lastIndex());
+          "entry " + state.commit() + " was committed, but the log ends at " + lastIndex());
     }
     if (!entries.isEmpty() && entries.get(entries.size() - 1).term() > state.term()) {
       throw new IllegalArgumentException(
-          "the last entry is " + entries.get(entries.size() - 1) + " and the hard state " + state);
+          "the last entry "
+              + entries.get(entries.size() - 1)
+              + " has a higher term than the hard state "
+              + state);
     }
   }
 
   private void install(SnapshotMetadata mark) {
     if (mark.index() == snapshot.index() && mark.term() != snapshot.term()) {
-      throw new IllegalArgumentException("two snapshot marks differ at index " + mark.index());
+      throw new IllegalArgumentException("conflicting snapshot records at index " + mark.index());
     }
     long base = entries.isEmpty() ? oldestIndex : entries.get(0).index();
     if (mark.index() <= snapshot.index() || mark.index() < base - 1) {
@@ -204,7 +209,7 @@ final class LogReplay {
     long base = entries.get(0).index();
     if (entry.index() > lastIndex() + 1) {
       throw new IllegalArgumentException(
-          "a gap: entry " + entry.index() + " follows entry " + lastIndex());
+          "gap in the log: entry " + entry.index() + " follows entry " + lastIndex());
     }
     if (entry.index() <= lastIndex()) {
       replaceFrom(entry, base);
@@ -212,7 +217,7 @@ final class LogReplay {
     long termBefore = entries.isEmpty() ? snapshot.term() : entries.get(entries.size() - 1).term();
     if (entry.term() < termBefore) {
       throw new IllegalArgumentException(
-          "terms go back: " + entry + " follows an entry of term " + termBefore);
+          "term regressed: " + entry + " follows an entry of term " + termBefore);
     }
     entries.add(entry);
   }
@@ -220,7 +225,7 @@ final class LogReplay {
   private void addFirst(Entry entry) {
     boolean anchored = oldestIndex == 0 || !snapshot.isEmpty();
     if ((anchored && entry.index() != snapshot.index() + 1) || entry.term() < snapshot.term()) {
-      throw new IllegalArgumentException("a gap: entry " + entry + " follows " + snapshot);
+      throw new IllegalArgumentException("gap in the log: entry " + entry + " follows " + snapshot);
     }
     entries.add(entry);
   }

@@ -71,10 +71,10 @@ final class LogScanner {
   private void check() throws WalDamagedException {
     RecordType type = reader.type();
     if (recordsInSegment == 0 && type != RecordType.CRC) {
-      throw damage("a segment that does not begin with a checksum");
+      throw damage("segment does not begin with a checksum record");
     }
     if (recordsInSegment == 1 && type != RecordType.METADATA) {
-      throw damage("a segment without metadata at its head");
+      throw damage("segment header has no metadata");
     }
     if (type == RecordType.CRC) {
       checkHandover();
@@ -88,8 +88,8 @@ final class LogScanner {
     if (!first && crc.value() != reader.crc()) {
       throw damage(
           recordsInSegment > 0
-              ? "a sync mark does not fit the checksum of what precedes it"
-              : "the checksum does not continue that of the segment before");
+              ? "sync mark does not match the checksum of the preceding records"
+              : "checksum does not continue from the previous segment");
     }
     crc.seed(reader.crc());
   }
@@ -97,15 +97,15 @@ final class LogScanner {
   private void checkMetadata() throws WalDamagedException {
     byte[] found = data();
     if (metadata != null && !Arrays.equals(metadata, found)) {
-      throw damage("metadata differs from what the log began with");
+      throw damage("metadata differs from that of the first segment");
     }
     metadata = found;
   }
 
   private void endLast(String problem) throws IOException {
-    torn = TornTailDetector.judge(file(), reader.end(), problem);
+    torn = TornTailDetector.examine(file(), reader.end(), problem);
     if (recordsInSegment < 2) {
-      throw new WalDamagedException(file().path(), reader.end(), "a segment without a whole head");
+      throw new WalDamagedException(file().path(), reader.end(), "incomplete segment header");
     }
   }
 

@@ -37,10 +37,10 @@ final class Payloads {
       }
     }
     if (term == 0 || index == 0) {
-      throw new IllegalArgumentException("an entry without term or index");
+      throw new IllegalArgumentException("entry without term or index");
     }
     if (data == null && type != EntryType.NORMAL) {
-      throw new IllegalArgumentException("a change of members without content");
+      throw new IllegalArgumentException("configuration change without data");
     }
     return new Entry(term, index, type, data);
   }
@@ -59,14 +59,14 @@ final class Payloads {
       }
     }
     if (term == 0 && (vote != 0 || commit != 0)) {
-      throw new IllegalArgumentException("a hard state without term");
+      throw new IllegalArgumentException("hard state without term");
     }
     return new HardState(term, vote, commit);
   }
 
   static SnapshotMetadata snapshot(byte[] bytes, int offset, int length) {
     if (length == 0) {
-      throw new IllegalArgumentException("a snapshot mark without content");
+      throw new IllegalArgumentException("empty snapshot record");
     }
     ProtoReader in = new ProtoReader(bytes, offset, length);
     long index = 0;
@@ -77,11 +77,11 @@ final class Payloads {
         case 1 -> index = in.varint();
         case 2 -> term = in.varint();
         case 3 -> members = members(in.message());
-        default -> throw unknown("a snapshot mark", in);
+        default -> throw unknown("a snapshot record", in);
       }
     }
     if ((index == 0) != (term == 0)) {
-      throw new IllegalArgumentException("a snapshot mark with only one of index and term");
+      throw new IllegalArgumentException("snapshot record with only one of index and term");
     }
     return new SnapshotMetadata(index, term, members);
   }

@@ -55,7 +55,7 @@ final class ProtoReader {
   /** The value of a varint field. */
   long varint() {
     if (wireType != WIRE_VARINT) {
-      throw new IllegalArgumentException("field " + field + " is not a number");
+      throw new IllegalArgumentException("field " + field + " is not a varint");
     }
     return readVarint();
   }
@@ -91,7 +91,7 @@ final class ProtoReader {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
       if (at == end) {
-        throw new IllegalArgumentException("a number ends early");
+        throw new IllegalArgumentException("truncated varint");
       }
       byte next = bytes[at++];
       value |= (next & 0x7fL) << shift;
@@ -99,23 +99,23 @@ final class ProtoReader {
         return value;
       }
     }
-    throw new IllegalArgumentException("a number is longer than 64 bits");
+    throw new IllegalArgumentException("varint longer than 64 bits");
   }
 
   private int bytesLength() {
     if (wireType != WIRE_BYTES) {
-      throw new IllegalArgumentException("field " + field + " is not a sequence of bytes");
+      throw new IllegalArgumentException("field " + field + " is not length-delimited");
     }
     long length = readVarint();
     if (length < 0 || length > end - at) {
-      throw new IllegalArgumentException("field " + field + " reaches beyond its message");
+      throw new IllegalArgumentException("field " + field + " extends beyond its message");
     }
     return (int) length;
   }
 
   private void advance(int count) {
     if (count > end - at) {
-      throw new IllegalArgumentException("field " + field + " reaches beyond its message");
+      throw new IllegalArgumentException("field " + field + " extends beyond its message");
     }
     at += count;
   }

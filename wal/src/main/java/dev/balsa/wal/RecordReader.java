@@ -151,7 +151,7 @@ final class RecordReader {
     }
     buffer.flip();
     if (buffer.limit() < count) {
-      throw new EOFException(file.path() + " became shorter while it was read");
+      throw new EOFException(file.path() + " was truncated while it was being read");
     }
   }
 

@@ -61,7 +61,7 @@ final class Recovery {
     if (lastType == RecordType.SNAPSHOT && replay.endsInPendingMark()) {
       end = lastOffset;
       crcAtEnd = crcBeforeLast;
-      torn = new TornTail(scanner.file().path(), end, "a snapshot mark without its hard state");
+      torn = new TornTail(scanner.file().path(), end, "snapshot record without its hard state");
     }
     endsInSyncMark = torn == null && lastType == RecordType.CRC;
     replay.end(scanner);
@@ -93,7 +93,7 @@ final class Recovery {
     Path copy = file.path().resolveSibling(last().name().fileName() + ".broken");
     copyTo(file, copy);
     repairs.add(
-        "cut "
+        "truncated "
             + (TornTailDetector.contentEnd(file, end) - end)
             + " bytes from "
             + file.path()

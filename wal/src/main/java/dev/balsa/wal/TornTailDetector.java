@@ -61,12 +61,12 @@ final class TornTailDetector {
    * @return null for the clean end of the log, otherwise the torn tail
    * @throws WalDamagedException if it is neither
    */
-  static TornTail judge(DiskFile file, long offset, String problem) throws IOException {
-    TornTailDetector judge = new TornTailDetector(file, offset);
-    if (judge.tail.length == 0) {
+  static TornTail examine(DiskFile file, long offset, String problem) throws IOException {
+    TornTailDetector examine = new TornTailDetector(file, offset);
+    if (examine.tail.length == 0) {
       return null;
     }
-    String damage = judge.damage(problem);
+    String damage = examine.damage(problem);
     if (damage != null) {
       throw new WalDamagedException(file.path(), offset, damage);
     }
@@ -90,7 +90,10 @@ final class TornTailDetector {
     long mark = search.find(searchFrom, headKnown, headKnown ? header.crc() : 0);
     return mark < 0
         ? null
-        : problem + ", and the sync mark at byte " + (offset + mark) + " shows it had been durable";
+        : problem
+            + ", and the sync mark at byte "
+            + (offset + mark)
+            + " shows that it had been synced";
   }
 
   /**
@@ -100,7 +103,7 @@ final class TornTailDetector {
   private String damageOfHead(int firstSectorBytes, String problem) {
     long field = ByteBuffer.wrap(padded(8)).order(ByteOrder.LITTLE_ENDIAN).getLong();
     if (field == 0) {
-      return "the length field is zero and its sector is not";
+      return "the length field is zero, but the rest of its sector is not";
     }
     String damage = header.parseLength(field, Long.MAX_VALUE);
     if (damage != null) {

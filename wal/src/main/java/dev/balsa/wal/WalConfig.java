@@ -28,7 +28,7 @@ public record WalConfig(
 
   public WalConfig {
     if (segmentBytes < 1 || maxSegments < 0 || allocateAheadBytes < 0) {
-      throw new IllegalArgumentException("settings of a log must not be negative");
+      throw new IllegalArgumentException("WAL settings must not be negative");
     }
   }
 

@@ -91,20 +91,20 @@ public final class WalTail implements Closeable {
     while (true) {
       // The next segment appears when this one is complete, so look for it first: in the other
       // order, entries written between the two checks would be missed.
-      boolean anew = reader == null;
-      SegmentName following = anew ? following() : null;
+      boolean reopened = reader == null;
+      SegmentName following = reopened ? following() : null;
       Entry entry = nextHere();
       if (entry != null) {
         return entry;
       }
-      if (!anew) {
+      if (!reopened) {
         continue; // more may have been written since this reader filled its buffer
       }
       if (following == null) {
         return null;
       }
       if (TornTailDetector.contentEnd(file, position) != position) {
-        throw new WalDamagedException(file.path(), position, "a segment that ends early");
+        throw new WalDamagedException(file.path(), position, "truncated segment");
       }
       open(following);
     }
@@ -117,7 +117,7 @@ public final class WalTail implements Closeable {
             .toList();
     if (!later.isEmpty() && later.get(0).sequence() != segment.sequence() + 1) {
       throw new NoSuchFileException(
-          directory.toString(), null, "segment " + (segment.sequence() + 1) + " is gone");
+          directory.toString(), null, "segment " + (segment.sequence() + 1) + " was deleted");
     }
     return later.isEmpty() ? null : later.get(0);
   }

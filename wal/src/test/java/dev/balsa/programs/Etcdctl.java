@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs etcdctl, etcd's command-line client, against one endpoint. */
 public final class Etcdctl {
-  private static final int SECONDS_MAX = 60;
+  private static final int MAX_SECONDS = 60;
 
   /** Limits of etcdctl that a busy machine does not reach; its own are 2 s and 5 s. */
-  private static final Map<String, String> PATIENCE =
+  private static final Map<String, String> TIMEOUT =
       Map.of("--dial-timeout", "30s", "--command-timeout", "30s");
 
   private final List<String> common;
@@ -59,9 +59,9 @@ public final class Etcdctl {
       try (Writer stdin = process.outputWriter(StandardCharsets.UTF_8)) {
         stdin.write(input);
       }
-      if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException(
-            "etcdctl still runs after " + SECONDS_MAX + " s: " + List.of(arguments));
+            "etcdctl still runs after " + MAX_SECONDS + " s: " + List.of(arguments));
       }
       return new Output(process.exitValue(), out.join(), err.join());
     } catch (IOException e) {
@@ -97,7 +97,7 @@ public final class Etcdctl {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("ETCDCTL_"));
     builder.environment().put("ETCDCTL_API", "3");
-    PATIENCE.forEach(
+    TIMEOUT.forEach(
         (flag, limit) -> {
           // Some versions accept no variable beside its flag.
           if (command.stream().noneMatch(each -> each.startsWith(flag))) {
@@ -147,7 +147,7 @@ public final class Etcdctl {
       List<String> result = new ArrayList<>();
       try {
         while (result.size() < count) {
-          String line = lines.poll(SECONDS_MAX, TimeUnit.SECONDS);
+          String line = lines.poll(MAX_SECONDS, TimeUnit.SECONDS);
           if (line == null) {
             throw new AssertionError(
                 "waited in vain for line " + (result.size() + 1) + " after " + result);
@@ -175,7 +175,7 @@ public final class Etcdctl {
     public int interrupt() {
       try {
         new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
-        if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+        if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
           throw new AssertionError("etcdctl does not stop");
         }
         return process.exitValue();

@@ -21,7 +21,7 @@ public final class ServerProcess implements AutoCloseable {
   private static final List<String> READY =
       List.of("ready to serve client requests", "serving client traffic");
 
-  private static final int START_SECONDS_MAX = 120;
+  private static final int MAX_START_SECONDS = 120;
   private static final int LAST_LINES_KEPT = 40;
 
   private final List<String> command;
@@ -212,7 +212,7 @@ public final class ServerProcess implements AutoCloseable {
    * @throws IOException with the last lines of its log if it does not become ready
    */
   public void awaitReady() throws IOException, InterruptedException {
-    boolean said = readyOrGone.await(START_SECONDS_MAX, TimeUnit.SECONDS);
+    boolean said = readyOrGone.await(MAX_START_SECONDS, TimeUnit.SECONDS);
     if (!said || !ready) {
       kill();
       throw new IOException("the server did not start: " + command + "\n" + log());

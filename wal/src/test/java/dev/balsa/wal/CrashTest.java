@@ -45,7 +45,7 @@ class CrashTest {
 
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 111})
-  void aFailedOperationEndsTheLogsLifeAndLosesNothingAcknowledged(long seed) throws IOException {
+  void aFailedOperationStopsTheLogAndLosesNothingAcknowledged(long seed) throws IOException {
     long operations = count(seed);
     for (long at = 1; at <= operations; at++) {
       SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(seed * 1000 + at));
@@ -57,7 +57,7 @@ class CrashTest {
 
   @ParameterizedTest
   @ValueSource(longs = {21, 22, 23, 121})
-  void aFullDiskEndsTheLogsLifeAndLosesNothingAcknowledged(long seed) throws IOException {
+  void aFullDiskStopsTheLogAndLosesNothingAcknowledged(long seed) throws IOException {
     for (long capacity = 0; capacity < 20_000; capacity += 512) {
       SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(seed * 1000 + capacity));
       Workload workload = workload(disk, seed);
@@ -72,7 +72,7 @@ class CrashTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {51, 52, 53, 54, 55, 56, 57, 58, 151, 152, 153})
-  void aRestartAfterAFailedOperationTakesForDurableOnlyWhatIs(long seed) throws IOException {
+  void aRestartAfterAFailedOperationTreatsOnlySyncedDataAsDurable(long seed) throws IOException {
     long operations = count(seed);
     for (long at = 1; at <= operations; at++) {
       SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(seed * 1000 + at));

@@ -28,7 +28,7 @@ class DamageTest {
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
 
   @Test
-  void aMissingSectorBeforeALaterBatchIsDamageAndNoTornTail() throws IOException {
+  void aMissingSectorBeforeALaterBatchIsDamageNotATornTail() throws IOException {
     LogImage image = severalBatches();
     String name = image.last();
     // At every position of the segment except in its last batch.
@@ -50,11 +50,11 @@ class DamageTest {
     LogImage image = severalSegments();
     List<String> names = List.copyOf(image.segments.keySet());
     image.segments.remove(names.get(1));
-    assertTrue(refuse(image).reason().contains("no snapshot mark"));
+    assertTrue(refuse(image).reason().contains("no snapshot record"));
   }
 
   @Test
-  void aSegmentThatEndsEarlyIsDamage() throws IOException {
+  void aTruncatedSegmentIsDamage() throws IOException {
     LogImage image = severalSegments();
     String first = image.first();
     List<Integer> offsets = recordOffsets(image, first);
@@ -75,7 +75,7 @@ class DamageTest {
   }
 
   @Test
-  void aLastSegmentWithoutHeadIsDamage() throws IOException {
+  void aLastSegmentWithoutAHeaderIsDamage() throws IOException {
     LogImage image = severalSegments();
     image.segments.put(image.last(), new byte[3000]);
     refuse(image);
@@ -99,17 +99,17 @@ class DamageTest {
     Entry first = entry(2, 1);
     Entry second = entry(2, 2);
     HardState state = new HardState(2, 3, 1);
-    assertTrue(reason(first, state, entry(2, 3)).contains("a gap"));
-    assertTrue(reason(first, state, entry(1, 2)).contains("terms go back"));
+    assertTrue(reason(first, state, entry(2, 3)).contains("gap in the log"));
+    assertTrue(reason(first, state, entry(1, 2)).contains("term regressed"));
     assertTrue(reason(first, second, state, entry(3, 1)).contains("must not replace"));
-    assertTrue(reason(first, state, new HardState(1, 3, 1)).contains("hard state goes back"));
-    assertTrue(reason(first, state, new HardState(2, 3, 0)).contains("hard state goes back"));
+    assertTrue(reason(first, state, new HardState(1, 3, 1)).contains("hard state regressed"));
+    assertTrue(reason(first, state, new HardState(2, 3, 0)).contains("hard state regressed"));
     assertTrue(reason(first, state, new HardState(2, 4, 1)).contains("a second vote"));
     assertTrue(reason(first, new HardState(2, 3, 2)).contains("was committed"));
-    assertTrue(reason(first, state, entry(3, 2)).contains("the last entry is"));
+    assertTrue(reason(first, state, entry(3, 2)).contains("has a higher term"));
     SnapshotMetadata mark = new SnapshotMetadata(1, 2, Members.ofVoters(1L));
     SnapshotMetadata other = new SnapshotMetadata(1, 1, Members.ofVoters(1L));
-    assertTrue(reason(first, state, mark, other).contains("two snapshot marks"));
+    assertTrue(reason(first, state, mark, other).contains("conflicting snapshot records"));
     Entry empty = new Entry(2, 2, EntryType.NORMAL, new byte[0]);
     read(first, state, mark, empty, new HardState(2, 3, 2));
   }

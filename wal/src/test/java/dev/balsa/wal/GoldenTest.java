@@ -45,7 +45,7 @@ class GoldenTest {
   }
 
   @Test
-  void theLogOfARealEtcdSaysWhatEtcdWasTold() throws IOException {
+  void theLogOfARealEtcdContainsItsRequests() throws IOException {
     Recovered recovered = Wal.open(etcdsLog(), LogImage.DIR, WalConfig.DEFAULT);
     assertEquals(List.of(), recovered.repairs());
     assertEquals(2, recovered.hardState().term());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RollingCrcTest {
 
   @Test
-  void theStandardsCheckValueComesOut() {
+  void matchesTheStandardCheckValue() {
     RollingCrc crc = new RollingCrc();
     byte[] digits = "123456789".getBytes(StandardCharsets.US_ASCII);
     crc.update(digits, 0, 4);
@@ -20,7 +20,7 @@ class RollingCrcTest {
   }
 
   @Property
-  void itGoesOnFromAnyValueAsIfItHadNeverStopped(@ForAll byte[] before, @ForAll byte[] after) {
+  void resumesFromAnyValue(@ForAll byte[] before, @ForAll byte[] after) {
     CRC32C whole = new CRC32C();
     whole.update(before);
     RollingCrc crc = new RollingCrc();
@@ -32,7 +32,7 @@ class RollingCrcTest {
   }
 
   @Property
-  void anyNumberCanBeItsValue(@ForAll int seed) {
+  void canBeSeededWithAnyValue(@ForAll int seed) {
     RollingCrc crc = new RollingCrc();
     crc.seed(seed);
     assertEquals(seed, crc.value());

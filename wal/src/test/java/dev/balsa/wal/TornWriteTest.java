@@ -30,7 +30,7 @@ class TornWriteTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 30, 300, 451, 452, 460, 468, 476, 900})
-  void anySetOfMissingSectorsIsCutAndTheRestStays(int firstDataBytes) throws IOException {
+  void anySetOfMissingSectorsIsTruncatedAndTheRestIsKept(int firstDataBytes) throws IOException {
     LogImage image = torn(firstDataBytes);
     String name = image.last();
     int firstSector = batchStart / SECTOR;
@@ -102,7 +102,7 @@ class TornWriteTest {
 
   /** The write had extended the file, and the new length was not durable yet. */
   @Test
-  void aBatchThatReachesBeyondTheEndOfTheFileIsCut() throws IOException {
+  void aBatchThatExtendsBeyondTheEndOfTheFileIsTruncated() throws IOException {
     LogImage image = torn(300);
     byte[] whole = image.bytes(image.last());
     for (int end = batchStart + 1; end < batchEnd; end++) {

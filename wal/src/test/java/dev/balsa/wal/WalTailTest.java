@@ -29,7 +29,7 @@ class WalTailTest {
   private final MemoryDisk disk = new MemoryDisk();
 
   @Test
-  void whoFollowsTheLogSeesWhatItsWriterWrote() throws IOException {
+  void aTailSeesEverythingThatWasWritten() throws IOException {
     for (long seed = 1; seed <= 40; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       Path dir = DIR.resolve("of-" + seed);
@@ -90,7 +90,7 @@ class WalTailTest {
   }
 
   @Test
-  void whoIsTooSlowIsTold() throws IOException {
+  void aTailThatFallsBehindFails() throws IOException {
     try (Wal wal = Wal.create(disk, DIR, SMALL, METADATA);
         WalTail slow = WalTail.after(disk, DIR, 0)) {
       for (int i = 1; i <= 300; i++) {

@@ -38,7 +38,7 @@ class WalTest {
   }
 
   @Test
-  void aFullSegmentIsCutAndTheLogGoesOn() throws IOException {
+  void aFullSegmentIsCutAndTheLogContinues() throws IOException {
     List<Entry> entries = new ArrayList<>();
     try (Wal wal = Wal.create(disk, DIR, SMALL, METADATA)) {
       for (int i = 1; i <= 500; i++) {

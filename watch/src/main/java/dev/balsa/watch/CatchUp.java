@@ -21,8 +21,9 @@ final class CatchUp {
   private record Shared(
       WatcherGroup group, byte wants, long from, long to, long current, EventBatch batch) {}
 
-  CatchUp(WatcherRegistry roster, WatchHistory history, RecentHistory recent, WatchConfig config) {
-    this.registry = roster;
+  CatchUp(
+      WatcherRegistry registry, WatchHistory history, RecentHistory recent, WatchConfig config) {
+    this.registry = registry;
     this.history = history;
     this.recent = recent;
     this.stored = new StoredHistory(history, config);
@@ -89,15 +90,16 @@ final class CatchUp {
     builder.start(watcher.wants, history, revisions, config.messageBytes());
     long at = from;
     do {
-      RevisionRange stretch = stretch(watcher.group, at, current, budget);
+      RevisionRange revisionRange = revisionRange(watcher.group, at, current, budget);
       budget.charge(1, 0);
-      at = stretch.collect(watcher.group.range(), at, builder);
+      at = revisionRange.collect(watcher.group.range(), at, builder);
     } while (at <= current && !builder.isFull() && budget.isLeft());
     shared = new Shared(watcher.group, watcher.wants, from, at, current, builder.build());
     return shared;
   }
 
-  private RevisionRange stretch(WatcherGroup group, long from, long current, WorkBudget budget) {
+  private RevisionRange revisionRange(
+      WatcherGroup group, long from, long current, WorkBudget budget) {
     if (from >= recent.first()) {
       return recent.at(from);
     }

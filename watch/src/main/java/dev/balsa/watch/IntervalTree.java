@@ -91,7 +91,7 @@ final class IntervalTree {
   private WatcherGroup.OfInterval delete(
       WatcherGroup.OfInterval node, WatcherGroup.OfInterval group) {
     if (node == null) {
-      throw new IllegalStateException("the tree does not hold the interval " + group.range());
+      throw new IllegalStateException("the tree does not contain the interval " + group.range());
     }
     int order = compare(group.key, group.end, node);
     if (order < 0) {
@@ -206,7 +206,7 @@ final class IntervalTree {
     refresh(node);
     boolean balanced = Math.abs(height(node.left) - height(node.right)) <= 1;
     if (!ordered || !balanced || height != node.height || compareEnds(maxEnd, node.maxEnd) != 0) {
-      throw new IllegalStateException("the tree is broken at " + node.range());
+      throw new IllegalStateException("tree invariant violated at " + node.range());
     }
   }
 }

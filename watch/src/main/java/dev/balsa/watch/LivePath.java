@@ -22,8 +22,8 @@ final class LivePath {
   private Change change;
   private int position;
 
-  LivePath(WatcherRegistry roster, Resync resync, WatchHistory history) {
-    this.registry = roster;
+  LivePath(WatcherRegistry registry, Resync resync, WatchHistory history) {
+    this.registry = registry;
     this.resync = resync;
     this.history = history;
   }

@@ -12,7 +12,7 @@ final class ProgressRound {
   private static final int NO_ROUND = -1;
 
   private final List<Watcher> watchers = new ArrayList<>();
-  private int gone;
+  private int removed;
   private int next = NO_ROUND;
 
   void add(Watcher watcher) {
@@ -20,15 +20,15 @@ final class ProgressRound {
   }
 
   /** Counts a removed watcher. The list is compacted when half of its watchers are removed. */
-  void oneHasGone() {
-    gone++;
-    if (gone > 16 && gone * 2 > watchers.size()) {
-      tidy();
+  void onWatcherRemoved() {
+    removed++;
+    if (removed > 16 && removed * 2 > watchers.size()) {
+      compact();
     }
   }
 
   boolean isEmpty() {
-    return watchers.size() == gone;
+    return watchers.size() == removed;
   }
 
   void begin() {
@@ -37,7 +37,7 @@ final class ProgressRound {
     }
   }
 
-  boolean isUnderWay() {
+  boolean isInProgress() {
     return next != NO_ROUND;
   }
 
@@ -50,7 +50,7 @@ final class ProgressRound {
     return watchers.get(next++);
   }
 
-  private void tidy() {
+  private void compact() {
     int kept = 0;
     int keptBeforeNext = 0;
     for (int i = 0; i < watchers.size(); i++) {
@@ -62,6 +62,6 @@ final class ProgressRound {
     }
     watchers.subList(kept, watchers.size()).clear();
     next = next == NO_ROUND ? NO_ROUND : keptBeforeNext;
-    gone = 0;
+    removed = 0;
   }
 }

@@ -10,12 +10,12 @@ import java.util.Iterator;
  */
 final class RecentHistory {
 
-  private static final int STRETCH_REVISIONS = 256;
-  private static final int STRETCHES_AT_LEAST = 16;
+  private static final int REVISIONS_PER_RANGE = 256;
+  private static final int MIN_RANGES = 16;
 
   private final int maxRevisions;
   private final long maxBytes;
-  private final ArrayDeque<RevisionRange> stretches = new ArrayDeque<>();
+  private final ArrayDeque<RevisionRange> ranges = new ArrayDeque<>();
   private long first;
   private long next;
   private long heapBytes;
@@ -32,46 +32,46 @@ final class RecentHistory {
   }
 
   void clear(long currentRevision) {
-    stretches.clear();
+    ranges.clear();
     heapBytes = 0;
     first = currentRevision + 1;
     next = first;
   }
 
   void add(Change change) {
-    RevisionRange newest = stretches.peekLast();
+    RevisionRange newest = ranges.peekLast();
     if (newest == null || isComplete(newest)) {
       if (newest != null) {
         newest.dropBatches();
       }
       newest = new RevisionRange(change.revision);
-      stretches.addLast(newest);
+      ranges.addLast(newest);
     }
     newest.add(change);
     heapBytes += change.heapBytes;
     next = change.revision + 1;
-    while (!stretches.isEmpty() && (next - first > maxRevisions || heapBytes > maxBytes)) {
-      RevisionRange oldest = stretches.removeFirst();
+    while (!ranges.isEmpty() && (next - first > maxRevisions || heapBytes > maxBytes)) {
+      RevisionRange oldest = ranges.removeFirst();
       heapBytes -= oldest.heapBytes();
       first = oldest.to();
     }
   }
 
-  private boolean isComplete(RevisionRange stretch) {
-    int revisions = Math.max(1, Math.min(STRETCH_REVISIONS, maxRevisions / STRETCHES_AT_LEAST));
-    return stretch.to() - stretch.from() >= revisions
-        || stretch.heapBytes() >= maxBytes / STRETCHES_AT_LEAST;
+  private boolean isComplete(RevisionRange revisionRange) {
+    int revisions = Math.max(1, Math.min(REVISIONS_PER_RANGE, maxRevisions / MIN_RANGES));
+    return revisionRange.to() - revisionRange.from() >= revisions
+        || revisionRange.heapBytes() >= maxBytes / MIN_RANGES;
   }
 
   /** Returns the range that covers a revision between {@link #first} and the current one. */
   RevisionRange at(long revision) {
-    Iterator<RevisionRange> newestFirst = stretches.descendingIterator();
+    Iterator<RevisionRange> newestFirst = ranges.descendingIterator();
     while (newestFirst.hasNext()) {
-      RevisionRange stretch = newestFirst.next();
-      if (stretch.covers(revision)) {
-        return stretch;
+      RevisionRange revisionRange = newestFirst.next();
+      if (revisionRange.covers(revision)) {
+        return revisionRange;
       }
     }
-    throw new IllegalStateException("revision " + revision + " is not among the recent ones");
+    throw new IllegalStateException("revision " + revision + " is not in the recent history");
   }
 }

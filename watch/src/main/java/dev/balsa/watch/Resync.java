@@ -29,13 +29,13 @@ final class Resync {
 
   private long to = -1;
 
-  Resync(WatcherRegistry roster) {
-    this.registry = roster;
+  Resync(WatcherRegistry registry) {
+    this.registry = registry;
   }
 
   /** Starts the search after the store has jumped from one revision to another. */
   void begin(long oldRevision, long newRevision, Collection<WatchStream> all) {
-    while (!isOver()) {
+    while (!isDone()) {
       step(newRevision); // a second jump during a search is rare, so just finish the first search
     }
     if (newRevision == oldRevision) {
@@ -49,7 +49,7 @@ final class Resync {
     }
   }
 
-  boolean isOver() {
+  boolean isDone() {
     return streams.isEmpty();
   }
 
@@ -75,7 +75,7 @@ final class Resync {
     }
     int end = Math.min(watchers.length, next + STEP);
     for (; next < end; next++) {
-      look(watchers[next], revision);
+      check(watchers[next], revision);
     }
     if (next == watchers.length) {
       watchers = null;
@@ -85,7 +85,7 @@ final class Resync {
     return stream;
   }
 
-  private void look(Watcher watcher, long revision) {
+  private void check(Watcher watcher, long revision) {
     if (watcher.state == Watcher.SYNCED && hasMissedRevisions(watcher)) {
       fallBehind(watcher);
     } else if (watcher.state == Watcher.WAITING && watcher.nextRevision <= revision) {

@@ -14,7 +14,7 @@ import java.util.Arrays;
 final class RevisionRange {
 
   /** The number of full scans after which sorting pays off. */
-  private static final int LOOKS_BEFORE_SORTING = 4;
+  private static final int LOOKUPS_BEFORE_SORTING = 4;
 
   private static final int MAX_SORTED_EVENTS = 1 << 16;
 
@@ -24,7 +24,7 @@ final class RevisionRange {
   private int size;
   private int events;
   private long heapBytes;
-  private int looks;
+  private int lookups;
 
   /** The key and position of every event, sorted by key; null until sorted. */
   private Slot[] byKey;
@@ -62,7 +62,7 @@ final class RevisionRange {
     heapBytes += change.heapBytes;
     to = change.revision + 1;
     byKey = null;
-    looks = 0;
+    lookups = 0;
   }
 
   /**
@@ -85,7 +85,7 @@ final class RevisionRange {
    * @return the revision to continue with: {@link #to}, or less if the batch is full
    */
   long collect(KeyRange range, long revision, BatchBuilder batch) {
-    if (byKey == null && ++looks > LOOKS_BEFORE_SORTING && events <= MAX_SORTED_EVENTS) {
+    if (byKey == null && ++lookups > LOOKUPS_BEFORE_SORTING && events <= MAX_SORTED_EVENTS) {
       sort();
     }
     return byKey == null ? scan(range, revision, batch) : search(range, revision, batch);

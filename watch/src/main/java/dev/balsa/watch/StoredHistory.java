@@ -30,7 +30,7 @@ final class StoredHistory {
    * A page of its own requests this many times fewer revisions, because the store may scan 16 to
    * find one.
    */
-  private static final int OWN_PAGE_PART = 16;
+  private static final int OWN_PAGE_DIVISOR = 16;
 
   private static final KeyRange ALL_KEYS = new KeyRange(new byte[0], WatcherIndex.UNBOUNDED);
 
@@ -67,7 +67,7 @@ final class StoredHistory {
       }
     }
     if (!group.busy && last - from > (long) FAR_BEHIND_PAGES * config.catchUpRevisions()) {
-      int revisions = Math.max(1, config.catchUpRevisions() / OWN_PAGE_PART);
+      int revisions = Math.max(1, config.catchUpRevisions() / OWN_PAGE_DIVISOR);
       RevisionRange own = read(group.range(), from, last, revisions, budget);
       group.busy = own.to() <= last && own.to() - from <= 2L * config.catchUpRevisions();
       return own;
@@ -87,20 +87,20 @@ final class StoredHistory {
       KeyRange range, long from, long last, int maxRevisions, WorkBudget budget) {
     HistoryPage page = history.read(range, from, last, maxRevisions, config.catchUpBytes());
     if (page.nextRevision() <= from) {
-      throw new IllegalStateException("the history stands still at revision " + from);
+      throw new IllegalStateException("reading the history made no progress at revision " + from);
     }
-    RevisionRange stretch = new RevisionRange(from);
+    RevisionRange revisionRange = new RevisionRange(from);
     List<Event> events = page.events();
     int start = 0;
     for (int i = 1; i <= events.size(); i++) {
       if (i == events.size() || events.get(i).revision() != events.get(start).revision()) {
         Event[] together = events.subList(start, i).toArray(new Event[0]);
-        stretch.add(new Change(together[0].revision(), together));
+        revisionRange.add(new Change(together[0].revision(), together));
         start = i;
       }
     }
-    stretch.reachTo(page.nextRevision());
-    budget.charge(READ_COST + events.size(), stretch.heapBytes());
-    return stretch;
+    revisionRange.reachTo(page.nextRevision());
+    budget.charge(READ_COST + events.size(), revisionRange.heapBytes());
+    return revisionRange;
   }
 }

@@ -88,7 +88,7 @@ public final class WatchHub {
   public void publish(List<Event> events, long eventsRevision) {
     if (eventsRevision != revision + 1) {
       throw new IllegalArgumentException(
-          "revision " + eventsRevision + " published behind revision " + revision);
+          "revision " + eventsRevision + " was published after revision " + revision);
     }
     revision = eventsRevision;
     if (registry.watchers() == 0) {
@@ -113,7 +113,7 @@ public final class WatchHub {
    */
   public int doWork() {
     WorkBudget budget = new WorkBudget(config.catchUpRevisions(), config.catchUpBytes());
-    int steps = lookForMissing();
+    int steps = checkMissedRevisions();
     while (!queue.isEmpty() && budget.isLeft()) {
       WatchStream stream = queue.remove();
       stream.queued = false;
@@ -144,7 +144,7 @@ public final class WatchHub {
   /**
    * Checks some watchers for revisions that they missed because of a snapshot; see {@link Resync}.
    */
-  private int lookForMissing() {
+  private int checkMissedRevisions() {
     WatchStream stream = resync.step(revision);
     if (stream == null) {
       return 0;
@@ -231,14 +231,14 @@ public final class WatchHub {
     return registry.index.join(key, end);
   }
 
-  void place(Watcher watcher, long startRevision) {
+  void register(Watcher watcher, long startRevision) {
     registry.place(watcher, startRevision, revision);
     if (watcher.state == Watcher.LAGGING) {
       enqueue(watcher.stream);
     }
   }
 
-  void unplace(Watcher watcher) {
+  void unregister(Watcher watcher) {
     registry.remove(watcher);
   }
 

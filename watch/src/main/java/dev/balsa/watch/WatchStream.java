@@ -69,7 +69,7 @@ public final class WatchStream {
     if (refusal == null) {
       Watcher watcher = add(request);
       outbox.send(WatchMessage.created(hub.revision(), watcher.id));
-      hub.place(watcher, request.startRevision());
+      hub.register(watcher, request.startRevision());
     } else {
       outbox.send(WatchMessage.refused(hub.revision(), refusal));
     }
@@ -145,10 +145,10 @@ public final class WatchStream {
       ranges.add(all.next().group.range());
     }
     long next = revision + 1;
-    int looked = 0;
-    for (Watcher slow = lagging.first; slow != null && looked < maxWatchers; slow = slow.after) {
+    int visited = 0;
+    for (Watcher slow = lagging.first; slow != null && visited < maxWatchers; slow = slow.after) {
       next = Math.min(next, slow.nextRevision);
-      looked++;
+      visited++;
     }
     return new StreamReport(outbox.client(), watchers.size(), revision + 1 - next, ranges);
   }
@@ -210,10 +210,10 @@ public final class WatchStream {
   /** Removes a watcher from the stream and the hub. */
   void remove(Watcher watcher) {
     watchers.remove(watcher.id);
-    hub.unplace(watcher);
+    hub.unregister(watcher);
     watcher.state = Watcher.GONE;
     if (watcher.progress != Watcher.PROGRESS_UNWANTED) {
-      progress.oneHasGone();
+      progress.onWatcherRemoved();
     }
     if (progressRequested) {
       hub.enqueue(this);
@@ -256,7 +256,7 @@ public final class WatchStream {
   boolean hasWork() {
     return outbox.waiting() > 0
         || !lagging.isEmpty()
-        || progress.isUnderWay()
+        || progress.isInProgress()
         || canAnswerProgress();
   }
 
@@ -268,11 +268,11 @@ public final class WatchStream {
    */
   int sendProgress(long revision, int limit) {
     int done = 0;
-    while (done < limit && progress.isUnderWay() && outbox.isOpen()) {
+    while (done < limit && progress.isInProgress() && outbox.isOpen()) {
       Watcher watcher = progress.poll();
       if (watcher != null) {
         done++;
-        tell(watcher, revision);
+        notifyProgress(watcher, revision);
       }
     }
     if (watchers.isEmpty()) {
@@ -285,7 +285,7 @@ public final class WatchStream {
     return done;
   }
 
-  private void tell(Watcher watcher, long revision) {
+  private void notifyProgress(Watcher watcher, long revision) {
     if (watcher.progress == Watcher.PROGRESS_KNOWN) {
       watcher.progress = Watcher.PROGRESS_DUE;
     } else if (watcher.state == Watcher.SYNCED && !resyncing) {

@@ -121,7 +121,7 @@ final class WatcherRegistry {
         }
         watcher.stream.countWaiting(-1);
       }
-      default -> throw new IllegalStateException("watcher " + watcher.id + " is gone already");
+      default -> throw new IllegalStateException("watcher " + watcher.id + " was already removed");
     }
   }
 }

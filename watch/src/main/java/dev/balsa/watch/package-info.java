@@ -87,7 +87,8 @@
  * stream and answers it as soon as it can. etcd may deliver late events of a canceled watcher to
  * the next one with the same id; the hub does not.
  *
- * <p>Reading order: {@link dev.balsa.watch.WatchHub}, {@code Watcher} and its states, {@code
- * WatcherRegistry}, {@code LivePath}, {@code CatchUp}, {@code RevisionRange}.
+ * <p>Reading order: {@link dev.balsa.watch.WatchHub}, {@link dev.balsa.watch.Watcher} and its
+ * states, {@link dev.balsa.watch.WatcherRegistry}, {@link dev.balsa.watch.LivePath}, {@link
+ * dev.balsa.watch.CatchUp}, {@link dev.balsa.watch.RevisionRange}.
  */
 package dev.balsa.watch;

@@ -20,7 +20,7 @@ class EventBatchTest {
   }
 
   @Test
-  void aPutWithItsPreviousValueIsWrittenAsTheWireWantsIt() {
+  void aPutWithItsPreviousValueMatchesTheWireFormat() {
     Event put = Event.put(kv("a", 2, 3, "y"), null);
     EventBatch batch = new EventBatch(new Event[] {put}, new KeyValue[] {kv("a", 2, 2, "x")});
     String kv = "0a0161" + "1002" + "1803" + "2002" + "2a0179";

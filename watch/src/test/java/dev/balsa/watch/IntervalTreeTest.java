@@ -105,7 +105,7 @@ class IntervalTreeTest {
   }
 
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-  void keysThatShareAHashAreToldApart(@ForAll @Size(min = 2, max = 40) List<Integer> order) {
+  void keysWithTheSameHashAreDistinguished(@ForAll @Size(min = 2, max = 40) List<Integer> order) {
     KeyTable table = new KeyTable();
     List<WatcherGroup> groups = new ArrayList<>();
     for (int i = 0; i < order.size(); i++) {

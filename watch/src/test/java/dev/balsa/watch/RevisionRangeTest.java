@@ -42,7 +42,7 @@ class RevisionRangeTest {
   }
 
   @Property(tries = 1000)
-  void aSortedStretchAnswersAsAnUnsortedOne(
+  void aSortedRangeGivesTheSameResultsAsAnUnsortedOne(
       @ForAll @Size(max = 60) List<@IntRange(max = 30) Integer> keys,
       @ForAll @IntRange(max = 30) int low,
       @ForAll @IntRange(max = 31) int high,

@@ -11,7 +11,7 @@ import java.util.List;
 final class Texts {
 
   /** Of more events in a message only the first and the last are shown. */
-  private static final int SHOWN_MAX = 4;
+  private static final int MAX_SHOWN = 4;
 
   private Texts() {}
 
@@ -42,7 +42,7 @@ final class Texts {
       String was = before == null ? "" : " (was " + new String(before.value(), UTF_8) + ")";
       events.add(of(message.events().get(i)) + was);
     }
-    if (events.size() > SHOWN_MAX) {
+    if (events.size() > MAX_SHOWN) {
       List<String> middle = events.subList(1, events.size() - 1);
       String more = middle.size() + " more";
       middle.clear();

@@ -23,7 +23,7 @@ class WatchPropertyTest {
   }
 
   @Property(tries = 1500)
-  void everyStreamIsSentWhatANaiveWatcherWouldBe(
+  void everyStreamMatchesTheModel(
       @ForAll("bounds") WatchConfig config, @ForAll("play") List<RandomScenario.Action> actions) {
     NaiveSource source = new NaiveSource(config);
     RandomScenario play = new RandomScenario(config, source, source.world.hub);
@@ -32,7 +32,7 @@ class WatchPropertyTest {
   }
 
   @Property(tries = 800)
-  void theSameOverARealStore(
+  void everyStreamMatchesTheModelOverARealStore(
       @ForAll("bounds") WatchConfig config, @ForAll("play") List<RandomScenario.Action> actions) {
     try (StoreSource source = new StoreSource(config)) {
       RandomScenario play = new RandomScenario(config, source, source.hub);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 record ClusterCheck(Map<String, Object> details, Exception failure) {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * Checks the application's client. If there are several and none is the primary one, checks all
@@ -41,7 +41,7 @@ record ClusterCheck(Map<String, Object> details, Exception failure) {
   private static ClusterCheck of(BalsaClient client) {
     Map<String, Object> endpoints = Map.of("endpoints", client.endpoints());
     try {
-      long revision = client.kv().get(Get.key("health").countOnly()).await(PATIENCE).revision();
+      long revision = client.kv().get(Get.key("health").countOnly()).await(TIMEOUT).revision();
       return new ClusterCheck(Map.of("endpoints", client.endpoints(), "revision", revision), null);
     } catch (NotAllowedException e) {
       // "Permission denied" is also an answer that needs a quorum.

@@ -82,7 +82,7 @@ public final class LeaderElection implements SmartLifecycle {
   public synchronized void start() {
     CompletableFuture<Void> end = new CompletableFuture<>();
     stopping = end;
-    candidate = new Thread(() -> stand(end), "balsa-leader-election");
+    candidate = new Thread(() -> campaign(end), "balsa-leader-election");
     candidate.setDaemon(true);
     candidate.start();
   }
@@ -104,12 +104,15 @@ public final class LeaderElection implements SmartLifecycle {
     return candidate != null;
   }
 
-  private void stand(CompletableFuture<Void> end) {
+  private void campaign(CompletableFuture<Void> end) {
     while (!end.isDone()) {
       try (Lease lease = client.leases().grant(settings.lease()).await()) {
         lead(lease, end);
       } catch (BalsaException e) {
-        LOG.log(System.Logger.Level.WARNING, "no election of " + settings.election() + " now", e);
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "cannot campaign in election " + settings.election() + "; will retry",
+            e);
         var unused =
             CompletableFuture.anyOf(end)
                 .completeOnTimeout(null, PAUSE_SECONDS, TimeUnit.SECONDS)
@@ -128,10 +131,10 @@ public final class LeaderElection implements SmartLifecycle {
     }
     Leadership mine = won.await();
     term = new Term(mine, lease);
-    tell(new LeadershipChanged(settings.election(), true, mine.fence()));
+    publish(new LeadershipChanged(settings.election(), true, mine.fence()));
     awaitEither(mine.lost(), end);
     term = null;
-    tell(new LeadershipChanged(settings.election(), false, 0));
+    publish(new LeadershipChanged(settings.election(), false, 0));
   }
 
   private static void awaitEither(CompletableFuture<?> one, CompletableFuture<?> other) {
@@ -140,11 +143,11 @@ public final class LeaderElection implements SmartLifecycle {
   }
 
   /** Publishes an event. An exception of a listener must not end the candidacy. */
-  private void tell(LeadershipChanged event) {
+  private void publish(LeadershipChanged event) {
     try {
       events.publishEvent(event);
     } catch (RuntimeException | Error e) {
-      LOG.log(System.Logger.Level.ERROR, "a listener failed at " + event, e);
+      LOG.log(System.Logger.Level.ERROR, "leadership listener failed on " + event, e);
     }
   }
 }

@@ -19,7 +19,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 class ClientBeansTest {
 
   @Test
-  void theZoneIsAPropertyBesideTheOthers() {
+  void bindsTheZoneProperty() {
     new ApplicationContextRunner()
         .withUserConfiguration(Bound.class)
         .withPropertyValues("balsa.ZONE=eu-1")
@@ -30,7 +30,7 @@ class ClientBeansTest {
   static class Bound {}
 
   @Test
-  void healthCoversEachOfSeveralClientsAndAnElectionWithoutANameIsNone() {
+  void healthCoversAllClientsAndAnUnnamedElectionIsDisabled() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(BalsaAutoConfiguration.class))

@@ -38,7 +38,7 @@ class LeaderElectionTest {
   private static final Duration LEASE = Duration.ofSeconds(6);
 
   @Test
-  void aLeaderWhoseLeaseIsOverDoesNoMoreWork(EmbeddedBalsa balsa) {
+  void aLeaderStopsWorkingWhenItsLeaseExpires(EmbeddedBalsa balsa) {
     Callbacks callbacks = new Callbacks();
     try (BalsaClient client = balsa.clientBuilder().executor(callbacks::run).build()) {
       var settings = new BalsaProperties.Leader("boss", "me", LEASE);

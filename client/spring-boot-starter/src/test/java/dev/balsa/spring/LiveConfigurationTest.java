@@ -228,7 +228,7 @@ public class LiveConfigurationTest {
   }
 
   @Test
-  void aValueThatCannotBeConvertedIsLoggedAndAllOthersGoOnFollowing() throws Exception {
+  void anUnconvertibleValueIsLoggedAndOtherValuesAreStillUpdated() throws Exception {
     Limits limits = run();
     put("limits/order-size", "eleven");
     assertLogged("limits.order-size", "config/limits/order-size", "eleven");
@@ -240,7 +240,7 @@ public class LiveConfigurationTest {
   }
 
   @Test
-  void anEntryOfAMapThatCannotBeConvertedKeepsItsValueAlone() throws Exception {
+  void onlyTheUnconvertibleMapEntryKeepsItsValue() throws Exception {
     client.kv().put("config/limits/customers/ada", "5").await();
     Limits limits = run();
     put("limits/customers/ada", "many");
@@ -259,7 +259,7 @@ public class LiveConfigurationTest {
   }
 
   @Test
-  void aListenerThatThrowsIsLoggedAndHearsOfTheNextChange() throws Exception {
+  void aListenerThatThrowsIsLoggedAndReceivesTheNextChange() throws Exception {
     Limits limits = run();
     put("listener/fails", "yes");
     assertLogged("listener.fails");
@@ -268,7 +268,7 @@ public class LiveConfigurationTest {
   }
 
   @Test
-  void aNewFileThatCannotBeReadIsLoggedAndKeepsNothingElseBack() throws Exception {
+  void anUnreadableNewFileIsLoggedAndDoesNotBlockOtherChanges() throws Exception {
     Limits limits = run();
     client.kv().put("config/new.yaml", "limits: [not closed").await();
     assertLogged("config/new.yaml");
@@ -277,7 +277,7 @@ public class LiveConfigurationTest {
   }
 
   @Test
-  void theStoreIsFollowedAgainAfterAWatchWasRefused() throws Exception {
+  void updatesResumeAfterAWatchWasRejected() throws Exception {
     Limits limits = run();
     watches.refuse();
     assertLogged("config/");
@@ -313,7 +313,7 @@ public class LiveConfigurationTest {
   }
 
   @Test
-  void aDocumentForAProfileAppliesInThatProfileAlone() throws Exception {
+  void aProfileDocumentAppliesOnlyInThatProfile() throws Exception {
     String file =
         """
         limits: {order-size: 20, currency: EUR}
@@ -335,7 +335,7 @@ public class LiveConfigurationTest {
   }
 
   @Test
-  void aPropertyFollowsThoseThatItsPlaceholdersName() throws Exception {
+  void aPropertyIsUpdatedWhenItsPlaceholdersChange() throws Exception {
     client.kv().put("config/sizes/small", "5").await();
     client.kv().put("config/sizes/usual", "${sizes.${kind}}").await();
     Limits limits = run("--limits.order-size=${sizes.usual:1}", "--kind=small");

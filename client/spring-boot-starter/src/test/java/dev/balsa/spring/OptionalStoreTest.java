@@ -51,8 +51,8 @@ class OptionalStoreTest {
   }
 
   @Test
-  void anOptionalConfigurationArrivesWhenTheClusterDoes(EmbeddedBalsa balsa, Faults faults)
-      throws InterruptedException {
+  void anOptionalConfigurationIsLoadedWhenTheClusterBecomesAvailable(
+      EmbeddedBalsa balsa, Faults faults) throws InterruptedException {
     balsa.client().kv().put("config/limit", "7").await();
     faults.kill(balsa.member(0));
     try (ConfigurableApplicationContext app = run(balsa, "optional:balsa:config/")) {

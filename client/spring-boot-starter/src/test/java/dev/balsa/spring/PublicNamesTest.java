@@ -21,7 +21,7 @@ class PublicNamesTest {
   private static final Pattern PROPERTY = Pattern.compile("\"name\": \"(balsa\\.[^\"]+)\"");
 
   @Test
-  void everyClassAndPropertyThatWasOnceReleasedIsThere() throws IOException {
+  void everyReleasedClassAndPropertyStillExists() throws IOException {
     SortedSet<String> now = PublicNames.of(List.of("dev.balsa.spring"), BalsaProperties.class);
     String metadata = "META-INF/spring-configuration-metadata.json";
     for (URL each : Collections.list(getClass().getClassLoader().getResources(metadata))) {

@@ -60,7 +60,7 @@ public class SampleTest {
   }
 
   @Test
-  void configurationIsReadFromTheStoreAndFollowsIt() throws Exception {
+  void configurationIsReadFromTheStoreAndKeptUpToDate() throws Exception {
     client.kv().put("config/shop/limits/order-size", "20").await();
     client.kv().put("config/shop/extra.yaml", "shop:\n  name: \"Ada's\"\n").await();
     try (ConfigurableApplicationContext app = run("--spring.config.import=balsa:config/shop/")) {
@@ -112,7 +112,7 @@ public class SampleTest {
   }
 
   @Test
-  void everyCallIsMeteredAndTracedAsAPartOfWhatItIsMadeFor() {
+  void everyCallIsMeteredAndTracedAsAChildOfTheCurrentSpan() {
     try (ConfigurableApplicationContext app = run()) {
       Shop shop = app.getBean(Shop.class);
       shop.order("bob", 1);
@@ -176,7 +176,7 @@ public class SampleTest {
   }
 
   @Test
-  void healthOfTheClusterIsToldUnlessHealthIsSwitchedOff() {
+  void clusterHealthIsReportedUnlessDisabled() {
     try (ConfigurableApplicationContext app = run()) {
       assertTrue(app.containsBean("balsaHealthIndicator"));
     }

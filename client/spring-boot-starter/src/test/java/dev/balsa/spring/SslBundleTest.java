@@ -72,7 +72,7 @@ class SslBundleTest {
   }
 
   @Test
-  void newConnectionsTrustWhatTheBundleHoldsByThen() {
+  void newConnectionsUseTheUpdatedBundle() {
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("cluster", trusting(other));
     try (BalsaClient client = client(bundles, "10s")) {
       assertThrows(

@@ -71,7 +71,7 @@ class TestServerTest {
   }
 
   @Test
-  void aClientOfTheApplicationsOwnReachesNoOtherServer() {
+  void aCustomClientConnectsToNoOtherServer() {
     assertServed(app);
     Exception refusal = assertThrows(IllegalArgumentException.class, () -> ownClient(app));
     assertTrue(refusal.getMessage().contains("@WithBalsa(ports = true)"), refusal.getMessage());
@@ -81,7 +81,7 @@ class TestServerTest {
   class InANestedClass {
 
     @Test
-    void theServerIsThatOfTheClassAroundIt(@Autowired ApplicationContext nested) {
+    void aNestedClassUsesTheServerOfItsEnclosingClass(@Autowired ApplicationContext nested) {
       assertSame(app, nested);
       assertServed(nested);
     }
@@ -116,7 +116,7 @@ class TestServerTest {
     }
 
     @Test
-    void andTheNextOneHasItsOwn(@Autowired ApplicationContext nested) {
+    void theNextContextHasItsOwnServer(@Autowired ApplicationContext nested) {
       assertNew(nested);
     }
   }
@@ -166,7 +166,7 @@ class TestServerTest {
   @NestedTestConfiguration(EnclosingConfiguration.OVERRIDE)
   class OfTheTestAlone {
     @Test
-    void theApplicationReachesNoDefaultServerAndIsToldWhatIsMissing(
+    void theApplicationUsesNoDefaultServerAndReportsWhatIsMissing(
         @Autowired ApplicationContext alone) {
       assertRefused(alone);
     }

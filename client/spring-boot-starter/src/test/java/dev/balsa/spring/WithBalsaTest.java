@@ -28,14 +28,14 @@ class WithBalsaTest {
   @Autowired private HealthIndicator balsaHealthIndicator;
 
   @Test
-  void anApplicationHasAClientOfAServerOfItsOwn() {
+  void anApplicationGetsAClientOfItsOwnServer() {
     assertTrue(shop.order("ada", 3));
     assertEquals("3", client.kv().get("orders/ada").await().orElseThrow().valueText());
     assertFalse(shop.order("bob", 11));
   }
 
   @Test
-  void oneInstanceLeadsAndConfigurationLiesInTheServerOfTheTest() throws Exception {
+  void oneInstanceLeadsAndConfigurationComesFromTheTestServer() throws Exception {
     LeadershipChanged won = (LeadershipChanged) shop.news().take();
     assertEquals("billing", won.election());
     assertTrue(won.leads());
@@ -46,7 +46,7 @@ class WithBalsaTest {
   }
 
   @Test
-  void theHealthOfTheClusterIsTold() {
+  void clusterHealthIsReported() {
     var health = balsaHealthIndicator.health();
     assertEquals(Status.UP, health.getStatus());
     assertEquals(Set.of("endpoints", "revision"), health.getDetails().keySet());

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** A registered endpoint. Thread-safe. */
 public final class Registration implements AutoCloseable {
 
-  private static final long AGAIN_MILLIS = 500;
+  private static final long RETRY_DELAY_MILLIS = 500;
 
   private final BalsaClient client;
   private final String key;
@@ -99,7 +99,7 @@ public final class Registration implements AutoCloseable {
       useless = lease;
     }
     useless.detach();
-    CompletableFuture.delayedExecutor(AGAIN_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+    CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
         .execute(this::registerAgain);
   }
 
@@ -129,7 +129,10 @@ public final class Registration implements AutoCloseable {
       }
     } catch (BalsaException e) {
       System.getLogger(Registration.class.getName())
-          .log(System.Logger.Level.DEBUG, "the endpoint is left to go with its lease", e);
+          .log(
+              System.Logger.Level.DEBUG,
+              "failed to deregister endpoint; it is removed when its lease expires",
+              e);
     }
   }
 }

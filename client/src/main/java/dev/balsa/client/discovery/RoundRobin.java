@@ -19,7 +19,7 @@ public final class RoundRobin implements AutoCloseable {
 
   private final KeyRangeCache cache;
   private final EndpointTable endpoints;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger nextIndex = new AtomicInteger();
 
   RoundRobin(KeyRangeCache cache, String prefix) {
     this.cache = cache;
@@ -37,7 +37,7 @@ public final class RoundRobin implements AutoCloseable {
     List<ServiceEndpoint> now = endpoints.all();
     return now.isEmpty()
         ? Optional.empty()
-        : Optional.of(now.get((turn.getAndIncrement() & Integer.MAX_VALUE) % now.size()));
+        : Optional.of(now.get((nextIndex.getAndIncrement() & Integer.MAX_VALUE) % now.size()));
   }
 
   /** Returns all registered endpoints. */

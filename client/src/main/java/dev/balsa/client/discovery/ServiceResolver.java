@@ -77,14 +77,14 @@ final class ServiceResolver extends NameResolver {
         (key, before, after) -> {
           endpoints.changed(key, before, after);
           if (complete.get()) { // else it is called for each endpoint that exists already
-            tell(endpoints);
+            publish(endpoints);
           }
         });
     complete.set(true);
-    tell(endpoints);
+    publish(endpoints);
   }
 
-  private void tell(EndpointTable endpoints) {
+  private void publish(EndpointTable endpoints) {
     long number = updates.incrementAndGet();
     List<EquivalentAddressGroup> addresses =
         endpoints.all().stream()
@@ -96,12 +96,12 @@ final class ServiceResolver extends NameResolver {
         () -> {
           if (number > lastUpdate) { // another thread may have been faster with a later one
             lastUpdate = number;
-            tell(addresses);
+            publish(addresses);
           }
         });
   }
 
-  private void tell(List<EquivalentAddressGroup> addresses) {
+  private void publish(List<EquivalentAddressGroup> addresses) {
     if (addresses.isEmpty()) {
       fail(Status.UNAVAILABLE.withDescription("no address is registered for " + service));
     } else {
@@ -109,8 +109,8 @@ final class ServiceResolver extends NameResolver {
     }
   }
 
-  private void fail(Status why) {
-    context.execute(() -> listener.onError(why));
+  private void fail(Status reason) {
+    context.execute(() -> listener.onError(reason));
   }
 
   /**

@@ -35,6 +35,6 @@ public final class FileErrors {
       return message + ": directory not empty";
     }
     return message
-        + (error instanceof NotDirectoryException ? ": not a directory" : ": it cannot be used");
+        + (error instanceof NotDirectoryException ? ": not a directory" : ": not accessible");
   }
 }

@@ -43,7 +43,7 @@ public final class PemFile {
       throw unreadable("certificate", e);
     }
     if (found.isEmpty()) {
-      throw new IOException("there is no certificate in " + path);
+      throw new IOException("no certificate found in " + path);
     }
     return List.copyOf(found);
   }
@@ -59,7 +59,7 @@ public final class PemFile {
         }
       }
     }
-    throw new IOException("there is no unencrypted private key in " + path);
+    throw new IOException("no unencrypted private key found in " + path);
   }
 
   /** Reads the serial numbers of a certificate revocation list, which may also be in DER format. */
@@ -75,7 +75,7 @@ public final class PemFile {
       }
       return Set.copyOf(serials);
     } catch (GeneralSecurityException e) {
-      throw unreadable("list of revocations", e);
+      throw unreadable("certificate revocation list", e);
     }
   }
 

@@ -50,7 +50,7 @@ public final class PrivateKeys {
   /** Reads a key. As in Go, its content decides on the format: labels are often wrong. */
   public static PrivateKey read(PemBlock block) throws GeneralSecurityException {
     if (!LABELS.contains(block.label())) {
-      throw new KeyException("keys of the form \"" + block.label() + "\" are not read");
+      throw new KeyException("unsupported key format \"" + block.label() + "\"");
     }
     byte[] content = block.content();
     DerReader fields = new DerReader(content).enter(DerReader.SEQUENCE);
@@ -70,7 +70,7 @@ public final class PrivateKeys {
     key.next(DerReader.INTEGER);
     key.next(DerReader.OCTETS);
     if (key.tag() != DerReader.CONTEXT_0) {
-      throw new KeyException("an EC key does not say which curve it is on");
+      throw new KeyException("the EC key does not specify its curve");
     }
     byte[] curve = key.next(DerReader.CONTEXT_0);
     return DerReader.wrap(
@@ -97,14 +97,14 @@ public final class PrivateKeys {
     if (key instanceof RSAKey mine && certified instanceof RSAKey theirs) {
       return mine.getModulus().equals(theirs.getModulus());
     }
-    return namesItsPublicHalf(key, certified) || confirmsWhatItSigns(key, certified);
+    return containsPublicKey(key, certified) || verifiesSignature(key, certified);
   }
 
   /**
    * Most EC key files end with the public point. Comparing it is cheap, while a signature takes 100
    * ms in a JVM that has just started.
    */
-  private static boolean namesItsPublicHalf(PrivateKey key, PublicKey certified) {
+  private static boolean containsPublicKey(PrivateKey key, PublicKey certified) {
     if (!(certified instanceof ECPublicKey onCurve)) {
       return false;
     }
@@ -118,7 +118,7 @@ public final class PrivateKeys {
             mine, mine.length - point, mine.length, theirs, theirs.length - point, theirs.length);
   }
 
-  private static boolean confirmsWhatItSigns(PrivateKey key, PublicKey certified) {
+  private static boolean verifiesSignature(PrivateKey key, PublicKey certified) {
     String algorithm =
         switch (key.getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";

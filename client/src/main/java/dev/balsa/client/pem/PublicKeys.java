@@ -33,7 +33,7 @@ public final class PublicKeys {
                   PrivateKeys.RSA,
                   DerReader.wrap(DerReader.BITS, new byte[1], block.content())));
       case "CERTIFICATE" -> ParsedCertificate.decode(block.content()).getPublicKey();
-      default -> throw new KeyException("keys of the form \"" + block.label() + "\" are not read");
+      default -> throw new KeyException("unsupported key format \"" + block.label() + "\"");
     };
   }
 

@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
 public final class KeyRangeCache implements AutoCloseable {
 
   private static final int PAGE_KEYS = 5_000;
-  private static final long RELOAD_PAUSE_MILLIS = 500;
+  private static final long RELOAD_DELAY_MILLIS = 500;
 
   private final BalsaClient client;
   private final KeyRange range;
@@ -51,7 +51,7 @@ public final class KeyRangeCache implements AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** Held while listeners are called, so that each of them sees the changes in order. */
-  private final Object telling = new Object();
+  private final Object notifyLock = new Object();
 
   private final List<Listener> listeners = new ArrayList<>();
 
@@ -61,7 +61,7 @@ public final class KeyRangeCache implements AutoCloseable {
   private long revision;
 
   /** The revision up to which all changes have been reported to listeners. */
-  private long told;
+  private long notifiedRevision;
 
   private long restoresAtLoad;
   private Watcher watcher;
@@ -145,8 +145,8 @@ public final class KeyRangeCache implements AutoCloseable {
    */
   public CompletionStage<Void> awaitRevision(long wanted) {
     synchronized (this) {
-      boolean listener = Thread.holdsLock(telling); // a listener would wait for itself
-      if ((listener ? revision : told) >= wanted) {
+      boolean listener = Thread.holdsLock(notifyLock); // a listener would wait for itself
+      if ((listener ? revision : notifiedRevision) >= wanted) {
         return CompletableFuture.completedFuture(null);
       }
       if (endReason != null) {
@@ -163,7 +163,7 @@ public final class KeyRangeCache implements AutoCloseable {
    * then for every change.
    */
   public void listen(Listener listener) {
-    synchronized (telling) {
+    synchronized (notifyLock) {
       snapshot().forEach((key, kv) -> listener.changed(key, Optional.empty(), Optional.of(kv)));
       listeners.add(listener);
     }
@@ -195,7 +195,7 @@ public final class KeyRangeCache implements AutoCloseable {
                     load();
                   } else if (isReloading() && isTemporary(failure)) {
                     CompletableFuture.delayedExecutor(
-                            RELOAD_PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                            RELOAD_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
                         .execute(this::load);
                   } else {
                     end(failure);
@@ -231,13 +231,13 @@ public final class KeyRangeCache implements AutoCloseable {
     } else if (isLoadOutdated()) {
       load();
     } else {
-      become(loaded, at);
+      replaceContent(loaded, at);
       watch(at + 1);
     }
   }
 
-  private void become(NavigableMap<Bytes, KeyValue> loaded, long at) {
-    synchronized (telling) {
+  private void replaceContent(NavigableMap<Bytes, KeyValue> loaded, long at) {
+    synchronized (notifyLock) {
       List<Change> changes = new ArrayList<>();
       synchronized (this) {
         content.forEach(
@@ -256,7 +256,7 @@ public final class KeyRangeCache implements AutoCloseable {
         content.clear();
         content.putAll(loaded);
         revision = at; // lower than before after a restore
-        told = Math.min(told, at - 1);
+        notifiedRevision = Math.min(notifiedRevision, at - 1);
       }
       shown(at, changes);
     }
@@ -264,7 +264,7 @@ public final class KeyRangeCache implements AutoCloseable {
   }
 
   private void apply(WatchBatch batch) {
-    synchronized (telling) {
+    synchronized (notifyLock) {
       List<Change> changes = new ArrayList<>();
       synchronized (this) {
         for (WatchEvent event : batch.events()) {
@@ -292,29 +292,29 @@ public final class KeyRangeCache implements AutoCloseable {
         }
       }
     } finally { // the cache shows the revision, even if a listener fails
-      toldUpTo(at);
+      notifiedUpTo(at);
     }
   }
 
-  private void toldUpTo(long at) {
+  private void notifiedUpTo(long at) {
     List<Waiter> arrived;
     synchronized (this) {
-      told = Math.max(told, at);
-      arrived = waiters.stream().filter(each -> each.revision() <= told).toList();
+      notifiedRevision = Math.max(notifiedRevision, at);
+      arrived = waiters.stream().filter(each -> each.revision() <= notifiedRevision).toList();
       waiters.removeAll(arrived);
     }
     arrived.forEach(each -> each.arrived().complete(null));
   }
 
   private void watch(long from) {
-    WatchListener follower =
+    WatchListener watchListener =
         new WatchListener() {
           @Override
           public void onBatch(WatchBatch batch) {
             try {
               apply(batch);
             } catch (RuntimeException | Error thrown) {
-              endBecauseOf(thrown);
+              closeWithError(thrown);
             }
           }
 
@@ -338,7 +338,9 @@ public final class KeyRangeCache implements AutoCloseable {
       }
       if (!isLoadOutdated()) {
         watcher =
-            client.watches().listen(Watch.range(range).fromRevision(from).withProgress(), follower);
+            client
+                .watches()
+                .listen(Watch.range(range).fromRevision(from).withProgress(), watchListener);
         return;
       }
     }
@@ -346,7 +348,7 @@ public final class KeyRangeCache implements AutoCloseable {
   }
 
   /** Ends the cache, because the listener that failed has missed a change. */
-  private void endBecauseOf(Throwable thrown) {
+  private void closeWithError(Throwable thrown) {
     synchronized (this) {
       closed = true;
       watcher.close();
@@ -377,6 +379,6 @@ public final class KeyRangeCache implements AutoCloseable {
       }
     }
     ended.complete(null);
-    end(new IllegalStateException("the view was closed"));
+    end(new IllegalStateException("the cache was closed"));
   }
 }

@@ -31,8 +31,8 @@ import java.util.concurrent.CompletionStage;
 public final class LeaderWork implements AutoCloseable {
 
   private static final Duration TTL = Duration.ofSeconds(10);
-  private static final long PAUSE_MILLIS = 1_000;
-  private static final long CLOSING_MILLIS = 5_000;
+  private static final long RETRY_DELAY_MILLIS = 1_000;
+  private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
   private final BalsaClient client;
   private final String election;
@@ -88,7 +88,7 @@ public final class LeaderWork implements AutoCloseable {
   private void loop() {
     try {
       while (!isClosed() && !lead()) {
-        Thread.sleep(PAUSE_MILLIS);
+        Thread.sleep(RETRY_DELAY_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // closed
@@ -121,7 +121,7 @@ public final class LeaderWork implements AutoCloseable {
     } catch (Exception e) {
       if (!isClosed()) {
         System.getLogger(LeaderWork.class.getName())
-            .log(System.Logger.Level.WARNING, "leads no longer: " + election, e);
+            .log(System.Logger.Level.WARNING, "lost leadership: " + election, e);
       }
       return false;
     }
@@ -166,7 +166,7 @@ public final class LeaderWork implements AutoCloseable {
       thread.interrupt();
     }
     try {
-      thread.join(CLOSING_MILLIS);
+      thread.join(CLOSE_TIMEOUT_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

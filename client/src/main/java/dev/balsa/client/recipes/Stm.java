@@ -44,12 +44,12 @@ public final class Stm {
 
   private final BalsaClient client;
   private final Isolation isolation;
-  private final int attemptsMax;
+  private final int maxAttempts;
 
-  private Stm(BalsaClient client, Isolation isolation, int attemptsMax) {
+  private Stm(BalsaClient client, Isolation isolation, int maxAttempts) {
     this.client = client;
     this.isolation = isolation;
-    this.attemptsMax = attemptsMax;
+    this.maxAttempts = maxAttempts;
   }
 
   /** Creates an instance that uses a client, with {@link Isolation#SERIALIZABLE_SNAPSHOT}. */
@@ -59,7 +59,7 @@ public final class Stm {
 
   /** Returns a copy with another isolation level. */
   public Stm isolation(Isolation other) {
-    return new Stm(client, other, attemptsMax);
+    return new Stm(client, other, maxAttempts);
   }
 
   /** Returns a copy with another maximum number of attempts. Default: 1,000. */
@@ -75,7 +75,7 @@ public final class Stm {
    * @throws dev.balsa.client.OutcomeUnknownException if the commit may have taken effect
    */
   public <T> T run(Function<Tx, T> body) {
-    for (int attempt = 0; attempt < attemptsMax; attempt++) {
+    for (int attempt = 0; attempt < maxAttempts; attempt++) {
       Attempt tx = new Attempt(client.kv(), isolation);
       try {
         T result = body.apply(tx);
@@ -87,7 +87,7 @@ public final class Stm {
         // The snapshot has been compacted; the next attempt uses a newer one.
       }
     }
-    throw new ConflictException(attemptsMax);
+    throw new ConflictException(maxAttempts);
   }
 
   /**
@@ -162,7 +162,7 @@ public final class Stm {
     private static final long serialVersionUID = 1L;
 
     ConflictException(int attempts) {
-      super("others changed what the transaction depends on in each of " + attempts + " attempts");
+      super("the transaction conflicted with concurrent changes in all " + attempts + " attempts");
     }
   }
 }

@@ -29,7 +29,8 @@ public final class Authorities {
     try {
       return file == null ? in(null) : of(new PemFile(file).certificates());
     } catch (GeneralSecurityException e) {
-      throw new IOException("cannot use the authorities in " + file + ": " + e.getMessage(), e);
+      throw new IOException(
+          "cannot load the CA certificates in " + file + ": " + e.getMessage(), e);
     }
   }
 
@@ -72,6 +73,6 @@ public final class Authorities {
         return List.of(found.getAcceptedIssuers());
       }
     }
-    throw new GeneralSecurityException("this Java runtime has no trusted authorities");
+    throw new GeneralSecurityException("this Java runtime has no trusted CA certificates");
   }
 }

@@ -22,7 +22,7 @@ public final class CallingContext extends SslContext {
 
   private final ContextRecipe recipe;
   private final TlsLibrary library;
-  private final SslContext usual;
+  private final SslContext defaultContext;
 
   /** Each context is created for the first server that needs it. */
   private final Map<TlsLibrary, SslContext> made = new EnumMap<>(TlsLibrary.class);
@@ -40,7 +40,7 @@ public final class CallingContext extends SslContext {
     this.recipe = recipe;
     this.odd = odd;
     this.library = library;
-    this.usual = context(recipe.usable(library));
+    this.defaultContext = context(recipe.usable(library));
   }
 
   @Override
@@ -48,7 +48,7 @@ public final class CallingContext extends SslContext {
     TlsLibrary chosen = recipe.usable(odd.libraryFor(host, port, library));
     try {
       SSLEngine engine = context(chosen).newEngine(allocator, host, port);
-      odd.called(host, port, chosen, engine);
+      odd.recordAttempt(host, port, chosen, engine);
       return engine;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -64,7 +64,7 @@ public final class CallingContext extends SslContext {
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator) {
-    return usual.newEngine(allocator);
+    return defaultContext.newEngine(allocator);
   }
 
   @Override
@@ -74,16 +74,16 @@ public final class CallingContext extends SslContext {
 
   @Override
   public List<String> cipherSuites() {
-    return usual.cipherSuites();
+    return defaultContext.cipherSuites();
   }
 
   @Override
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-    return usual.applicationProtocolNegotiator();
+    return defaultContext.applicationProtocolNegotiator();
   }
 
   @Override
   public SSLSessionContext sessionContext() {
-    return usual.sessionContext();
+    return defaultContext.sessionContext();
   }
 }

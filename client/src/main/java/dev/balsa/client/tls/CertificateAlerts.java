@@ -30,15 +30,15 @@ public final class CertificateAlerts {
   }
 
   /** Returns the exception for a revoked certificate. */
-  public static CertificateException revoked(String why) {
-    return new Refusal(why, null, REVOKED).exception();
+  public static CertificateException revoked(String reason) {
+    return new Refusal(reason, null, REVOKED).exception();
   }
 
-  private record Refusal(String why, CertificateException cause, int result) {
+  private record Refusal(String reason, CertificateException cause, int result) {
     private CertificateException exception() {
       return OpenSsl.isAvailable()
-          ? new OpenSslCertificateException(why, cause, result)
-          : new CertificateException(why, cause);
+          ? new OpenSslCertificateException(reason, cause, result)
+          : new CertificateException(reason, cause);
     }
   }
 

@@ -66,12 +66,12 @@ public record ContextRecipe(
       return wanted;
     }
     String[] aliases = keys == null ? null : keys.getClientAliases("EC", null);
-    boolean able =
+    boolean capable =
         aliases == null
             || Arrays.stream(aliases)
                 .map(keys::getCertificateChain)
                 .allMatch(chain -> TlsLibrary.canBoringSslPresent(chain[0]));
-    return able ? TlsLibrary.fastest() : TlsLibrary.JDK;
+    return capable ? TlsLibrary.fastest() : TlsLibrary.JDK;
   }
 
   /** Creates the context with a library. */
@@ -94,7 +94,7 @@ public record ContextRecipe(
             .ciphers(cipherSuites, SupportedCipherSuiteFilter.INSTANCE)
             .applicationProtocolConfig(negotiation())
             .build();
-    resumeNothing(context.sessionContext());
+    disableResumption(context.sessionContext());
     return context;
   }
 
@@ -109,7 +109,8 @@ public record ContextRecipe(
           keys == null ? null : new X509ExtendedKeyManager[] {keys},
           new X509ExtendedTrustManager[] {trust},
           null);
-      resumeNothing(calls ? context.getClientSessionContext() : context.getServerSessionContext());
+      disableResumption(
+          calls ? context.getClientSessionContext() : context.getServerSessionContext());
       return new JdkSslContext(
           context,
           calls,
@@ -120,11 +121,11 @@ public record ContextRecipe(
           versions.toArray(String[]::new),
           false);
     } catch (GeneralSecurityException e) {
-      throw new IOException("this Java runtime cannot speak TLS: " + e.getMessage(), e);
+      throw new IOException("this Java runtime does not support TLS: " + e.getMessage(), e);
     }
   }
 
-  private static void resumeNothing(SSLSessionContext sessions) {
+  private static void disableResumption(SSLSessionContext sessions) {
     if (sessions instanceof OpenSslSessionContext boring) {
       boring.setSessionCacheEnabled(false);
     } else {

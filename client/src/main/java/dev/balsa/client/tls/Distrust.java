@@ -12,17 +12,17 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public class Distrust extends X509ExtendedTrustManager {
 
-  private final String why;
+  private final String reason;
 
   /** Rejects certificates with this message. */
-  public Distrust(String why) {
-    this.why = why;
+  public Distrust(String reason) {
+    this.reason = reason;
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException(why);
+    throw new CertificateException(reason);
   }
 
   @Override
@@ -40,7 +40,7 @@ public class Distrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException(why);
+    throw new CertificateException(reason);
   }
 
   @Override

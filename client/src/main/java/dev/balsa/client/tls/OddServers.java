@@ -21,7 +21,7 @@ public final class OddServers {
   private record Attempt(TlsLibrary library, SSLEngine pending) {
 
     /** Whether the handshake was aborted. If the server does not listen, it does not even start. */
-    private boolean brokeOff() {
+    private boolean wasAborted() {
       return pending != null
           && pending.isOutboundDone()
           && (library == TlsLibrary.JDK
@@ -33,26 +33,26 @@ public final class OddServers {
   private final Map<String, Attempt> last = new ConcurrentHashMap<>();
 
   /** Returns the library for the next connection. */
-  TlsLibrary libraryFor(String host, int port, TlsLibrary usual) {
+  TlsLibrary libraryFor(String host, int port, TlsLibrary preferred) {
     Attempt attempt = last.get(nameOf(host, port));
     if (attempt == null) {
-      return usual;
-    } else if (!attempt.brokeOff()) {
+      return preferred;
+    } else if (!attempt.wasAborted()) {
       return attempt.library();
     }
     return attempt.library() == TlsLibrary.JDK ? TlsLibrary.fastest() : TlsLibrary.JDK;
   }
 
-  void called(String host, int port, TlsLibrary library, SSLEngine with) {
+  void recordAttempt(String host, int port, TlsLibrary library, SSLEngine with) {
     last.put(nameOf(host, port), new Attempt(library, with));
   }
 
   /** Records the chain that a server presented. */
-  void met(SSLEngine with, List<X509Certificate> chain) {
+  void recordChain(SSLEngine with, List<X509Certificate> chain) {
     String name = nameOf(with.getPeerHost(), with.getPeerPort());
-    List<TlsLibrary> able = TlsLibrary.accepting(chain);
-    if (able.size() == 1) {
-      last.put(name, new Attempt(able.get(0), null));
+    List<TlsLibrary> capable = TlsLibrary.accepting(chain);
+    if (capable.size() == 1) {
+      last.put(name, new Attempt(capable.get(0), null));
     } else {
       last.remove(name);
     }

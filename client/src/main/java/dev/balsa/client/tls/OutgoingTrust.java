@@ -23,7 +23,7 @@ public final class OutgoingTrust extends Distrust {
   /** Supplies null if any certificate is acceptable. */
   private final Supplier<? extends X509ExtendedTrustManager> current;
 
-  private final Check further;
+  private final Check extraCheck;
   private final OddServers odd;
 
   /**
@@ -33,25 +33,25 @@ public final class OutgoingTrust extends Distrust {
    * @param odd is updated with the certificates of servers
    */
   public OutgoingTrust(
-      Supplier<? extends X509ExtendedTrustManager> current, Check further, OddServers odd) {
+      Supplier<? extends X509ExtendedTrustManager> current, Check extraCheck, OddServers odd) {
     // The checks without an engine are rejected, because they cannot verify the host name.
-    super("this checks servers, and knows which one was called");
+    super("only servers with a known host name can be verified");
     this.current = current;
-    this.further = further;
+    this.extraCheck = extraCheck;
     this.odd = odd;
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    odd.met(engine, List.of(chain));
+    odd.recordChain(engine, List.of(chain));
     X509ExtendedTrustManager trust = current.get();
     if (trust == null) {
       return;
     }
     try {
       trust.checkServerTrusted(chain, authType, engine);
-      further.check(chain[0]);
+      extraCheck.check(chain[0]);
     } catch (CertificateException e) {
       throw CertificateAlerts.with(e);
     }

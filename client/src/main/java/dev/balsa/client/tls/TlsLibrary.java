@@ -22,7 +22,7 @@ public enum TlsLibrary {
 
   /** What to do about a certificate that no library accepts. */
   public static final String REMEDY =
-      "issue it, and the certificate of its authority, with a subject such as CN=etcd";
+      "reissue it and its CA certificate with a subject such as CN=etcd";
 
   private static final int LARGEST_CURVE_BITS = 384;
 
@@ -56,9 +56,9 @@ public enum TlsLibrary {
    */
   public static TlsLibrary forPeersLike(
       List<X509Certificate> own, Collection<X509Certificate> authorities) {
-    List<TlsLibrary> able = own.isEmpty() ? List.of() : accepting(own);
-    if (able.size() == 1) {
-      return able.get(0);
+    List<TlsLibrary> capable = own.isEmpty() ? List.of() : accepting(own);
+    if (capable.size() == 1) {
+      return capable.get(0);
     }
     List<X509Certificate> examples = new ArrayList<>(own);
     examples.addAll(authorities);
@@ -67,16 +67,16 @@ public enum TlsLibrary {
 
   /** Returns the available libraries that can receive this chain from a peer, the fastest first. */
   public static List<TlsLibrary> accepting(List<X509Certificate> chain) {
-    List<TlsLibrary> able = new ArrayList<>();
+    List<TlsLibrary> capable = new ArrayList<>();
     X509Certificate leaf = chain.get(0);
     if (fastest() == BORING_SSL
         && has(leaf, parsed -> isOrdinary(parsed.publicKey()) && parsed.allowsDigitalSignature())) {
-      able.add(BORING_SSL);
+      capable.add(BORING_SSL);
     }
     if (chain.stream().allMatch(one -> has(one, ParsedCertificate::isReadableByJdk))) {
-      able.add(JDK);
+      capable.add(JDK);
     }
-    return able;
+    return capable;
   }
 
   /** Returns whether every library accepts signatures of such a key. */

@@ -72,7 +72,7 @@ public final class ChainVerifier {
     if (unusable != null && trusted.isEmpty()) {
       throw unusable;
     }
-    ignored = unusable == null ? "" : "a trusted certificate is ignored: " + unusable.getMessage();
+    ignored = unusable == null ? "" : "ignoring a trusted certificate: " + unusable.getMessage();
   }
 
   /**

@@ -68,7 +68,7 @@ final class SubjectKey {
           case RSA -> rsaDefect(algorithm, new DerReader(key).enter(DerReader.SEQUENCE));
           case EC -> curveDefect(algorithm);
           case ED25519 -> null;
-          default -> "unsupported type of key " + type;
+          default -> "unsupported key type " + type;
         };
   }
 
@@ -100,17 +100,17 @@ final class SubjectKey {
 
   /** Returns the key, if it is of a supported type and size. */
   PublicKey get() throws CertificateException {
-    String why = defect;
-    if (why == null) {
+    String reason = defect;
+    if (reason == null) {
       try {
         return KeyFactory.getInstance(type.equals(RSA) ? "RSA" : type.equals(EC) ? "EC" : "Ed25519")
             .generatePublic(new X509EncodedKeySpec(encoded));
       } catch (GeneralSecurityException e) {
-        why = "invalid public key: " + e.getMessage();
+        reason = "invalid public key: " + e.getMessage();
       }
     }
     throw new CertificateException(
-        "x509: " + why + "; use RSA with 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519");
+        "x509: " + reason + "; use RSA with 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519");
   }
 
   /** Checks that this key has signed a certificate. */

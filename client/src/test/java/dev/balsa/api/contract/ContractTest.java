@@ -29,7 +29,7 @@ class ContractTest {
   }
 
   @Test
-  void theTableIsReadWhole() {
+  void theWholeTableIsRead() {
     assertTrue(WireTable.load().rowsOf(Set.of("rpc.proto")).size() > 250);
     assertTrue(WireTable.load().rowsOf(Set.of("kv.proto")).size() > 10);
   }

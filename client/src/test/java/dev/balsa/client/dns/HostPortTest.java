@@ -12,14 +12,14 @@ class HostPortTest {
   }
 
   @Test
-  void findsHostsThatJavaDoesNotTakeForHosts() {
+  void parsesHostsThatUriRejects() {
     assertEquals("shop_etcd_1:2379", of("http://shop_etcd_1:2379"));
     assertEquals("etcd.1:2379", of("HTTP://etcd.1:2379"));
     assertEquals("_etcd._tcp.shop:-1", of("https://_etcd._tcp.shop"));
   }
 
   @Test
-  void findsAllOthersAsJavaDoes() {
+  void parsesOtherHostsAsUriDoes() {
     assertEquals("localhost:2379", of("http://localhost:2379"));
     assertEquals("[::1]:2379", of("HttpS://[::1]:2379"));
     assertEquals("127.0.0.1:-1", of("http://127.0.0.1/"));
@@ -28,7 +28,7 @@ class HostPortTest {
   }
 
   @Test
-  void namesTheTargetAsChannelsReadIt() {
+  void formatsTheTargetForGrpcChannels() {
     assertEquals("/[::1]:2379", URI.create(new HostPort("[::1]", 2379).target()).getPath());
     assertEquals("/a_b:2379", URI.create(new HostPort("a_b", 2379).target()).getPath());
   }

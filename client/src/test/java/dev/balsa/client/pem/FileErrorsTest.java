@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 class FileErrorsTest {
 
   @Test
-  void theReasonStandsBehindThePathWhereJavaLeavesItOut() {
+  void appendsTheReasonWhereJavaOmitsIt() {
     assertEquals("/a: permission denied", FileErrors.say(new AccessDeniedException("/a")));
     assertEquals("/a: no such file or directory", FileErrors.say(new NoSuchFileException("/a")));
   }
 
   @Test
-  void whatSaysItsReasonStaysAsItIs() {
+  void keepsAMessageThatHasAReason() {
     assertEquals(
         "/a: Read-only file system",
         FileErrors.say(new FileSystemException("/a", null, "Read-only file system")));

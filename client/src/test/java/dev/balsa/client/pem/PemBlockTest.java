@@ -28,7 +28,7 @@ class PemBlockTest {
   }
 
   @Test
-  void inEveryEncodingThatTheyAreMarkedWith() {
+  void readsEveryEncodingWithAByteOrderMark() {
     isFoundIn(TEXT, StandardCharsets.US_ASCII);
     isFoundIn("\ufeff" + TEXT, StandardCharsets.UTF_8);
     isFoundIn("\ufeff" + TEXT, StandardCharsets.UTF_16LE);
@@ -36,7 +36,7 @@ class PemBlockTest {
   }
 
   @Test
-  void withEveryLineEnd() {
+  void readsEveryLineEnding() {
     isFoundIn(TEXT.replace("\n", "\r\n"), StandardCharsets.US_ASCII);
     isFoundIn(TEXT.replace("\n", "\r"), StandardCharsets.US_ASCII);
   }

@@ -25,7 +25,7 @@ class PrivateKeysTest {
 
   @ParameterizedTest
   @CsvSource({"RSA,1024", "EC,256", "Ed25519,255"})
-  void aKeyBelongsToItsOwnPublicHalfAndToNoOther(String kind, int bits)
+  void aPrivateKeyMatchesOnlyItsOwnPublicKey(String kind, int bits)
       throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance(kind);
     generator.initialize(bits);
@@ -37,7 +37,7 @@ class PrivateKeysTest {
   }
 
   @Test
-  void soDoesOneWhoseFileNamesThePublicHalf() throws GeneralSecurityException {
+  void aKeyFileThatContainsThePublicKeyMatchesOnlyThatKey() throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(CURVE_BITS);
     KeyPair one = generator.generateKeyPair();

@@ -82,7 +82,7 @@ final class Linearizability {
 
   private static Finding explain(
       String promise, Problem whole, RunHistory history, CheckOptions options) {
-    Patience patience = new Patience(MAX_EXECUTIONS_TO_EXPLAIN);
+    Budget patience = new Budget(MAX_EXECUTIONS_TO_EXPLAIN);
     Shrinker shrinker = new Shrinker(problem -> fails(problem, history, options, patience));
     Problem early = shrinker.earliest(whole);
     Search search = search(early, history, options);
@@ -102,7 +102,7 @@ final class Linearizability {
    * failure.
    */
   private static boolean fails(
-      Problem problem, RunHistory history, CheckOptions options, Patience patience) {
+      Problem problem, RunHistory history, CheckOptions options, Budget patience) {
     if (patience.left <= 0) {
       return false;
     }
@@ -117,10 +117,10 @@ final class Linearizability {
   }
 
   /** The remaining executions for minimizing a violation. */
-  private static final class Patience {
+  private static final class Budget {
     private long left;
 
-    Patience(long executions) {
+    Budget(long executions) {
       left = executions;
     }
   }

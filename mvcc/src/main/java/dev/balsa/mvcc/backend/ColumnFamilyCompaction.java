@@ -21,7 +21,7 @@ final class ColumnFamilyCompaction {
 
   // ---- Guarded by this. Option objects are also changed and freed while holding it.
 
-  private final Set<CompactRangeOptions> underWay = new HashSet<>();
+  private final Set<CompactRangeOptions> inFlight = new HashSet<>();
   private boolean stopped;
 
   ColumnFamilyCompaction(RocksDB db) {
@@ -70,12 +70,12 @@ final class ColumnFamilyCompaction {
             .setExclusiveManualCompaction(false)
             .setAllowWriteStall(false)
             .setCanceled(false);
-    underWay.add(beside);
+    inFlight.add(beside);
     return beside;
   }
 
   private synchronized void end(CompactRangeOptions merge) {
-    underWay.remove(merge);
+    inFlight.remove(merge);
     merge.close();
   }
 
@@ -84,13 +84,13 @@ final class ColumnFamilyCompaction {
   }
 
   private static MvccException closing() {
-    return new MvccException(Kind.CLOSED, "the backend is being closed");
+    return new MvccException(Kind.CLOSED, "the backend is closing");
   }
 
   /** Cancels running compactions and rejects later ones. Does not wait. Idempotent. */
   synchronized void stop() {
     stopped = true;
     // The order of cancellation has no visible effect.
-    underWay.forEach(merge -> merge.setCanceled(true));
+    inFlight.forEach(merge -> merge.setCanceled(true));
   }
 }

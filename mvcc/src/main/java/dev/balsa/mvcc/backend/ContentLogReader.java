@@ -40,7 +40,7 @@ public final class ContentLogReader {
   public void finish() {
     readBlock();
     if (isInChange) {
-      throw damaged("it ends early");
+      throw damaged("unexpected end of data");
     }
   }
 
@@ -51,17 +51,17 @@ public final class ContentLogReader {
       int length = Short.toUnsignedInt(block.getShort());
       int type = block.get();
       if (length > block.remaining()) {
-        throw damaged("a record is longer than its block");
+        throw damaged("record is longer than its block");
       }
       CRC32C crc = new CRC32C();
       crc.update(type);
       crc.update(block.array(), block.position(), length);
       if (LogRecords.masked(crc) != checksum) {
-        throw damaged("a record has another checksum");
+        throw damaged("record checksum mismatch");
       }
       boolean begins = type == LogRecords.WHOLE || type == LogRecords.FIRST;
       if (begins == isInChange || type > LogRecords.LAST) {
-        throw damaged("a record of type " + type + " is in the wrong place");
+        throw damaged("unexpected record of type " + type);
       }
       change.write(block.array(), block.position(), length);
       block.position(block.position() + length);
@@ -75,6 +75,6 @@ public final class ContentLogReader {
   }
 
   private static MvccException damaged(String reason) {
-    return new MvccException(Kind.CORRUPT, "a received store is damaged: " + reason);
+    return new MvccException(Kind.CORRUPT, "the received snapshot is damaged: " + reason);
   }
 }

@@ -52,7 +52,7 @@ final class EncryptedScratch implements ScratchSpace {
       byte[] unused = cipher.update(new byte[(int) (position % BLOCK_BYTES)]);
       int count = cipher.update(bytes.duplicate(), bytes.duplicate());
       if (count != bytes.remaining()) {
-        throw new IllegalStateException("counter mode keeps bytes back");
+        throw new IllegalStateException("the cipher buffered bytes in counter mode");
       }
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot encrypt scratch space", e);

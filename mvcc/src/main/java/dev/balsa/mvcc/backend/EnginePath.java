@@ -58,8 +58,9 @@ final class EnginePath implements AutoCloseable {
       return anchored(directory, lock);
     } catch (IOException | OverlappingFileLockException e) {
       close(lock);
-      String why = e instanceof IOException ? e.getMessage() : "this process has it open";
-      throw new MvccException(Kind.STORAGE, "cannot open " + directory + ": " + why, e);
+      String reason =
+          e instanceof IOException ? e.getMessage() : "it is already open in this process";
+      throw new MvccException(Kind.STORAGE, "cannot open " + directory + ": " + reason, e);
     }
   }
 
@@ -74,7 +75,7 @@ final class EnginePath implements AutoCloseable {
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       if (channel.tryLock() == null) {
-        throw new IOException("another process has it open");
+        throw new IOException("it is locked by another process");
       }
       return channel;
     } catch (IOException | OverlappingFileLockException e) {
@@ -132,7 +133,7 @@ final class EnginePath implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new MvccException(Kind.STORAGE, "cannot close a directory: " + e.getMessage(), e);
+      throw new MvccException(Kind.STORAGE, "cannot close directory: " + e.getMessage(), e);
     }
   }
 }

@@ -26,21 +26,21 @@ final class FileScratch implements ScratchSpace {
   /**
    * For shorter values, a native read with its copy is not faster than other ways to get the value.
    */
-  private static final int PIECE_BYTES_MIN = 512;
+  private static final int MIN_PIECE_BYTES = 512;
 
-  /** At most {@code 1 / FREE_PART} of the disk's free space may be used. */
-  private static final int FREE_PART = 10;
+  /** At most {@code 1 / FREE_SPACE_DIVISOR} of the disk's free space may be used. */
+  private static final int FREE_SPACE_DIVISOR = 10;
 
   /** Content beyond this size would hardly stay in the page cache. */
-  private static final long BYTES_MAX = 8L << 30;
+  private static final long MAX_BYTES = 8L << 30;
 
   /** Extra space, so that a small store does not have to free space while it grows. */
-  private static final long BYTES_MORE = 64L << 20;
+  private static final long HEADROOM_BYTES = 64L << 20;
 
   /** Limits the write rate, so that writing this file to disk does not delay syncs of the log. */
-  private static final long BYTES_A_SECOND = 16L << 20;
+  private static final long BYTES_PER_SECOND = 16L << 20;
 
-  private static final long NANOS_A_SECOND = 1_000_000_000;
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private final Path directory;
   private final LongSupplier storeBytes;
@@ -82,8 +82,8 @@ final class FileScratch implements ScratchSpace {
     try {
       long taken = sizeBytes();
       long free = Files.getFileStore(directory).getUsableSpace();
-      long wanted = Math.min(BYTES_MAX, 2 * storeBytes.getAsLong() + BYTES_MORE);
-      return Math.min(wanted, (free + taken) / FREE_PART);
+      long wanted = Math.min(MAX_BYTES, 2 * storeBytes.getAsLong() + HEADROOM_BYTES);
+      return Math.min(wanted, (free + taken) / FREE_SPACE_DIVISOR);
     } catch (IOException e) {
       return 0;
     }
@@ -101,7 +101,7 @@ final class FileScratch implements ScratchSpace {
 
   @Override
   public int minValueBytes() {
-    return PIECE_BYTES_MIN;
+    return MIN_PIECE_BYTES;
   }
 
   /** Allows writes within the rate limit; up to a second of unused rate is carried over. */
@@ -111,8 +111,8 @@ final class FileScratch implements ScratchSpace {
     if (paceNanos - now > 0) {
       return false;
     }
-    long from = now - paceNanos > NANOS_A_SECOND ? now - NANOS_A_SECOND : paceNanos;
-    paceNanos = from + bytes * NANOS_A_SECOND / BYTES_A_SECOND;
+    long from = now - paceNanos > NANOS_PER_SECOND ? now - NANOS_PER_SECOND : paceNanos;
+    paceNanos = from + bytes * NANOS_PER_SECOND / BYTES_PER_SECOND;
     return true;
   }
 

@@ -39,8 +39,8 @@ final class LogRecords {
   /** Adds a change of any length to a log that has {@code position} bytes. */
   static byte[] encode(byte[] change, long position) {
     int records = change.length / (BLOCK_BYTES - HEADER_BYTES) + 2;
-    int bytesMax = change.length + records * HEADER_BYTES + HEADER_BYTES;
-    ByteBuffer log = ByteBuffer.allocate(bytesMax).order(ByteOrder.LITTLE_ENDIAN);
+    int maxBytes = change.length + records * HEADER_BYTES + HEADER_BYTES;
+    ByteBuffer log = ByteBuffer.allocate(maxBytes).order(ByteOrder.LITTLE_ENDIAN);
     int from = 0;
     do {
       int left = BLOCK_BYTES - (int) ((position + log.position()) % BLOCK_BYTES);

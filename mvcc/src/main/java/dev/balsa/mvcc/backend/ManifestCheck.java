@@ -44,8 +44,8 @@ final class ManifestCheck {
           throw new MvccException(
               Kind.CORRUPT,
               String.format(
-                  "cannot open %s: %s names at offset 0 the file %s, which is not there: either is"
-                      + " damaged",
+                  "cannot open %s: %s refers at offset 0 to the missing file %s: it is damaged or"
+                      + " that file was deleted",
                   directory, directory.resolve("CURRENT"), name));
         }
         new ManifestCheck(manifest).run();
@@ -91,19 +91,19 @@ final class ManifestCheck {
         return;
       }
       if (type > LogRecords.LAST) {
-        throw damaged(offset + at, "a record has the unknown type " + type);
+        throw damaged(offset + at, "unknown record type " + type);
       }
       int end = at + LogRecords.HEADER_BYTES + length;
       if (end > block.limit()) {
         if (block.limit() < LogRecords.BLOCK_BYTES && !isWhole(block, at)) {
           return;
         }
-        throw damaged(offset + at, "a record claims to be longer than it can be");
+        throw damaged(offset + at, "invalid record length");
       }
       crc.reset();
       crc.update(bytes, at + LogRecords.TYPE_AT, length + 1);
       if (LogRecords.masked(crc) != block.getInt(at)) {
-        throw damaged(offset + at, "a record has another checksum");
+        throw damaged(offset + at, "record checksum mismatch");
       }
       at = end;
     }

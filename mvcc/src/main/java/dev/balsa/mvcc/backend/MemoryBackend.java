@@ -93,7 +93,7 @@ public final class MemoryBackend implements Backend {
     try {
       backend.readCheckpoint(new DataInputStream(new CheckedInputStream(bytes, crc)), crc, source);
     } catch (EOFException e) {
-      throw damaged(source, "it ends early");
+      throw damaged(source, "unexpected end of file");
     }
     backend.flush();
     return backend;
@@ -101,12 +101,12 @@ public final class MemoryBackend implements Backend {
 
   private void readCheckpoint(DataInputStream in, CRC32C crc, String source) throws IOException {
     if (in.readLong() != MAGIC) {
-      throw damaged(source, "it does not start as a checkpoint");
+      throw damaged(source, "invalid checkpoint header");
     }
     Batch batch = new Batch();
     for (int space = in.readUnsignedByte(); space != END; space = in.readUnsignedByte()) {
       if (space >= Space.count()) {
-        throw damaged(source, "it names a space that does not exist");
+        throw damaged(source, "unknown space");
       }
       byte[] key = readArray(in, source);
       batch.put(Space.of(space), key, readArray(in, source));
@@ -115,14 +115,14 @@ public final class MemoryBackend implements Backend {
     }
     long computed = crc.getValue();
     if (in.readLong() != computed) {
-      throw damaged(source, "its checksum does not match");
+      throw damaged(source, "checksum mismatch");
     }
   }
 
   private static byte[] readArray(DataInputStream in, String source) throws IOException {
     int length = in.readInt();
     if (length < 0) {
-      throw damaged(source, "it holds a negative length");
+      throw damaged(source, "negative length");
     }
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
@@ -131,8 +131,8 @@ public final class MemoryBackend implements Backend {
     return bytes;
   }
 
-  private static MvccException damaged(String source, String how) {
-    return new MvccException(MvccException.Kind.CORRUPT, source + " is damaged: " + how);
+  private static MvccException damaged(String source, String reason) {
+    return new MvccException(MvccException.Kind.CORRUPT, source + " is damaged: " + reason);
   }
 
   @Override

@@ -45,7 +45,7 @@ final class MemorySnapshot implements BackendSnapshot {
 
   private void checkOpen() {
     if (closed || backendClosed.getAsBoolean()) {
-      throw new MvccException(MvccException.Kind.CLOSED, "the pinned state is closed");
+      throw new MvccException(MvccException.Kind.CLOSED, "the backend snapshot is closed");
     }
   }
 

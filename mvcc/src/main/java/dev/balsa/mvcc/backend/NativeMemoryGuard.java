@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class NativeMemoryGuard {
 
-  private static final int SHUT = Integer.MIN_VALUE / 2;
+  private static final int CLOSED = Integer.MIN_VALUE / 2;
 
-  /** The number of running calls; {@link #SHUT} is added when the guard is closed. */
+  /** The number of running calls; {@link #CLOSED} is added when the guard is closed. */
   private final AtomicInteger inside = new AtomicInteger();
 
   void enter() {
@@ -22,7 +22,7 @@ final class NativeMemoryGuard {
   }
 
   void leave() {
-    if (inside.decrementAndGet() == SHUT) {
+    if (inside.decrementAndGet() == CLOSED) {
       synchronized (this) {
         notifyAll();
       }
@@ -34,11 +34,11 @@ final class NativeMemoryGuard {
    * get false immediately.
    */
   synchronized boolean closeAndWait() {
-    if (inside.getAndUpdate(n -> n < 0 ? n : n + SHUT) < 0) {
+    if (inside.getAndUpdate(n -> n < 0 ? n : n + CLOSED) < 0) {
       return false;
     }
     boolean interrupted = false;
-    while (inside.get() != SHUT) {
+    while (inside.get() != CLOSED) {
       try {
         wait();
       } catch (InterruptedException e) {

@@ -92,9 +92,9 @@ final class RecordCodec {
     if (!cipher.acceptsPlainText()) {
       throw new MvccException(
           Kind.CORRUPT,
-          "the record "
+          "history record "
               + HexFormat.of().formatHex(key)
-              + " of the history is not encrypted, but all records were");
+              + " is not encrypted, but the store is fully encrypted");
     }
     return stored;
   }
@@ -160,7 +160,7 @@ final class RecordCodec {
         || !cipher.keys().contains(RecordCipher.keyOf(stored))) {
       throw new MvccException(
           Kind.CORRUPT,
-          "the record " + HexFormat.of().formatHex(storedKey) + " has no known encryption key");
+          "record " + HexFormat.of().formatHex(storedKey) + " has no known encryption key");
     }
     byte[] text = Arrays.copyOf(storedKey, storedKey.length + TAG_BYTES);
     System.arraycopy(stored, stored.length - TAG_BYTES, text, storedKey.length, TAG_BYTES);

@@ -126,7 +126,7 @@ public final class RocksBackend implements Backend {
    */
   public static RocksBackend openReadOnly(Path directory) {
     RocksLibrary.load(directory);
-    return open(directory, RocksConfig.GLANCE, true, ScratchSpace.Factory.NONE);
+    return open(directory, RocksConfig.MINIMAL, true, ScratchSpace.Factory.NONE);
   }
 
   private static RocksBackend open(
@@ -169,9 +169,9 @@ public final class RocksBackend implements Backend {
           throw new MvccException(
               Kind.NEWER_FORMAT,
               directory
-                  + " holds the column family "
+                  + " contains the unknown column family "
                   + new String(name, StandardCharsets.UTF_8)
-                  + ", which this version does not know: a newer version wrote it");
+                  + ": it was written by a newer version");
         }
       }
     } catch (RocksDBException e) {
@@ -186,7 +186,7 @@ public final class RocksBackend implements Backend {
       close();
       throw new MvccException(
           Kind.CORRUPT,
-          directory + " is damaged: the column family of the history has the number " + number);
+          directory + " is damaged: the history column family has the unexpected ID " + number);
     }
   }
 
@@ -195,7 +195,7 @@ public final class RocksBackend implements Backend {
     boolean corrupt = status != null && status.getCode() == Status.Code.Corruption;
     String message = e.getMessage() == null ? String.valueOf(status) : e.getMessage();
     if (!corrupt && message.contains("/LOCK")) {
-      message = "another process has it open (" + message + ")";
+      message = "it is locked by another process (" + message + ")";
     }
     return new MvccException(
         corrupt ? Kind.CORRUPT : Kind.STORAGE, "cannot " + what + ": " + message, e);
@@ -338,7 +338,7 @@ public final class RocksBackend implements Backend {
     try {
       sizes.giveBack();
     } catch (RocksDBException e) {
-      throw toMvccException("give back space", e);
+      throw toMvccException("reclaim space", e);
     } finally {
       nativeGuard.leave();
     }
@@ -362,7 +362,7 @@ public final class RocksBackend implements Backend {
     try {
       return sizes.isPurged();
     } catch (RocksDBException e) {
-      throw toMvccException("ask for replaced files", e);
+      throw toMvccException("check for obsolete files", e);
     } finally {
       nativeGuard.leave();
     }
@@ -379,7 +379,7 @@ public final class RocksBackend implements Backend {
     try {
       return sizes.bytes();
     } catch (RocksDBException e) {
-      throw toMvccException("ask for the size", e);
+      throw toMvccException("get the size", e);
     } finally {
       nativeGuard.leave();
     }
@@ -391,7 +391,7 @@ public final class RocksBackend implements Backend {
     try {
       return sizes.storedRecords();
     } catch (RocksDBException e) {
-      throw toMvccException("ask for the size", e);
+      throw toMvccException("get the size", e);
     } finally {
       nativeGuard.leave();
     }
@@ -403,7 +403,7 @@ public final class RocksBackend implements Backend {
     try {
       return sizes.bytesInUse(historyRecords);
     } catch (RocksDBException e) {
-      throw toMvccException("ask for the size", e);
+      throw toMvccException("get the size", e);
     } finally {
       nativeGuard.leave();
     }
@@ -414,7 +414,7 @@ public final class RocksBackend implements Backend {
     try {
       return db.getLongProperty(small, name) + db.getLongProperty(history, name);
     } catch (RocksDBException e) {
-      throw toMvccException("ask for " + name, e);
+      throw toMvccException("get " + name, e);
     } finally {
       nativeGuard.leave();
     }
@@ -422,22 +422,22 @@ public final class RocksBackend implements Backend {
 
   @Override
   public Map<String, Long> statistics() {
-    Map<String, Long> figures = new TreeMap<>();
+    Map<String, Long> statistics = new TreeMap<>();
     for (String name : RocksProperties.SUMMED) {
-      figures.put(name, property("rocksdb." + name));
+      statistics.put(name, property("rocksdb." + name));
     }
-    figures.put("scratch-file-size", scratch.sizeBytes());
+    statistics.put("scratch-file-size", scratch.sizeBytes());
     nativeGuard.enter();
     try {
       for (String name : RocksProperties.SHARED) {
-        figures.put(name, db.getLongProperty(history, "rocksdb." + name));
+        statistics.put(name, db.getLongProperty(history, "rocksdb." + name));
       }
     } catch (RocksDBException e) {
-      throw toMvccException("ask for figures", e);
+      throw toMvccException("get statistics", e);
     } finally {
       nativeGuard.leave();
     }
-    return figures;
+    return statistics;
   }
 
   @Override

@@ -16,39 +16,41 @@ public record RocksConfig(
     int maxOpenFiles,
     boolean compression) {
 
-  private static final long BUFFER_BYTES_MIN = 4L << 20;
+  private static final long MIN_BUFFER_BYTES = 4L << 20;
 
   /**
    * Larger ones do not make puts cheaper: the history is written in key order, so its files need no
    * merging.
    */
-  private static final long BUFFER_BYTES_MAX = 32L << 20;
+  private static final long MAX_BUFFER_BYTES = 32L << 20;
 
-  private static final long CACHE_BYTES_MIN = 1L << 20;
-  private static final long CACHE_BYTES_MAX = 16L << 20;
-
-  /** A write buffer may take {@code 1 / BUFFER_PART} of the heap size, in addition to the heap. */
-  private static final int BUFFER_PART = 16;
+  private static final long MIN_CACHE_BYTES = 1L << 20;
+  private static final long MAX_CACHE_BYTES = 16L << 20;
 
   /**
-   * The cache may take {@code 1 / CACHE_PART} of the heap size, in addition to the heap. It is
+   * A write buffer may take {@code 1 / BUFFER_DIVISOR} of the heap size, in addition to the heap.
+   */
+  private static final int BUFFER_DIVISOR = 16;
+
+  /**
+   * The cache may take {@code 1 / CACHE_DIVISOR} of the heap size, in addition to the heap. It is
    * small because values that are read repeatedly are cached elsewhere, and the operating system
    * caches files in free memory.
    */
-  private static final int CACHE_PART = 64;
+  private static final int CACHE_DIVISOR = 64;
 
   /** 32 MiB write buffers, at most three of them, a 16 MiB cache, 512 files. */
-  public static final RocksConfig DEFAULT = forHeap(CACHE_PART * CACHE_BYTES_MAX);
+  public static final RocksConfig DEFAULT = forHeap(CACHE_DIVISOR * MAX_CACHE_BYTES);
 
   /**
    * Sizes for a process with this maximum heap. A process with a small heap usually has little
    * other memory, too: each write buffer takes a sixteenth of the heap size, at least 4 MiB. From a
    * heap of 1 GiB on, the sizes are those of {@link #DEFAULT}.
    */
-  public static RocksConfig forHeap(long heapBytesMax) {
+  public static RocksConfig forHeap(long maxHeapBytes) {
     long buffer =
-        Math.max(BUFFER_BYTES_MIN, Math.min(BUFFER_BYTES_MAX, heapBytesMax / BUFFER_PART));
-    long cache = Math.max(CACHE_BYTES_MIN, Math.min(CACHE_BYTES_MAX, heapBytesMax / CACHE_PART));
+        Math.max(MIN_BUFFER_BYTES, Math.min(MAX_BUFFER_BYTES, maxHeapBytes / BUFFER_DIVISOR));
+    long cache = Math.max(MIN_CACHE_BYTES, Math.min(MAX_CACHE_BYTES, maxHeapBytes / CACHE_DIVISOR));
     return new RocksConfig(buffer, 3, cache, 512);
   }
 
@@ -67,5 +69,5 @@ public record RocksConfig(
   }
 
   /** For reading a few records: a 1 MiB cache, 64 files. */
-  static final RocksConfig GLANCE = new RocksConfig(1L << 20, 2, 1L << 20, 64);
+  static final RocksConfig MINIMAL = new RocksConfig(1L << 20, 2, 1L << 20, 64);
 }

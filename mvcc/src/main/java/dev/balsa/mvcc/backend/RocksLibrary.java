@@ -20,7 +20,7 @@ import org.rocksdb.util.Environment;
 final class RocksLibrary {
 
   /** RocksDB's environment variable for the directory to unpack to. */
-  private static final String CHOSEN = "ROCKSDB_SHAREDLIB_DIR";
+  private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
   private RocksLibrary() {}
 
@@ -34,7 +34,7 @@ final class RocksLibrary {
     if (RocksDB.rocksdbVersion() != null) {
       return;
     }
-    if (System.getenv(CHOSEN) == null && !isUnpacked()) {
+    if (System.getenv(DIRECTORY_VARIABLE) == null && !isUnpacked()) {
       unpack(own);
     }
     RocksDB.loadLibrary(); // finds the loaded library and reads its version
@@ -57,8 +57,8 @@ final class RocksLibrary {
               + e.getMessage()
               + "): none of "
               + ExecutableDirectory.candidates(System.getenv(), own)
-              + " lets files be written and run; name a directory that does in "
-              + CHOSEN,
+              + " is writable and allows execution; set such a directory in "
+              + DIRECTORY_VARIABLE,
           e);
     } finally {
       place.ifPresent(RocksLibrary::delete);

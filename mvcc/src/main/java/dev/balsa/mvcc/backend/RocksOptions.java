@@ -82,7 +82,7 @@ final class RocksOptions implements AutoCloseable {
    * An upper bound for the bytes of unflushed records: twice the size of all buffers, because a
    * buffer is full only after the batch that fills it.
    */
-  final long waitingBytesMax;
+  final long maxWaitingBytes;
 
   RocksOptions(RocksConfig config) {
     LRUCache cache = own(new LRUCache(config.blockCacheBytes()));
@@ -122,7 +122,7 @@ final class RocksOptions implements AutoCloseable {
             .setVerifyChecksums(true)
             .setFillCache(false)
             .setReadaheadSize(SCAN_READAHEAD_BYTES);
-    waitingBytesMax =
+    maxWaitingBytes =
         2L * config.writeBuffers() * (config.writeBufferBytes() + SMALL_WRITE_BUFFER_BYTES);
     // A flush may stall writes: otherwise the log would keep growing.
     flush = own(new FlushOptions()).setWaitForFlush(true).setAllowWriteStall(true);
@@ -158,7 +158,7 @@ final class RocksOptions implements AutoCloseable {
       try {
         owned.pop().close();
       } catch (Exception e) {
-        throw new IllegalStateException("closing options cannot fail", e);
+        throw new IllegalStateException("unexpected failure while closing options", e);
       }
     }
   }

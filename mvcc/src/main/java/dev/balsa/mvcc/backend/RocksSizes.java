@@ -27,7 +27,7 @@ final class RocksSizes {
   static final long SMALL_BYTES = 64L << 20;
 
   /** Below this fraction of deleted records, a full compaction is not worthwhile. */
-  private static final double DEAD_PART = 0.05;
+  private static final double MIN_DEAD_FRACTION = 0.05;
 
   private final RocksDB db;
   private final ColumnFamilyHandle small;
@@ -46,7 +46,7 @@ final class RocksSizes {
     this.history = history;
     this.flush = options.flush;
     this.merges = new ColumnFamilyCompaction(db);
-    this.unflushed = new UnflushedBytes(options.waitingBytesMax);
+    this.unflushed = new UnflushedBytes(options.maxWaitingBytes);
   }
 
   void wrote(Batch batch) {
@@ -80,12 +80,12 @@ final class RocksSizes {
 
   /** An estimate that assumes that all records of the history have the same size. */
   long bytesInUse(long historyRecords) throws RocksDBException {
-    double living = 1 - deadPart(historyRecords);
-    return inFiles(small) + Math.round(living * historyBytes());
+    double live = 1 - deadFraction(historyRecords);
+    return inFiles(small) + Math.round(live * historyBytes());
   }
 
   /** The fraction of the history's records, in files and in memory, that have been deleted. */
-  private double deadPart(long historyRecords) throws RocksDBException {
+  private double deadFraction(long historyRecords) throws RocksDBException {
     long stored = storedRecords();
     return stored <= 0 ? 0 : Math.max(0, 1 - historyRecords / (double) stored);
   }
@@ -130,7 +130,7 @@ final class RocksSizes {
   void flushAndMerge(long historyRecords) throws RocksDBException {
     db.flush(flush, List.of(small, history));
     merges.merge(small);
-    if (inFiles(history) <= SMALL_BYTES || deadPart(historyRecords) > DEAD_PART) {
+    if (inFiles(history) <= SMALL_BYTES || deadFraction(historyRecords) > MIN_DEAD_FRACTION) {
       merges.merge(history);
     }
   }

@@ -69,7 +69,7 @@ final class RocksSnapshot implements BackendSnapshot {
     nativeGuard.enter();
     if (released) {
       nativeGuard.leave();
-      throw new MvccException(MvccException.Kind.CLOSED, "the pinned state is closed");
+      throw new MvccException(MvccException.Kind.CLOSED, "the backend snapshot is closed");
     }
   }
 

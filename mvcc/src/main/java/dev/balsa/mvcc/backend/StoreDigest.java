@@ -128,7 +128,7 @@ final class StoreDigest {
               + " replaced by an earlier version");
     }
     if (hasNewest && raw.get(Space.KEY, newest) == null) {
-      throw damaged("the newest record of the history was deleted");
+      throw damaged("the latest history record was deleted");
     }
   }
 

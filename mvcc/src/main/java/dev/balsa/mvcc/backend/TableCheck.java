@@ -27,7 +27,7 @@ final class TableCheck {
    * properties of all SST files, no records.
    */
   static MvccException blame(Path directory, MvccException refused) {
-    if (refused.kind() != Kind.CORRUPT || tellsThePlace(refused.getMessage())) {
+    if (refused.kind() != Kind.CORRUPT || hasLocation(refused.getMessage())) {
       return refused;
     }
     try (Stream<Path> files = Files.list(directory)) {
@@ -50,7 +50,7 @@ final class TableCheck {
     return refused;
   }
 
-  private static boolean tellsThePlace(String message) {
+  private static boolean hasLocation(String message) {
     return message.contains(SUFFIX) && message.contains("offset ");
   }
 

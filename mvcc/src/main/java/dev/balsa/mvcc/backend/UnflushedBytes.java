@@ -19,17 +19,17 @@ final class UnflushedBytes {
    * Records written more than this many bytes ago are certainly in files, so their sizes are
    * dropped.
    */
-  private final long waitingBytesMax;
+  private final long maxWaitingBytes;
 
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
   private long records;
   private long bytes;
 
   /**
-   * @param waitingBytesMax an upper bound for the bytes in memory
+   * @param maxWaitingBytes an upper bound for the bytes in memory
    */
-  UnflushedBytes(long waitingBytesMax) {
-    this.waitingBytesMax = waitingBytesMax;
+  UnflushedBytes(long maxWaitingBytes) {
+    this.maxWaitingBytes = maxWaitingBytes;
     marks.add(new Mark(0, 0));
   }
 
@@ -38,7 +38,7 @@ final class UnflushedBytes {
     bytes += moreBytes;
     if (bytes - marks.getLast().bytes >= STEP_BYTES && records > marks.getLast().records) {
       marks.add(new Mark(records, bytes));
-      while (marks.size() > 1 && bytes - second().bytes >= waitingBytesMax) {
+      while (marks.size() > 1 && bytes - second().bytes >= maxWaitingBytes) {
         marks.removeFirst();
       }
     }

@@ -86,18 +86,18 @@ public final class BoltCursor {
   /** Enters a page at its first element, or at the one for {@code from}. */
   private Place enter(BoltPage page, byte[] start, byte[] end, byte[] from) throws IOException {
     if (path.size() == MAX_LEVELS) {
-      throw page.damaged("it lies more than " + MAX_LEVELS + " levels deep");
+      throw page.damaged("the tree is more than " + MAX_LEVELS + " levels deep");
     }
     if (page.count() == 0 && start != null) {
-      throw page.damaged("it is empty, but its parent names it");
+      throw page.damaged("the page is empty, but its parent refers to it");
     }
     if (start != null && Arrays.compareUnsigned(page.key(0), start) < 0) {
-      throw page.damaged("it holds keys before those that its parent announces");
+      throw page.damaged("the page has keys below the lower bound in its parent");
     }
     if (page.count() > 0
         && end != null
         && Arrays.compareUnsigned(page.key(page.count() - 1), end) >= 0) {
-      throw page.damaged("it holds keys that belong to the next page");
+      throw page.damaged("the page has keys that belong to the next page");
     }
     int at = 0;
     if (from != null) {
@@ -112,10 +112,10 @@ public final class BoltCursor {
     BoltPage page = place.page;
     byte[] key = page.key(place.at);
     if (lastKey != null && Arrays.compareUnsigned(lastKey, key) >= 0) {
-      throw page.damaged("its keys do not follow those of the page before it");
+      throw page.damaged("the keys overlap those of the previous page");
     }
     if (page.isBucket(place.at) && !bucketsExpected) {
-      throw page.damaged("it holds a bucket where records are expected");
+      throw page.damaged("the page has a bucket where records are expected");
     }
     lastKey = key;
   }

@@ -49,7 +49,7 @@ public final class BoltFile implements Closeable {
     if (meta.pages() * meta.pageBytes() > fileBytes) {
       throw damaged(
           0,
-          "it says that the file has "
+          "the meta page specifies "
               + meta.pages()
               + " pages of "
               + meta.pageBytes()
@@ -124,7 +124,7 @@ public final class BoltFile implements Closeable {
 
   private Meta newestMeta() throws IOException {
     if (fileBytes < 2 * MIN_PAGE_BYTES) {
-      throw damaged(0, "the file has " + fileBytes + " bytes only");
+      throw damaged(0, "the file has only " + fileBytes + " bytes");
     }
     Meta newest = metaAt(0);
     for (int bytes = MIN_PAGE_BYTES; bytes <= MAX_PAGE_BYTES; bytes *= 2) {
@@ -136,7 +136,7 @@ public final class BoltFile implements Closeable {
       }
     }
     if (newest == null) {
-      throw damaged(0, "it is no bbolt file, or both its meta pages are damaged");
+      throw damaged(0, "not a bbolt file, or both meta pages are damaged");
     }
     return newest;
   }
@@ -174,7 +174,7 @@ public final class BoltFile implements Closeable {
     while (root.next()) {
       byte[] value = root.value();
       if (!root.isBucket() || value.length < BoltFormat.BUCKET_BYTES) {
-        throw root.damaged("the root holds something that is no bucket");
+        throw root.damaged("the root has an entry that is not a bucket");
       }
       long page = BoltFormat.littleEndian(value).getLong(0);
       BoltPage inline = page == 0 ? inline(value, root.pageId()) : null;
@@ -185,7 +185,7 @@ public final class BoltFile implements Closeable {
   private BoltPage inline(byte[] value, long holder) throws IOException {
     int length = value.length - BoltFormat.BUCKET_BYTES;
     if (length < BoltFormat.PAGE_HEADER_BYTES) {
-      throw damaged(holder, "a bucket inside of it is cut off");
+      throw damaged(holder, "truncated inline bucket");
     }
     ByteBuffer bytes =
         ByteBuffer.wrap(value, BoltFormat.BUCKET_BYTES, length)
@@ -193,7 +193,7 @@ public final class BoltFile implements Closeable {
             .order(ByteOrder.LITTLE_ENDIAN);
     BoltPage page = new BoltPage((id, reason) -> damaged(holder, reason), holder, bytes);
     if (!page.isLeaf()) {
-      throw damaged(holder, "a bucket inside of it is no leaf");
+      throw damaged(holder, "an inline bucket is not a leaf");
     }
     return page;
   }
@@ -258,7 +258,7 @@ public final class BoltFile implements Closeable {
   private void checkFreeList(PageUsageCheck census) throws IOException {
     ByteBuffer list = loadPages(meta.freeList());
     if (list.getShort(8) != BoltFormat.FREE_LIST) {
-      throw damaged(meta.freeList(), "it should be the list of free pages and is not");
+      throw damaged(meta.freeList(), "expected a freelist page");
     }
     census.use(meta.freeList(), list.limit() / meta.pageBytes());
     long count = Short.toUnsignedInt(list.getShort(10));
@@ -268,7 +268,7 @@ public final class BoltFile implements Closeable {
       at += Long.BYTES;
     }
     if (count < 0 || count > (list.limit() - at) / Long.BYTES) {
-      throw damaged(meta.freeList(), "it claims " + count + " free pages, more than fit");
+      throw damaged(meta.freeList(), "the freelist count " + count + " exceeds the page size");
     }
     for (long i = 0; i < count; i++) {
       census.use(list.getLong(at + (int) i * Long.BYTES), 1);
@@ -287,12 +287,12 @@ public final class BoltFile implements Closeable {
 
   private ByteBuffer loadPages(long page) throws IOException {
     if (page < 2 || page >= meta.pages()) {
-      throw damaged(page, "there is no such page, the file has " + meta.pages());
+      throw damaged(page, "page out of range; the page count is " + meta.pages());
     }
     long offset = page * meta.pageBytes();
     ByteBuffer first = read(page, offset, meta.pageBytes());
     if (first.getLong(0) != page) {
-      throw damaged(page, "it says that it is page " + Long.toUnsignedString(first.getLong(0)));
+      throw damaged(page, "the header has the page ID " + Long.toUnsignedString(first.getLong(0)));
     }
     long overflow = Integer.toUnsignedLong(first.getInt(12));
     if (overflow == 0) {
@@ -300,7 +300,7 @@ public final class BoltFile implements Closeable {
     }
     long bytes = (overflow + 1) * meta.pageBytes();
     if (page + overflow >= meta.pages() || bytes > Integer.MAX_VALUE - Long.BYTES) {
-      throw damaged(page, "it claims " + overflow + " more pages, beyond the end of the file");
+      throw damaged(page, overflow + " overflow pages extend beyond the end of the file");
     }
     return read(page, offset, (int) bytes);
   }
@@ -309,7 +309,7 @@ public final class BoltFile implements Closeable {
     ByteBuffer bytes = BoltFormat.littleEndian(new byte[length]);
     while (bytes.hasRemaining()) {
       if (source.read(bytes, offset + bytes.position()) < 0) {
-        throw new BoltDamagedException(path, page, offset, "the file ends inside of it");
+        throw new BoltDamagedException(path, page, offset, "the file ends inside the page");
       }
     }
     return bytes.flip();

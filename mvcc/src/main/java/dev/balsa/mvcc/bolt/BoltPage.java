@@ -32,13 +32,13 @@ final class BoltPage {
     this.leaf = kind == BoltFormat.LEAF;
     this.count = Short.toUnsignedInt(bytes.getShort(10));
     if (!leaf && kind != BoltFormat.BRANCH) {
-      throw damaged("it is no node of a tree, but of kind " + kind);
+      throw damaged("expected a branch or leaf page, but found type " + kind);
     }
     if (BoltFormat.PAGE_HEADER_BYTES + (long) count * BoltFormat.ELEMENT_BYTES > bytes.limit()) {
-      throw damaged("it claims " + count + " elements, more than fit");
+      throw damaged("the element count " + count + " exceeds the page size");
     }
     if (!leaf && count == 0) {
-      throw damaged("a branch without children");
+      throw damaged("branch page without children");
     }
     check();
   }
@@ -52,16 +52,16 @@ final class BoltPage {
           Integer.toUnsignedLong(bytes.getInt(position(i) + 4))
               + (leaf ? Integer.toUnsignedLong(bytes.getInt(position(i) + 8)) : 0);
       if (from != expected) {
-        throw damaged("element " + i + " points at byte " + from + " instead of " + expected);
+        throw damaged("element " + i + " points to byte " + from + " instead of " + expected);
       }
       expected = from + length;
       if (expected > bytes.limit()) {
-        throw damaged("element " + i + " reaches beyond its end");
+        throw damaged("element " + i + " extends beyond the end of the page");
       }
     }
     for (int i = 1; i < count; i++) {
       if (compare(i - 1, i) >= 0) {
-        throw damaged("its keys do not ascend at element " + i);
+        throw damaged("keys out of order at element " + i);
       }
     }
   }

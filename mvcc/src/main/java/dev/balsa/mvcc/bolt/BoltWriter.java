@@ -99,7 +99,7 @@ public final class BoltWriter {
     for (BoltPlan.Bucket bucket : buckets) {
       int end = data + bucket.name().length + BoltFormat.BUCKET_BYTES;
       if (end > BoltFormat.PAGE_BYTES) {
-        throw new IllegalArgumentException("the names of the buckets do not fit into one page");
+        throw new IllegalArgumentException("the bucket names do not fit into one page");
       }
       page.putInt(element, BoltFormat.BUCKET_FLAG);
       page.putInt(element + 4, data - element);

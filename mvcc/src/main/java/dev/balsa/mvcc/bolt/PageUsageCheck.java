@@ -20,17 +20,18 @@ final class PageUsageCheck {
     this.pages = pages;
     this.progress = progress;
     if (pages > Integer.MAX_VALUE) {
-      throw file.damaged(0, "the file has " + pages + " pages, more than can be checked");
+      throw file.damaged(0, "the file has too many pages to check: " + pages);
     }
   }
 
   void use(long first, int number) throws IOException {
     if (first < 0 || first + number > pages) {
-      throw file.damaged(first, "it is in use, but the file has " + pages + " pages only");
+      throw file.damaged(
+          first, "the page is referenced, but the file has only " + pages + " pages");
     }
     for (int page = (int) first; page < first + number; page++) {
       if (seen.get(page)) {
-        throw file.damaged(page, "it is in use twice");
+        throw file.damaged(page, "the page is referenced twice");
       }
       seen.set(page);
       if (++count % PROGRESS_PAGES == 0) {
@@ -60,7 +61,7 @@ final class PageUsageCheck {
   void requireAllSeen() throws IOException {
     int missing = seen.nextClearBit(0);
     if (missing < pages) {
-      throw file.damaged(missing, "it is neither in use nor free");
+      throw file.damaged(missing, "the page is neither referenced nor free");
     }
   }
 }

@@ -52,7 +52,7 @@ final class TreeBuilder {
    */
   void add(byte[] key, byte[] value, int valueBytes) {
     if (bucketName == null) {
-      throw new IllegalStateException("no bucket has been begun");
+      throw new IllegalStateException("no bucket is open");
     }
     if (lastKey != null) {
       requireAscending("key", lastKey, key);
@@ -115,7 +115,7 @@ final class TreeBuilder {
 
   private static void requireAscending(String what, byte[] before, byte[] after) {
     if (Arrays.compareUnsigned(before, after) >= 0) {
-      throw new IllegalArgumentException(what + "s must ascend, and do not");
+      throw new IllegalArgumentException(what + "s must be in ascending order");
     }
   }
 }

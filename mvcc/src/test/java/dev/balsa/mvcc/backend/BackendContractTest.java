@@ -28,7 +28,7 @@ class BackendContractTest {
   private static final RocksConfig SMALL = new RocksConfig(64 << 10, 2, 1 << 20, 32);
 
   @Property(tries = 15, shrinking = ShrinkingMode.OFF)
-  void allBackendsAreOne(@ForAll long seed) throws IOException {
+  void allBackendsBehaveTheSame(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     Path root = Files.createTempDirectory("balsa-backend");
     Path directory = root.resolve("db");

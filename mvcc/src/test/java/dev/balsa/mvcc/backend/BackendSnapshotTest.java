@@ -48,7 +48,7 @@ class BackendSnapshotTest {
   }
 
   @Test
-  void everySpaceStandsStillWhileWritesGoOn() {
+  void aSnapshotIsUnaffectedByLaterWrites() {
     for (Backend backend : backends()) {
       fill(backend, "old");
       try (BackendSnapshot pinned = backend.snapshot()) {
@@ -72,7 +72,7 @@ class BackendSnapshotTest {
   }
 
   @Test
-  void aBackendThatClosesEndsItsReaders() {
+  void closingABackendFailsItsReaders() {
     for (Backend backend : backends()) {
       fill(backend, "old");
       BackendSnapshot pinned = backend.snapshot();
@@ -87,7 +87,7 @@ class BackendSnapshotTest {
   }
 
   @Test
-  void aPinThatIsClosedIsNotReadAnyMore() {
+  void aClosedSnapshotCannotBeRead() {
     for (Backend backend : backends()) {
       BackendSnapshot pinned = backend.snapshot();
       pinned.close();

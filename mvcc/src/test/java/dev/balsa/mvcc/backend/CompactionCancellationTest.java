@@ -64,7 +64,7 @@ class CompactionCancellationTest {
   }
 
   @Test
-  void aStoreThatIsClosedDoesNotWaitForAMergeOfEverything() {
+  void closingAStoreCancelsAFullCompaction() {
     Path directory = root.resolve("db");
     assertTrue(IntStream.range(0, ATTEMPTS).anyMatch(i -> endsWith(directory, false)));
     try (RocksBackend again = RocksBackend.open(directory)) {
@@ -75,7 +75,7 @@ class CompactionCancellationTest {
   }
 
   @Test
-  void norDoesOneThatWasReplaced() {
+  void replacingAStoreCancelsAFullCompaction() {
     Path directory = root.resolve("db");
     assertTrue(IntStream.range(0, ATTEMPTS).anyMatch(i -> endsWith(directory, true)));
   }

@@ -49,7 +49,7 @@ class ContentLogTest {
   }
 
   @Test
-  void rocksDbReplaysItWhenItOpensTheDirectory() throws IOException {
+  void rocksDbReplaysTheLogOnOpen() throws IOException {
     try (Backend empty = RocksBackend.open(root)) {
       assertEquals(List.of(), records(empty));
     }
@@ -66,7 +66,7 @@ class ContentLogTest {
   }
 
   @Test
-  void anotherBackendTakesItAsItArrives() {
+  void anotherBackendReadsTheLogIncrementally() {
     Backend target = EncryptedBackend.open(MemoryBackend::new, TestCipher.settled(2));
     read(log, target);
     assertEquals(records(source), records(target));

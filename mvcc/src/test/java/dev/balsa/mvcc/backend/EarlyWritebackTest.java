@@ -29,7 +29,7 @@ class EarlyWritebackTest {
   }
 
   @Test
-  void aFileIsSyncedEachTimeThatTwoMebibytesWereWritten() throws IOException {
+  void aFileIsSyncedEveryTwoMebibytes() throws IOException {
     try (FileChannel file = file()) {
       for (int i = 0; i < 9; i++) {
         writeback.wrote(file, file.write(ByteBuffer.allocate(MIB)));
@@ -41,7 +41,7 @@ class EarlyWritebackTest {
   }
 
   @Test
-  void aFileThatIsClosedInTheMeantimeIsNoFailure() throws IOException {
+  void aFileClosedConcurrentlyIsNotAFailure() throws IOException {
     FileChannel file = file();
     writeback.wrote(file, 2 * MIB);
     file.close();

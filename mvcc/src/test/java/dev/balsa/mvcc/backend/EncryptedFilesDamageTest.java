@@ -98,7 +98,7 @@ class EncryptedFilesDamageTest {
   }
 
   @Test
-  void aTableInThePlaceOfAnotherIsReported() throws IOException {
+  void aTableReplacedByAnotherIsReported() throws IOException {
     for (Path table : tables) {
       for (Path other : tables) {
         if (!other.equals(table)) {

@@ -102,17 +102,17 @@ class NativeLibraryDirectoryTest {
   }
 
   @Test
-  void whereTmpForbidsToRunFilesAStoreOpens() throws Exception {
+  void aStoreOpensWhenTmpIsNoexec() throws Exception {
     opens(tmp("noexec"), directory.resolve("home").toString());
   }
 
   @Test
-  void whereTmpIsReadOnlyAndTheUserHasNoHomeAStoreOpens() throws Exception {
+  void aStoreOpensWhenTmpIsReadOnlyAndTheUserHasNoHome() throws Exception {
     opens(tmp("ro") + " && mount -t tmpfs -o noexec t /dev/shm", "?");
   }
 
   @Test
-  void whereNothingMayBeRunTheMessageSaysWhatToDo() throws Exception {
+  void theErrorSaysWhatToDoWhenNoDirectoryAllowsExecution() throws Exception {
     Path store = Files.createDirectory(directory.resolve("nowhere"));
     String said =
         openWith(
@@ -127,7 +127,7 @@ class NativeLibraryDirectoryTest {
   }
 
   @Test
-  void placesComeInASensibleOrder() {
+  void candidateDirectoriesAreTriedInOrder() {
     Path own = Path.of("/data");
     List<Path> places = ExecutableDirectory.candidates(Map.of("XDG_CACHE_HOME", "/cache"), own);
     assertEquals(List.of(Path.of("/cache"), own, Path.of("/dev/shm")), places.subList(1, 4));

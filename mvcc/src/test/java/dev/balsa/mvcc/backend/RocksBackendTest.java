@@ -80,7 +80,7 @@ class RocksBackendTest {
   }
 
   @Test
-  void whatIsInUseIsKnownAfterARestartToo() {
+  void theSizeInUseIsKnownAfterARestart() {
     Path directory = filled();
     long inUse;
     try (RocksBackend backend = RocksBackend.open(directory)) {
@@ -196,7 +196,7 @@ class RocksBackendTest {
     endless[6] ^= 0x0a;
     Files.write(manifest, endless);
     MvccException e = assertThrows(MvccException.class, () -> RocksBackend.open(directory));
-    assertTrue(e.getMessage().contains("unknown type 11"), e.getMessage());
+    assertTrue(e.getMessage().contains("unknown record type 11"), e.getMessage());
   }
 
   @Test
@@ -225,7 +225,7 @@ class RocksBackendTest {
     Path directory = filled();
     try (RocksBackend first = RocksBackend.open(directory)) {
       MvccException e = assertThrows(MvccException.class, () -> RocksBackend.open(directory));
-      assertTrue(e.getMessage().contains("another process has it open"), e.getMessage());
+      assertTrue(e.getMessage().contains("locked by another process"), e.getMessage());
       assertTrue(first.sizeBytes() > 0);
     }
   }
@@ -272,7 +272,7 @@ class RocksBackendTest {
   }
 
   @Test
-  void closingWhileOthersReadEndsTheirReadsWithAnAnswerOrClosed() throws InterruptedException {
+  void readsDuringCloseSucceedOrFailAsClosed() throws InterruptedException {
     RocksBackend backend = RocksBackend.open(root.resolve("db"));
     Batch batch = new Batch();
     batch.put(Space.KEY, new byte[] {1}, new byte[] {2});

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class RocksConfigTest {
 
   @Test
-  void allOfTheEnginesMemoryIsAFifthOfASmallHeap() {
+  void theEngineUsesAFifthOfASmallHeap() {
     RocksConfig config = RocksConfig.forHeap(256L << 20);
     long bytes = config.writeBuffers() * config.writeBufferBytes() + config.blockCacheBytes();
     assertEquals(52L << 20, bytes);
@@ -20,7 +20,7 @@ class RocksConfigTest {
   }
 
   @Test
-  void aTinyHeapHasBuffersThatAreWorthAFile() {
+  void aTinyHeapGetsTheMinimumBufferSize() {
     assertEquals(4L << 20, RocksConfig.forHeap(16L << 20).writeBufferBytes());
   }
 }

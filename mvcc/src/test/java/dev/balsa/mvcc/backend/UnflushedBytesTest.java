@@ -13,7 +13,7 @@ class UnflushedBytesTest {
   private final UnflushedBytes unflushed = new UnflushedBytes(BUFFERED_MAX_BYTES);
 
   @Test
-  void aMemberThatNobodyAsksForItsSizeRemembersNoMoreThanItsBuffersHold() {
+  void memoryStaysBoundedIfTheSizeIsNeverRequested() {
     for (int i = 0; i < 1_000_000; i++) {
       unflushed.wrote(1, RECORD_BYTES);
     }
@@ -25,7 +25,7 @@ class UnflushedBytesTest {
   }
 
   @Test
-  void recordsOfDifferentSizesAreCountedAsTheyWere() {
+  void recordsOfDifferentSizesAreCountedCorrectly() {
     unflushed.wrote(10, 10 * RECORD_BYTES);
     unflushed.wrote(5, 15 * RECORD_BYTES);
     assertEquals(25 * RECORD_BYTES, unflushed.ofLast(20), "more than there ever were");

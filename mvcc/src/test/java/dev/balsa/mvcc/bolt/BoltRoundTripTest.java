@@ -101,7 +101,7 @@ class BoltRoundTripTest {
   }
 
   @Test
-  void whateverIsWrittenIsReadAgain() throws IOException {
+  void anyContentRoundTrips() throws IOException {
     System.out.println("bolt: -Dbolt.seed=" + SEED);
     Random random = new Random(SEED);
     for (int round = 0; round < 25; round++) {
@@ -116,7 +116,7 @@ class BoltRoundTripTest {
   }
 
   @Test
-  void aTreeOfThreeLevelsIsReadAgain() throws IOException {
+  void aTreeOfThreeLevelsRoundTrips() throws IOException {
     NavigableMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
     for (int i = 0; i < 40_000; i++) {
       records.put(String.format("%0100d", i).getBytes(UTF_8), new byte[20]);
@@ -141,7 +141,7 @@ class BoltRoundTripTest {
   }
 
   @Test
-  void keysThatDoNotAscendAreRefused() {
+  void unsortedKeysAreRejected() {
     BoltLayout layout = new BoltLayout();
     layout.beginBucket(new byte[] {'a'});
     layout.measure(new byte[] {2}, 0);
@@ -149,7 +149,7 @@ class BoltRoundTripTest {
   }
 
   @Test
-  void aFlippedBitOfTheStructureIsNamedOrHarmless() throws IOException {
+  void aFlippedBitOfTheStructureIsReportedOrHarmless() throws IOException {
     NavigableMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
     for (int i = 0; i < 300; i++) {
       records.put(String.format("%017d", i).getBytes(UTF_8), new byte[40]);
@@ -193,7 +193,7 @@ class BoltRoundTripTest {
   }
 
   @Test
-  void aFileThatWasCutOffIsRefused() throws IOException {
+  void aTruncatedFileIsRejected() throws IOException {
     byte[] good = write(new TreeMap<>(Map.of("key", new TreeMap<>(Arrays::compareUnsigned))));
     Path path = directory.resolve("short");
     for (int length : new int[] {0, 100, 4_096, good.length - 1}) {
@@ -203,7 +203,7 @@ class BoltRoundTripTest {
   }
 
   @Test
-  void theSecondMetaPageStandsInForTheFirst() throws IOException {
+  void fallsBackToTheSecondMetaPage() throws IOException {
     NavigableMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
     records.put(new byte[] {1}, new byte[] {2});
     Map<String, NavigableMap<byte[], byte[]>> content = new TreeMap<>(Map.of("key", records));

@@ -83,7 +83,7 @@ class QuorumPropertyTest {
   }
 
   @Property(tries = 2000)
-  void aMajorityHasReachedWhatCountingSays(
+  void theMajorityIndexMatchesCounting(
       @ForAll("voters") Set<Long> voters, @ForAll("values") Map<Long, Long> values) {
     assertEquals(
         reachedByCounting(voters, values),
@@ -91,7 +91,7 @@ class QuorumPropertyTest {
   }
 
   @Property(tries = 2000)
-  void bothHalvesHaveReachedWhatCountingSays(
+  void theJointIndexMatchesCounting(
       @ForAll("voters") Set<Long> incoming,
       @ForAll("voters") Set<Long> outgoing,
       @ForAll("values") Map<Long, Long> values) {
@@ -102,7 +102,7 @@ class QuorumPropertyTest {
   }
 
   @Property(tries = 500)
-  void anElectionStandsAsTryingEveryOutcomeSays(
+  void theVoteResultMatchesExhaustiveSearch(
       @ForAll("voters") Set<Long> incoming,
       @ForAll("voters") Set<Long> outgoing,
       @ForAll("votes") Map<Long, Boolean> votes) {
@@ -113,7 +113,8 @@ class QuorumPropertyTest {
   }
 
   @Property(tries = 500)
-  void anyTwoMajoritiesOfTheSameVotersMeet(@ForAll("voters") Set<Long> voters, @ForAll long mask) {
+  void anyTwoMajoritiesOfTheSameVotersIntersect(
+      @ForAll("voters") Set<Long> voters, @ForAll long mask) {
     Set<Long> some = new TreeSet<>(voters);
     some.removeIf(v -> (mask >> v & 1) == 1);
     Set<Long> rest = new TreeSet<>(voters);

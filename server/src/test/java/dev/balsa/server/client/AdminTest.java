@@ -35,7 +35,7 @@ class AdminTest extends OnEachServer {
     Set<String> expected = new TreeSet<>();
     Arrays.stream(server.endpoints()).forEach(endpoint -> expected.add("http://" + endpoint));
     // A member tells its URL to the others after it has begun to serve.
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     Set<String> urls = clientUrls();
     while (urls.size() < expected.size() && System.nanoTime() < endNanos) {
       urls = clientUrls();
@@ -53,7 +53,7 @@ class AdminTest extends OnEachServer {
   }
 
   @Test
-  void aMemberTellsHowItIs() {
+  void aMemberReportsItsStatus() {
     long revision = client.kv().put("a", "1").await().revision();
     awaitEveryMember();
     String endpoint = client.endpoints().get(0);

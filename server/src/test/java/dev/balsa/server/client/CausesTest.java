@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** If a client cannot reach a server, the error names the address and the cause. */
 class CausesTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   /**
    * A mistake, and what its exception says.
@@ -47,7 +47,7 @@ class CausesTest {
 
     static Mistake of(String address, Tls tls, String said) {
       BalsaClient client =
-          BalsaClient.builder().endpoints(address).tls(tls).requestTimeout(PATIENCE).build();
+          BalsaClient.builder().endpoints(address).tls(tls).requestTimeout(TIMEOUT).build();
       return new Mistake(address, said, client, client.kv().put("k", "v"));
     }
 
@@ -91,12 +91,15 @@ class CausesTest {
       List<Mistake> mistakes = new ArrayList<>();
       mistakes.add(
           Mistake.of("https://127.0.0.1:" + expired.clientPort(), mine, "certificate has expired"));
-      mistakes.add(Mistake.of(secured, Tls.trusting(stranger.certificate()), "not trusted here"));
       mistakes.add(
-          Mistake.of(secured.replace("127.0.0.1", "localhost"), mine, "is for another name"));
+          Mistake.of(secured, Tls.trusting(stranger.certificate()), "untrusted authority"));
       mistakes.add(
-          Mistake.of(secured, Tls.trusting(known.certificate()), "wants to see a certificate"));
-      mistakes.add(Mistake.of(open.replace("http:", "https:"), mine, "is it http?"));
+          Mistake.of(
+              secured.replace("127.0.0.1", "localhost"), mine, "does not match the host name"));
+      mistakes.add(
+          Mistake.of(
+              secured, Tls.trusting(known.certificate()), "requires a trusted client certificate"));
+      mistakes.add(Mistake.of(open.replace("http:", "https:"), mine, "try http://"));
       mistakes.add(Mistake.of(secured.replace("https:", "http:"), mine, "to an HTTPS server"));
       mistakes.add(Mistake.of("http://127.0.0.1:" + Ports.free(), mine, "refused"));
       mistakes.add(Mistake.of("http://nowhere.invalid:2379", mine, "unknown host"));

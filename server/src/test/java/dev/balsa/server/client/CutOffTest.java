@@ -33,17 +33,17 @@ import org.junit.jupiter.api.TestInstance;
 class CutOffTest {
 
   private static final int MEMBERS = 3;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration CUT = Duration.ofSeconds(Long.getLong("client.cut.seconds", 2));
   private static final Duration TTL = Duration.ofSeconds(1);
 
   /** A pause is at least half of the longest one from the sixth attempt on. */
   private static final int ATTEMPTS_AT_FIRST = 8;
 
-  private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(1).toNanos();
+  private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Of the client's clock: its beat, and what attempts and leases add. */
-  private static final int WAKE_UPS_A_SECOND_MAX = 30;
+  private static final int MAX_WAKE_UPS_A_SECOND = 30;
 
   private EmbeddedBalsa members;
   private BalsaClient near;
@@ -65,7 +65,7 @@ class CutOffTest {
     near =
         BalsaClient.builder()
             .endpoints(members.endpoints().toArray(String[]::new))
-            .requestTimeout(PATIENCE)
+            .requestTimeout(TIMEOUT)
             .build();
     ways = new ArrayList<>();
     for (String endpoint : members.endpoints()) {
@@ -83,11 +83,11 @@ class CutOffTest {
   private BalsaClient.Builder throughTheProxies() {
     return BalsaClient.builder()
         .endpoints(ways.stream().map(Proxy::endpoint).toArray(String[]::new))
-        .requestTimeout(PATIENCE);
+        .requestTimeout(TIMEOUT);
   }
 
   @Test
-  void aMemberThatFallsSilentIsLeftForAnother() {
+  void theClientFailsOverFromASilentMember() {
     far = throughTheProxies().silenceLimit(Duration.ofMillis(200)).build();
     Recorder seen = Recorder.of(far, Watch.prefix("silent/"));
     Lease lease = far.leases().grant(Duration.ofSeconds(20)).await();
@@ -110,16 +110,16 @@ class CutOffTest {
   }
 
   @Test
-  void aCutCostsNextToNothingAndAfterItTheWatchGoesOnAndLeasesLiveOrAreKnownToBeLost() {
+  void aPartitionIsCheapAndAfterwardsWatchesResumeAndLeasesSurviveOrAreReportedLost() {
     far = throughTheProxies().build();
     Recorder seen = Recorder.of(far, Watch.prefix("cut/"));
-    Lease lives = far.leases().grant(CUT.multipliedBy(2).plus(PATIENCE)).await();
+    Lease lives = far.leases().grant(CUT.multipliedBy(2).plus(TIMEOUT)).await();
     lives.put("lives", "yes").await();
     Lease ends = far.leases().grant(TTL).await();
     ends.put("ends", "yes").await();
     ways.forEach(Proxy::cut);
     Cost before = Cost.now(attempts());
-    LeaseLostException lost = ends.lost().await(PATIENCE);
+    LeaseLostException lost = ends.lost().await(TIMEOUT);
     assertTrue(lost.getMessage().contains("in time"), lost.getMessage());
     assertFalse(ends.isAlive());
     List<String> expected = new ArrayList<>();
@@ -181,11 +181,11 @@ class CutOffTest {
           "cut off for %.1f s: %d attempts to connect to %d members, %d wake-ups of the clock,"
               + " processor %.2f %%%n",
           seconds, tried, MEMBERS, woken, (cpuNanos - before.cpuNanos()) / 1e7 / seconds);
-      double triedMax = MEMBERS * (ATTEMPTS_AT_FIRST + seconds * 1e9 / PAUSE_NANOS_MIN);
+      double triedMax = MEMBERS * (ATTEMPTS_AT_FIRST + seconds * 1e9 / MIN_PAUSE_NANOS);
       assertTrue(tried <= triedMax, tried + " attempts");
       assertTrue(tried >= MEMBERS, tried + " attempts");
       // Two clients have a clock.
-      assertTrue(woken <= 2 * WAKE_UPS_A_SECOND_MAX * (1 + seconds), woken + " wake-ups");
+      assertTrue(woken <= 2 * MAX_WAKE_UPS_A_SECOND * (1 + seconds), woken + " wake-ups");
     }
   }
 }

@@ -69,7 +69,7 @@ class DiscoveryTest extends OnEachServer {
   }
 
   @Test
-  void endpointsAreHandedOutInTurnAsTheyComeAndGo() throws Exception {
+  void endpointsAreReturnedRoundRobinAsTheyChange() throws Exception {
     Discovery discovery = new Discovery(client);
     Registration a = get(discovery.register("s", ServiceEndpoint.at("a:1"), TTL));
     Registration b = get(discovery.register("s", ServiceEndpoint.at("b:1"), TTL));
@@ -119,7 +119,7 @@ class DiscoveryTest extends OnEachServer {
   /** Who answers so many calls, by number, in ascending order. */
   private static List<Long> answers(ManagedChannel channel, int calls) {
     KVGrpc.KVBlockingStub shops =
-        KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(PATIENCE);
+        KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(TIMEOUT);
     return IntStream.range(0, calls)
         .mapToObj(call -> shops.range(RangeRequest.getDefaultInstance()).getCount())
         .sorted()
@@ -130,7 +130,7 @@ class DiscoveryTest extends OnEachServer {
    * Calls until they are spread like this, which takes until the channel knows and is connected.
    */
   private static void awaitAnswers(ManagedChannel channel, List<Long> expected) {
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     List<Long> last = answers(channel, expected.size());
     while (!last.equals(expected)) {
       assertTrue(System.nanoTime() < endNanos, last + " instead of " + expected);
@@ -139,7 +139,7 @@ class DiscoveryTest extends OnEachServer {
   }
 
   @Test
-  void aChannelBalancesOverAllThatAreRegisteredAsTheyComeAndGo() throws Exception {
+  void aChannelBalancesOverAllRegisteredEndpointsAsTheyChange() throws Exception {
     Discovery discovery = new Discovery(client);
     BalsaNameResolverProvider provider = new BalsaNameResolverProvider(client);
     NameResolverRegistry.getDefaultRegistry().register(provider);
@@ -154,7 +154,7 @@ class DiscoveryTest extends OnEachServer {
       var early =
           KVGrpc.newFutureStub(channel).withWaitForReady().range(RangeRequest.getDefaultInstance());
       Registration first = open(discovery, one);
-      assertEquals(1, early.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).getCount());
+      assertEquals(1, early.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getCount());
       Registration second = open(discovery, two);
       awaitAnswers(channel, List.of(1L, 1L, 1L, 2L, 2L, 2L));
       // Others may keep other things beside: whoever cannot be reached is left out.
@@ -219,6 +219,6 @@ class DiscoveryTest extends OnEachServer {
   }
 
   private static Registration open(Discovery discovery, Shop shop) throws Exception {
-    return get(discovery.register("shop", ServiceEndpoint.at(shop.address()), PATIENCE));
+    return get(discovery.register("shop", ServiceEndpoint.at(shop.address()), TIMEOUT));
   }
 }

@@ -41,7 +41,7 @@ class FaultTest extends OnEachServer {
   private BalsaClient.Builder impatient() {
     return BalsaClient.builder()
         .endpoints(proxy.endpoint())
-        .requestTimeout(REQUEST_MAX)
+        .requestTimeout(MAX_REQUEST)
         .silenceLimit(Duration.ofMillis(300))
         .connectTimeout(Duration.ofMillis(500))
         .reconnectPause(Duration.ofMillis(20), Duration.ofMillis(200));
@@ -54,7 +54,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void aWatchGoesOnExactlyOnceAcrossManyBrokenConnections() {
+  void aWatchDeliversExactlyOnceAcrossManyBrokenConnections() {
     Recorder seen = Recorder.of(far, Watch.prefix("k"));
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
@@ -71,7 +71,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void whatHappenedWhileTheServerCouldNotBeReachedIsToldAfterwards() {
+  void changesDuringAnOutageAreDeliveredAfterwards() {
     Recorder seen = Recorder.of(far, Watch.prefix("k"));
     proxy.cut();
     seen.awaitDisconnect();
@@ -82,7 +82,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void aNameThatLeadsElsewhereNowIsFollowedThere() {
+  void aHostNameIsResolvedAgainWhenItsAddressChanges() {
     try (MovingName name = new MovingName();
         Proxy elsewhere = new Proxy(server.clientPort())) {
       name.leadTo(proxy.port());
@@ -105,7 +105,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void ofAllAddressesOfANameOneThatAnswersIsEnough() {
+  void oneReachableAddressOfAHostNameIsEnough() {
     try (MovingName name = new MovingName();
         Proxy dead = new Proxy(server.clientPort())) {
       dead.cut();
@@ -136,7 +136,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void aConnectionThatSwallowsEverythingIsFoundOutAndGivenUp() {
+  void aBlackholedConnectionIsDetectedAndReplaced() {
     Recorder seen = Recorder.of(far, Watch.prefix("k"));
     proxy.swallow();
     client.kv().put("k", "1").await();
@@ -157,7 +157,7 @@ class FaultTest extends OnEachServer {
   }
 
   private static void awaitAnswer(BalsaClient from) {
-    long endNanos = System.nanoTime() + REQUEST_MAX.toNanos();
+    long endNanos = System.nanoTime() + MAX_REQUEST.toNanos();
     while (true) {
       try {
         from.kv().get("k").await();
@@ -169,7 +169,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void aReadIsRepeatedUntilTheServerIsBack() {
+  void aReadIsRetriedUntilTheServerIsBack() {
     client.kv().put("k", "1").await();
     assertTrue(far.kv().get("k").await().isPresent());
     proxy.cut();
@@ -194,7 +194,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void aWriteWhoseAnswerIsLostIsOfUnknownOutcomeUnlessItMayBeRepeated() {
+  void aWriteWhoseResponseIsLostHasAnUnknownOutcomeUnlessItIsIdempotent() {
     far.kv().get("k").await();
     proxy.swallowAnswers();
     Reply<?> once = far.kv().put("once", "1");
@@ -216,12 +216,12 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void thePauseBetweenAttemptsToConnectStaysShortHoweverLongTheServerIsAway() {
+  void theReconnectBackoffStaysBounded() {
     far.kv().get("k").await();
     proxy.cut();
     int before = proxy.connections();
     // The network library's own pauses would have grown to minutes by the twelfth attempt.
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (proxy.connections() < before + 12) {
       assertTrue(System.nanoTime() < endNanos, "attempts: " + (proxy.connections() - before));
       client.kv().get("k").await();
@@ -231,7 +231,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void whatIsUnderWayFailsWhenTheClientIsClosed() {
+  void requestsInFlightFailWhenTheClientIsClosed() {
     client.kv().get("k").await();
     proxy.cut();
     var waiting = far.kv().get("k");
@@ -242,7 +242,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void nothingIsLeftOfAClientThatWasClosed() throws Exception {
+  void aClosedClientLeaksNothing() throws Exception {
     far.close();
     BalsaClient one = BalsaClient.connect(proxy.endpoint());
     one.watches().listen(Watch.prefix("k"), new Recorder()).started().await();
@@ -254,7 +254,7 @@ class FaultTest extends OnEachServer {
     for (Thread each : Thread.getAllStackTraces().keySet()) {
       if (isOfTheClient(each.getName())) {
         assertTrue(each.isDaemon());
-        each.join(PATIENCE.toMillis());
+        each.join(TIMEOUT.toMillis());
       }
     }
     assertEquals(0, clientThreads(), FaultTest::clientStacks);
@@ -284,7 +284,7 @@ class FaultTest extends OnEachServer {
   }
 
   @Test
-  void aRequestCanBeGivenUp() {
+  void aRequestCanBeCancelled() {
     proxy.cut();
     var reply = far.kv().get("k");
     assertTrue(reply.cancel(true));
@@ -315,7 +315,7 @@ class FaultTest extends OnEachServer {
     awaitEveryMember();
     Recorder seen = Recorder.of(client, Watch.key("alive"));
     proxy.cut();
-    LeaseLostException lost = lease.lost().await(PATIENCE);
+    LeaseLostException lost = lease.lost().await(TIMEOUT);
     assertTrue(lost.getMessage().contains("in time"), lost.getMessage());
     assertEquals(List.of("-alive"), seen.awaitChanges(1));
   }

@@ -81,7 +81,7 @@ class KvTest extends OnEachServer {
   }
 
   @Test
-  void transactionsDecideAndNest() {
+  void transactionsBranchAndNest() {
     client.kv().put("state", "ready").await();
     Txn start =
         Txn.when(Compare.value("state").equalTo("ready"), Compare.absent("owner"))
@@ -159,7 +159,7 @@ class KvTest extends OnEachServer {
   }
 
   @Test
-  void bytesThatAreNoTextAreKeysToo() {
+  void binaryKeysAreSupported() {
     Bytes key = Bytes.of(new byte[] {0, -1, 7});
     client.kv().put(key, Bytes.of(new byte[] {-128})).await();
     assertEquals(Bytes.of(new byte[] {-128}), client.kv().get(key).await().orElseThrow().value());

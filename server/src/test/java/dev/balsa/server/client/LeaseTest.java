@@ -25,7 +25,7 @@ class LeaseTest extends OnEachServer {
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   @Test
-  void aLeaseLivesOnBeyondItsTimeAndItsKeysGoWhenItIsClosed() {
+  void aLeaseIsKeptAliveAndClosingItDeletesItsKeys() {
     Lease lease = client.leases().grant(SHORTEST).await();
     lease.put("alive", "yes").await();
     awaitEveryMember();
@@ -45,21 +45,21 @@ class LeaseTest extends OnEachServer {
   }
 
   @Test
-  void theOwnerIsToldWhenSomebodyElseEndsTheLease() {
+  void theOwnerIsNotifiedWhenAnotherClientRevokesTheLease() {
     Lease lease = client.leases().grant(SHORTEST).await();
     client.leases().revoke(lease.id()).await();
-    LeaseLostException lost = lease.lost().await(PATIENCE);
+    LeaseLostException lost = lease.lost().await(TIMEOUT);
     assertTrue(lost.getMessage().contains(Long.toHexString(lease.id())), lost.getMessage());
     assertFalse(lease.isAlive());
   }
 
   @Test
-  void aLostLeaseIsGrantedAnewWithItsKeys() {
+  void aLostLeaseIsGrantedAgainWithItsKeys() {
     Lease lease = client.leases().grant(SHORTEST).await();
     lease.put("worker", "busy").await();
     lease.put(Bytes.of("port"), Bytes.of("80")).await();
     client.leases().revoke(lease.id()).await();
-    lease.lost().await(PATIENCE);
+    lease.lost().await(TIMEOUT);
     assertEquals(Optional.empty(), client.kv().get("worker").await());
     Lease next = lease.regrant().await();
     assertEquals("busy", client.kv().get("worker").await().orElseThrow().valueText());
@@ -81,7 +81,7 @@ class LeaseTest extends OnEachServer {
   }
 
   @Test
-  void leasesTellWhatIsLeftOfThem() {
+  void leasesReportTheirRemainingTtl() {
     long id = client.leases().grantUnattended(Duration.ofSeconds(60)).await();
     client.kv().put(dev.balsa.client.Put.of("k", "v").withLease(id)).await();
     LeaseInfo info = client.leases().info(id).await();

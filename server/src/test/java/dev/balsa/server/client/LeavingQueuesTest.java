@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class LeavingQueuesTest {
 
   private static final Duration TTL = Duration.ofMinutes(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration SHORT = Duration.ofMillis(200);
 
   /** Enough for every request, because the servers are in this JVM; each outage lasts as long. */
@@ -52,12 +52,12 @@ class LeavingQueuesTest {
       faults.kill(balsa.member(0));
       assertThrows(BalsaException.class, () -> held.unlock().await());
       balsa.member(0).start();
-      assertTrue(balsa.client().locks().tryAcquire("job", TTL, PATIENCE).await().isPresent());
+      assertTrue(balsa.client().locks().tryAcquire("job", TTL, TIMEOUT).await().isPresent());
     }
   }
 
   @Test
-  void anElectionGoesOnAfterAnOutageDuringWhichACandidateGaveUp(
+  void anElectionContinuesAfterAnOutageDuringWhichACandidateWithdrew(
       EmbeddedBalsa balsa, Faults faults) {
     try (BalsaClient client = balsa.clientBuilder().requestTimeout(REQUEST_TIMEOUT).build()) {
       BalsaClient other = balsa.client();
@@ -74,7 +74,7 @@ class LeavingQueuesTest {
       balsa.member(0).start();
       leader.resign().await();
       assertTrue(
-          other.elections().tryCampaign("boss", theirs, "again", PATIENCE).await().isPresent());
+          other.elections().tryCampaign("boss", theirs, "again", TIMEOUT).await().isPresent());
     }
   }
 
@@ -92,13 +92,13 @@ class LeavingQueuesTest {
       Reply<HeldLock> next = client.locks().acquire("job", mine);
       assertThrows(TimeoutException.class, () -> next.get(SHORT.toMillis(), TimeUnit.MILLISECONDS));
       departures.take().run();
-      Txn stillHeld = Txn.when(next.await(PATIENCE).held());
+      Txn stillHeld = Txn.when(next.await(TIMEOUT).held());
       assertTrue(client.kv().commit(stillHeld.then(Get.key("job"))).await().succeeded());
     }
   }
 
   @Test
-  void aClientThatGivesUpBeforeItHasAPlaceSendsNothing(EmbeddedBalsa balsa)
+  void aClientThatCancelsBeforeItIsQueuedSendsNothing(EmbeddedBalsa balsa)
       throws InterruptedException {
     BlockingQueue<Runnable> departures = new LinkedBlockingQueue<>();
     try (BalsaClient client =
@@ -127,16 +127,16 @@ class LeavingQueuesTest {
   void aLeaseThatIsLeftToExpireCanStillHoldALock(BalsaClient client) {
     Lease mine = client.leases().grant(TTL).await();
     mine.detach();
-    assertTrue(client.locks().tryAcquire("job", mine, PATIENCE).await().isPresent());
+    assertTrue(client.locks().tryAcquire("job", mine, TIMEOUT).await().isPresent());
   }
 
   @Test
-  void whoWaitsIsToldWhenTheLeaseIsClosed(BalsaClient client) {
+  void aWaiterFailsWhenItsLeaseIsClosed(BalsaClient client) {
     HeldLock unused = client.locks().acquire("job", TTL).await();
     Lease mine = client.leases().grant(TTL).await();
     Reply<HeldLock> waiting = client.locks().acquire("job", mine);
     mine.close();
-    assertThrows(LeaseLostException.class, () -> waiting.await(PATIENCE));
+    assertThrows(LeaseLostException.class, () -> waiting.await(TIMEOUT));
   }
 
   /** Holds back the transactions that only delete. */

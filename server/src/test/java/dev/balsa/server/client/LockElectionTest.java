@@ -52,7 +52,7 @@ class LockElectionTest extends OnEachServer {
   }
 
   @Test
-  void oneHoldsTheLockAtATimeInTheOrderOfComing() throws Exception {
+  void aLockIsExclusiveAndGrantedInArrivalOrder() throws Exception {
     List<Reply<HeldLock>> waiting = new ArrayList<>();
     List<Long> fences = new ArrayList<>();
     BalsaClient other = BalsaClient.connect(server.endpoints());
@@ -87,7 +87,7 @@ class LockElectionTest extends OnEachServer {
   }
 
   @Test
-  void whoComesBackWhileAnEarlierAttemptIsStillLeavingGetsAPlaceOfTheirOwn() {
+  void aNewAttemptGetsItsOwnKeyWhileAnEarlierOneIsStillLeaving() {
     Lease mine = lease();
     Lease theirs = lease();
     HeldLock held = client.locks().acquire("job", mine).await();
@@ -98,17 +98,17 @@ class LockElectionTest extends OnEachServer {
     assertThrows(TimeoutException.class, () -> back.get(200, TimeUnit.MILLISECONDS));
     client.kv().delete(Delete.key(leaving)).await();
     held.unlock().await();
-    assertTrue(back.await(PATIENCE).fence() > earlier);
+    assertTrue(back.await(TIMEOUT).fence() > earlier);
     assertTrue(client.kv().get(back.await().key()).await().isPresent());
     mine.close();
     theirs.close();
   }
 
   @Test
-  void aNameThatContinuesAnotherIsANameOfItsOwn() {
+  void aNameThatExtendsAnotherIsASeparateLock() {
     HeldLock one = client.locks().acquire("orders/7", TTL).await();
     HeldLock other = client.locks().acquire("orders/8", TTL).await();
-    HeldLock all = client.locks().acquire("orders", TTL).await(PATIENCE);
+    HeldLock all = client.locks().acquire("orders", TTL).await(TIMEOUT);
     Lease mine = lease();
     assertEquals(Optional.empty(), client.locks().tryAcquire("orders", mine).await());
     all.close();
@@ -119,18 +119,18 @@ class LockElectionTest extends OnEachServer {
     Leadership unused = client.elections().campaign("jobs/nightly", mine, "me").await();
     assertEquals(Optional.empty(), client.elections().leader("jobs").await());
     Lease theirs = lease();
-    client.elections().campaign("jobs", theirs, "they").await(PATIENCE);
+    client.elections().campaign("jobs", theirs, "they").await(TIMEOUT);
     assertEquals("they", client.elections().leader("jobs").await().orElseThrow().valueText());
 
     HeldLock closed = client.locks().barrier("schema/orders").hold(TTL).await();
-    client.locks().barrier("schema").pass().await(PATIENCE);
+    client.locks().barrier("schema").pass().await(TIMEOUT);
     closed.close();
     mine.close();
     theirs.close();
   }
 
   @Test
-  void whoGivesUpWaitingLeavesTheQueue() {
+  void aWaiterThatCancelsLeavesTheQueue() {
     Lease mine = lease();
     Lease second = lease();
     Lease third = lease();
@@ -139,7 +139,7 @@ class LockElectionTest extends OnEachServer {
     assertThrows(BalsaException.class, () -> impatient.await(Duration.ofMillis(200)));
     Reply<HeldLock> patient = client.locks().acquire("job", third);
     held.unlock().await();
-    assertTrue(patient.await(PATIENCE).fence() > held.fence());
+    assertTrue(patient.await(TIMEOUT).fence() > held.fence());
     mine.close();
     second.close();
     third.close();
@@ -152,8 +152,8 @@ class LockElectionTest extends OnEachServer {
     HeldLock held = client.locks().acquire("job", mine).await();
     Reply<HeldLock> next = client.locks().acquire("job", theirs);
     client.leases().revoke(mine.id()).await();
-    HeldLock taken = next.await(PATIENCE);
-    held.lost().await(PATIENCE);
+    HeldLock taken = next.await(TIMEOUT);
+    held.lost().await(TIMEOUT);
     assertTrue(taken.fence() > held.fence());
     Txn late = Txn.when(held.held()).then(Put.of("state", "mine"));
     assertFalse(client.kv().commit(late).await().succeeded());
@@ -167,18 +167,18 @@ class LockElectionTest extends OnEachServer {
   }
 
   @Test
-  void whoWaitsIsToldWhenItsOwnLeaseIsLost() {
+  void aWaiterFailsWhenItsLeaseIsLost() {
     Lease mine = lease();
     Lease theirs = lease();
     client.locks().acquire("job", mine).await();
     Reply<HeldLock> waiting = client.locks().acquire("job", theirs);
     client.leases().revoke(theirs.id()).await();
-    assertThrows(LeaseLostException.class, () -> waiting.await(PATIENCE));
+    assertThrows(LeaseLostException.class, () -> waiting.await(TIMEOUT));
     mine.close();
   }
 
   @Test
-  void anElectionHasOneLeaderWhoCanBeObserved() throws Exception {
+  void anElectionHasOneObservableLeader() throws Exception {
     BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     Observation observation =
         client
@@ -194,7 +194,7 @@ class LockElectionTest extends OnEachServer {
     assertEquals("still me", seen.poll(20, TimeUnit.SECONDS));
     assertEquals("still me", client.elections().leader("boss").await().get().valueText());
     first.resign().await();
-    Leadership next = second.await(PATIENCE);
+    Leadership next = second.await(TIMEOUT);
     assertEquals("you", seen.poll(20, TimeUnit.SECONDS));
     assertTrue(next.fence() > first.fence());
     assertThrows(LeaseLostException.class, () -> first.proclaim("me again").await());
@@ -206,7 +206,7 @@ class LockElectionTest extends OnEachServer {
   }
 
   @Test
-  void anObserverThatFailsIsToldTheNextLeaderAllTheSame() throws Exception {
+  void anObserverThatThrowsStillReceivesTheNextLeader() throws Exception {
     BlockingQueue<Boolean> led = new LinkedBlockingQueue<>();
     Observation observation =
         client

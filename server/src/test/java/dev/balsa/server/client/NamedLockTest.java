@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class NamedLockTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration SHORT = Duration.ofMillis(100);
 
   /** Its owner is gone: what it writes from here on is refused. */
@@ -66,34 +66,34 @@ class NamedLockTest {
   }
 
   @Test
-  void aLockIsWaitedForAWhileAndThenNothingHasHappened(BalsaClient client) {
+  void aTimedOutAcquisitionHasNoEffect(BalsaClient client) {
     HeldLock held = client.locks().acquire("job", TTL).await();
     assertEquals(Optional.empty(), client.locks().tryAcquire("job", TTL, SHORT).await());
     assertThrows(RetryLaterException.class, () -> client.locks().acquire("job", TTL).await(SHORT));
-    Reply<Optional<HeldLock>> patient = client.locks().tryAcquire("job", TTL, PATIENCE);
+    Reply<Optional<HeldLock>> patient = client.locks().tryAcquire("job", TTL, TIMEOUT);
     assertThrows(RetryLaterException.class, () -> patient.await(SHORT));
     Lease mine = client.leases().grant(TTL).await();
     assertEquals(
         Optional.empty(), client.elections().tryCampaign("job", mine, "me", SHORT).await());
     held.unlock().await();
-    assertTrue(client.locks().tryAcquire("job", TTL, PATIENCE).await().isPresent());
+    assertTrue(client.locks().tryAcquire("job", TTL, TIMEOUT).await().isPresent());
     mine.close();
   }
 
   @Test
-  void aLockThatIsTriedAndGivenUpMeanwhileIsFree(BalsaClient client) {
+  void aCancelledTryLeavesTheLockFree(BalsaClient client) {
     Lease mine = client.leases().grant(TTL).await();
     Reply<Optional<HeldLock>> tried = client.locks().tryAcquire("tried", mine);
     while (!tried.cancel(true)) { // too late: it had the lock
       tried.join().orElseThrow().close();
       tried = client.locks().tryAcquire("tried", mine);
     }
-    assertTrue(client.locks().tryAcquire("tried", TTL, PATIENCE).await().isPresent());
+    assertTrue(client.locks().tryAcquire("tried", TTL, TIMEOUT).await().isPresent());
     mine.close();
   }
 
   @Test
-  void aSemaphoreLetsSoManyInAndTheNextWhenOneIsLost(BalsaClient client) {
+  void aSemaphoreLimitsHoldersAndAdmitsTheNextWhenOneIsLost(BalsaClient client) {
     NamedLock semaphore = client.locks().semaphore("licences", 2);
     HeldLock first = semaphore.acquire(TTL).await();
     HeldLock second = semaphore.acquire(TTL).await();
@@ -102,14 +102,14 @@ class NamedLockTest {
     Reply<HeldLock> fourth = semaphore.acquire(TTL);
     isWaiting(third);
     lose(client, first);
-    assertTrue(third.await(PATIENCE).fence() > second.fence());
+    assertTrue(third.await(TIMEOUT).fence() > second.fence());
     isWaiting(fourth);
     second.close();
-    assertTrue(fourth.await(PATIENCE).fence() > third.join().fence());
+    assertTrue(fourth.await(TIMEOUT).fence() > third.join().fence());
   }
 
   @Test
-  void readersShareALockAndAWriterHasItAlone(BalsaClient client) {
+  void readersShareALockAndAWriterHoldsItExclusively(BalsaClient client) {
     NamedLock read = client.locks().read("table");
     NamedLock write = client.locks().write("table");
     HeldLock one = read.acquire(TTL).await();
@@ -122,16 +122,16 @@ class NamedLockTest {
     lose(client, one);
     isWaiting(writer);
     two.close();
-    HeldLock written = writer.await(PATIENCE);
+    HeldLock written = writer.await(TIMEOUT);
     isWaiting(late);
     lose(client, written);
-    assertTrue(late.await(PATIENCE).fence() > written.fence());
+    assertTrue(late.await(TIMEOUT).fence() > written.fence());
   }
 
   @Test
-  void aBarrierIsOpenWhenTheLastWhoHeldItIsDoneOrLost(BalsaClient client) {
+  void aBarrierOpensWhenItsLastHolderIsDoneOrLost(BalsaClient client) {
     Barrier barrier = client.locks().barrier("ready");
-    barrier.pass().await(PATIENCE);
+    barrier.pass().await(TIMEOUT);
     HeldLock one = barrier.hold(TTL).await();
     HeldLock two = barrier.hold(TTL).await();
     assertTrue(two.fence() > one.fence());
@@ -139,7 +139,7 @@ class NamedLockTest {
     one.close();
     isWaiting(passing);
     lose(client, two);
-    passing.await(PATIENCE);
+    passing.await(TIMEOUT);
     assertEquals(0, client.kv().get(Get.prefix("ready/")).await().count());
   }
 
@@ -158,21 +158,21 @@ class NamedLockTest {
           }
         };
     try (LeaderWork running = LeaderWork.start(client, "boss", "me", work)) {
-      Leadership first = led.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      Leadership first = led.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertEquals("me", client.elections().leader("boss").await().orElseThrow().valueText());
       String key = first.key().toString();
       client.leases().revoke(Long.parseUnsignedLong(key.substring(5), 16)).await();
-      assertEquals("stopped", interrupted.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
-      Leadership second = led.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      assertEquals("stopped", interrupted.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+      Leadership second = led.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertTrue(second.fence() > first.fence());
       assertFalse(running.ended().toCompletableFuture().isDone());
     }
-    assertEquals("stopped", interrupted.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+    assertEquals("stopped", interrupted.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     assertEquals(Optional.empty(), client.elections().leader("boss").await());
   }
 
   @Test
-  void workThatEndsInAnErrorIsNotTakenForDone(BalsaClient client) {
+  void workThatThrowsIsNotTreatedAsDone(BalsaClient client) {
     AssertionError broken = new AssertionError("broken on purpose");
     try (LeaderWork running =
         LeaderWork.start(
@@ -185,13 +185,13 @@ class NamedLockTest {
       CompletableFuture<Void> ended = running.ended().toCompletableFuture();
       ExecutionException seen =
           assertThrows(
-              ExecutionException.class, () -> ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+              ExecutionException.class, () -> ended.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       assertSame(broken, seen.getCause());
     }
   }
 
   @Test
-  void whoIsPatientForEverGetsTheLock(EmbeddedBalsa balsa) {
+  void anUnboundedTimeoutAcquiresTheLock(EmbeddedBalsa balsa) {
     Duration forEver = ChronoUnit.FOREVER.getDuration();
     try (BalsaClient patient =
             balsa
@@ -207,11 +207,11 @@ class NamedLockTest {
   }
 
   @Test
-  void workIsOverWithItsClient(EmbeddedBalsa balsa) throws Exception {
+  void workStopsWhenItsClientIsClosed(EmbeddedBalsa balsa) throws Exception {
     BalsaClient own = balsa.clientBuilder().build();
     LeaderWork running =
         LeaderWork.start(own, "left", "me", leadership -> new CountDownLatch(1).await());
     own.close();
-    running.ended().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    running.ended().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 }

@@ -25,10 +25,10 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OnEachServer {
 
-  static final Duration PATIENCE = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** A cold start on a busy machine takes a while. */
-  static final Duration REQUEST_MAX = Duration.ofSeconds(60);
+  static final Duration MAX_REQUEST = Duration.ofSeconds(60);
 
   @Parameter Server kind;
 
@@ -53,7 +53,7 @@ abstract class OnEachServer {
   @BeforeEach
   void connect() {
     client =
-        BalsaClient.builder().endpoints(server.endpoints()).requestTimeout(REQUEST_MAX).build();
+        BalsaClient.builder().endpoints(server.endpoints()).requestTimeout(MAX_REQUEST).build();
     client.kv().delete(Delete.range(KeyRange.all())).await();
     awaitEveryMember();
   }
@@ -68,7 +68,7 @@ abstract class OnEachServer {
     }
     for (String endpoint : server.endpoints()) {
       try (BalsaClient near =
-          BalsaClient.builder().endpoints(endpoint).requestTimeout(REQUEST_MAX).build()) {
+          BalsaClient.builder().endpoints(endpoint).requestTimeout(MAX_REQUEST).build()) {
         near.kv().get("anything").await();
       }
     }

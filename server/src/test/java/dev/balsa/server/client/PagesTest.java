@@ -58,7 +58,7 @@ class PagesTest {
   }
 
   @Test
-  void packagePagesCompileWhereThereIsNothingButAClient() {
+  void packageDocsCompileWithOnlyTheClient() {
     Examples examples = new Examples(IMPORTS, CLIENT_ALONE);
     for (String each : List.of("", "discovery", "recipes")) {
       examples.addJavadoc(CLIENT.resolve(each).resolve("package-info.java"));
@@ -68,7 +68,7 @@ class PagesTest {
   }
 
   @Test
-  void whatClassesShowOfThemselvesCompiles() {
+  void classJavadocExamplesCompile() {
     Examples examples = new Examples(IMPORTS, PROGRAM);
     examples.addJavadocBelow(CLIENT);
     examples.addJavadocBelow(SERVER.resolve("embedded"));
@@ -91,7 +91,7 @@ class PagesTest {
                 "reactor.adapter.*",
                 "reactor.core.publisher.*"),
             """
-            BalsaClient client; Lease lease; Duration ttl, patience; WatchListener listener;
+            BalsaClient client; Lease lease; Duration ttl, timeout; WatchListener listener;
             Compare compare; Put put; Get get; Reply<?> reply;
             BalsaClient.Builder builder; ClientInterceptor interceptor;
             """);
@@ -111,7 +111,7 @@ class PagesTest {
   }
 
   @Test
-  void whoComesFromJetcdFindsWhatTheyWrote() {
+  void theJetcdMigrationExamplesCompile() {
     Examples examples =
         new Examples(
             List.of(

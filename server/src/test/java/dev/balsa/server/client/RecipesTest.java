@@ -130,7 +130,7 @@ class RecipesTest extends OnEachServer {
   }
 
   @Test
-  void aViewFollowsItsRange() throws Exception {
+  void aCacheFollowsItsRange() throws Exception {
     client.kv().put("c/a", "1").await();
     client.kv().put("d", "outside").await();
     List<String> told = Collections.synchronizedList(new ArrayList<>());
@@ -156,7 +156,7 @@ class RecipesTest extends OnEachServer {
   }
 
   @Test
-  void aRevisionHasArrivedWhenItsChangesAreTold() throws Exception {
+  void aRevisionIsReachedOnceItsChangesAreDelivered() throws Exception {
     CountDownLatch heard = new CountDownLatch(1);
     try (KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("c/"))) {
       cache.ready().toCompletableFuture().get(20, TimeUnit.SECONDS);
@@ -178,7 +178,7 @@ class RecipesTest extends OnEachServer {
   }
 
   @Test
-  void aViewIsLoadedAnewWhenTheHistoryIsGone() throws Exception {
+  void aCacheIsReloadedAfterACompaction() throws Exception {
     Proxy proxy = new Proxy(server.clientPort());
     List<String> told = Collections.synchronizedList(new ArrayList<>());
     try (BalsaClient far = BalsaClient.connect(proxy.endpoint());
@@ -202,7 +202,7 @@ class RecipesTest extends OnEachServer {
   }
 
   @Test
-  void aListenerThatFailsEndsTheViewWhenItIsLoadedAndWhenItFollows() throws Exception {
+  void aListenerThatThrowsClosesTheCacheDuringLoadOrWatch() throws Exception {
     client.kv().put("c/a", "1").await();
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
     try (BalsaClient slow =

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 /** Records the events of a watch. */
 final class Recorder implements WatchListener {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<String> changes = new ArrayList<>();
   private final List<Long> revisions = new ArrayList<>();
@@ -88,7 +88,7 @@ final class Recorder implements WatchListener {
   }
 
   private synchronized void await(BooleanSupplier condition) {
-    long endNanos = System.nanoTime() + PATIENCE.toNanos();
+    long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       long leftMillis = (endNanos - System.nanoTime()) / 1_000_000;
       if (leftMillis <= 0) {

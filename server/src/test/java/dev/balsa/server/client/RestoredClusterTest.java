@@ -162,7 +162,7 @@ class RestoredClusterTest {
   }
 
   @Test
-  void whatBeginsAfterTheRestoreIsNotAffected() {
+  void operationsStartedAfterTheRestoreAreNotAffected() {
     BalsaClient client = connect();
     client.kv().put("config/limit", "lost").await();
     client.kv().put("config/limit", "lost, too").await();

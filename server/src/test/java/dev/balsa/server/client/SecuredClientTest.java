@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class SecuredClientTest {
 
   private static final char[] PASSWORD = "changeit".toCharArray();
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static Path directory;
   private static Path socket;
@@ -84,7 +84,7 @@ class SecuredClientTest {
   }
 
   private static BalsaClient.Builder to(String endpoint, Tls tls) {
-    return BalsaClient.builder().endpoints(endpoint).tls(tls).requestTimeout(PATIENCE);
+    return BalsaClient.builder().endpoints(endpoint).tls(tls).requestTimeout(TIMEOUT);
   }
 
   private static void isServed(BalsaClient.Builder builder) {
@@ -129,18 +129,18 @@ class SecuredClientTest {
   }
 
   @Test
-  void pemFilesSayWhomToTrustAndWhoIsAsking() {
+  void pemFilesConfigureTrustAndIdentity() {
     Tls tls = Tls.trusting(authority.certificate()).identity(alice.certificate(), alice.key());
     isServed(to(secured, tls));
   }
 
   @Test
-  void keyStoresSayWhomToTrustAndWhoIsAsking() throws Exception {
+  void keyStoresConfigureTrustAndIdentity() throws Exception {
     isServed(to(secured, Tls.trusting(trusted()).identity(own(), PASSWORD)));
   }
 
   @Test
-  void aReadyContextSaysBothAndCannotBeGivenAnotherIdentity() throws Exception {
+  void anSslContextConfiguresBothAndRejectsAnotherIdentity() throws Exception {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trust.init(trusted());
@@ -156,7 +156,7 @@ class SecuredClientTest {
   }
 
   @Test
-  void whoShowsNothingOrTrustsSomebodyElseIsNotServed() {
+  void aClientWithoutACertificateOrWithTheWrongCaFails() {
     TestAuthority stranger = TestAuthority.in(directory.resolve("stranger"), "stranger");
     isRefused(to(secured, Tls.trusting(authority.certificate())));
     isRefused(
@@ -166,7 +166,7 @@ class SecuredClientTest {
   }
 
   @Test
-  void theServersNameIsCheckedUnlessAnotherOneIsAsked() {
+  void theServerNameIsVerifiedUnlessOverridden() {
     // The certificate says 127.0.0.1, the endpoint says localhost.
     String other = "https://localhost:" + server.clientPort();
     Tls tls = Tls.trusting(authority.certificate()).identity(alice.certificate(), alice.key());
@@ -181,7 +181,7 @@ class SecuredClientTest {
   }
 
   @Test
-  void aSocketInTheFileSystemServesLikeAPort() {
+  void aUnixSocketWorksLikeAPort() {
     isServed(to("unix://" + socket, Tls.system()));
     try (BalsaClient client = BalsaClient.connect("unix:" + socket)) {
       assertEquals(List.of("unix://" + socket), client.endpoints());
@@ -195,7 +195,7 @@ class SecuredClientTest {
   }
 
   @Test
-  void aSecuredSocketAsksForCertificatesToo() {
+  void aUnixSocketWithTlsRequiresCertificatesToo() {
     String endpoint = "unixs://" + securedSocket;
     Tls tls = Tls.trusting(authority.certificate()).identity(alice.certificate(), alice.key());
     // A path is no name that a certificate could have.

@@ -48,7 +48,7 @@ class SharedLeaseTest extends OnEachServer {
     assertTrue(isTrue(first.held()));
 
     first.unlock().await();
-    assertTrue(second.await(PATIENCE).fence() > first.fence());
+    assertTrue(second.await(TIMEOUT).fence() > first.fence());
     first.unlock().await();
     assertTrue(isTrue(second.await().held()));
   }
@@ -63,7 +63,7 @@ class SharedLeaseTest extends OnEachServer {
     assertWaits(third, "licences", 3);
 
     first.unlock().await();
-    assertTrue(isTrue(third.await(PATIENCE).held()) && isTrue(second.held()));
+    assertTrue(isTrue(third.await(TIMEOUT).held()) && isTrue(second.held()));
   }
 
   @Test
@@ -76,11 +76,11 @@ class SharedLeaseTest extends OnEachServer {
 
     mine.unlock().await();
     theirs.unlock().await();
-    assertTrue(isTrue(writer.await(PATIENCE).held()));
+    assertTrue(isTrue(writer.await(TIMEOUT).held()));
   }
 
   @Test
-  void aWaiterThatGivesUpLeavesTheOtherOnesPlace() {
+  void aWaiterThatCancelsKeepsTheOtherWaiterQueued() {
     HeldLock owner = client.locks().acquire("job", lease()).await();
     Lease lease = lease();
     Reply<HeldLock> waiting = client.locks().acquire("job", lease);
@@ -89,7 +89,7 @@ class SharedLeaseTest extends OnEachServer {
     assertEquals(2, client.kv().get(Get.prefix("job/").countOnly()).await().count());
 
     owner.unlock().await();
-    assertTrue(isTrue(waiting.await(PATIENCE).held()));
+    assertTrue(isTrue(waiting.await(TIMEOUT).held()));
   }
 
   @Test
@@ -103,7 +103,7 @@ class SharedLeaseTest extends OnEachServer {
       assertEquals("first", client.elections().leader("boss").await().orElseThrow().valueText());
 
       first.resign().await();
-      assertTrue(isTrue(second.await(PATIENCE).held()));
+      assertTrue(isTrue(second.await(TIMEOUT).held()));
       assertEquals("second", client.elections().leader("boss").await().orElseThrow().valueText());
     }
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** A gRPC service for tests of discovery: it answers every request with its number. */
 final class Shop extends KVGrpc.KVImplBase implements AutoCloseable {
 
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   private final int number;
   private final Server server;
@@ -46,7 +46,7 @@ final class Shop extends KVGrpc.KVImplBase implements AutoCloseable {
   public void close() {
     server.shutdownNow();
     try {
-      if (!server.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!server.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException("shop " + number + " does not close");
       }
     } catch (InterruptedException e) {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 class TemporaryErrorsTest {
 
   private static final Duration TTL = Duration.ofMinutes(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final BusyServer busy = new BusyServer();
 
@@ -57,7 +57,7 @@ class TemporaryErrorsTest {
       EmbeddedBalsa balsa, Faults faults) throws Exception {
     try (BalsaClient client = client(balsa);
         KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("c/"))) {
-      cache.ready().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      cache.ready().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       busy.refuse(WatchGrpc.getWatchMethod());
       faults.kill(balsa.member(0));
       balsa.member(0).start();
@@ -68,7 +68,7 @@ class TemporaryErrorsTest {
       busy.accept(WatchGrpc.getWatchMethod());
       busy.refused.take();
       busy.accept(KVGrpc.getRangeMethod());
-      cache.awaitRevision(last).toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      cache.awaitRevision(last).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertEquals("1", cache.get("c/a").orElseThrow().valueText());
     }
   }
@@ -86,7 +86,7 @@ class TemporaryErrorsTest {
               .observe("boss", it -> leaders.add(it.map(KeyValue::valueText).orElse("nobody")));
       busy.refused.take();
       busy.accept(KVGrpc.getRangeMethod());
-      assertEquals("me", leaders.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+      assertEquals("me", leaders.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       observation.close();
     }
   }
@@ -112,7 +112,7 @@ class TemporaryErrorsTest {
                 .range(RangeRequest.getDefaultInstance());
         busy.refused.take();
         busy.accept(KVGrpc.getRangeMethod());
-        assertEquals(7, count.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).getCount());
+        assertEquals(7, count.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getCount());
       } finally {
         channel.shutdownNow();
         NameResolverRegistry.getDefaultRegistry().deregister(provider);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ThreeMembersTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private EmbeddedBalsa balsa;
   private BalsaClient client;
@@ -47,7 +47,7 @@ class ThreeMembersTest {
     client =
         BalsaClient.builder()
             .endpoints(balsa.endpoints().toArray(String[]::new))
-            .requestTimeout(PATIENCE)
+            .requestTimeout(TIMEOUT)
             .reconnectPause(Duration.ofMillis(20), Duration.ofMillis(200))
             .build();
   }
@@ -75,7 +75,7 @@ class ThreeMembersTest {
   }
 
   @Test
-  void aWatchTellsEverythingOnceWhileLeadersDieAndComeBack() {
+  void aWatchDeliversExactlyOnceAcrossLeaderFailures() {
     Recorder seen = new Recorder();
     Watcher watcher = client.watches().listen(Watch.prefix("w/"), seen);
     long from = watcher.started().await();
@@ -133,7 +133,7 @@ class ThreeMembersTest {
   }
 
   @Test
-  void everythingGoesOnWhenAllMembersWereAway() {
+  void theClientRecoversAfterAllMembersWereDown() {
     Recorder seen = Recorder.of(client, Watch.prefix("all/"));
     put("all/a", "1");
     balsa.members().forEach(EmbeddedMember::stop);
@@ -142,7 +142,7 @@ class ThreeMembersTest {
     List<Thread> starters =
         balsa.members().stream().map(member -> new Thread(member::start)).toList();
     starters.forEach(Thread::start);
-    assertEquals("1", read.await(PATIENCE).orElseThrow().valueText());
+    assertEquals("1", read.await(TIMEOUT).orElseThrow().valueText());
     client.kv().put(Put.of("all/b", "2").idempotent()).await();
     List<String> told = seen.awaitChanges(2);
     assertEquals("all/a=1", told.get(0));
@@ -159,7 +159,7 @@ class ThreeMembersTest {
   }
 
   @Test
-  void deadEndpointsCostNothingButTheirPlaceInTheList() {
+  void deadEndpointsDoNotAffectRequests() {
     String[] some = {"127.0.0.1:1", "127.0.0.1:2", balsa.endpoints().get(0)};
     try (BalsaClient mostlyDead =
         BalsaClient.builder().endpoints(some).requestTimeout(Duration.ofSeconds(20)).build()) {
@@ -172,14 +172,14 @@ class ThreeMembersTest {
   }
 
   @Test
-  void theMemberListIsFollowedAsOftenAsIsAsked() {
+  void theMemberListIsSyncedAtTheConfiguredInterval() {
     try (BalsaClient other =
         BalsaClient.builder()
             .endpoints(balsa.endpoints().get(0))
-            .requestTimeout(PATIENCE)
+            .requestTimeout(TIMEOUT)
             .syncMembers(Duration.ofMillis(50))
             .build()) {
-      long endNanos = System.nanoTime() + PATIENCE.toNanos();
+      long endNanos = System.nanoTime() + TIMEOUT.toNanos();
       while (other.endpoints().size() < balsa.members().size()) {
         assertTrue(System.nanoTime() < endNanos, () -> "still " + other.endpoints());
         other.kv().get("moment").await();

@@ -48,7 +48,7 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
-  void aWatchFromNowOnTellsEverythingAfterItStarted() {
+  void aWatchFromNowDeliversAllLaterChanges() {
     client.kv().put("k", "before").await();
     awaitEveryMember();
     Recorder seen = new Recorder();
@@ -60,14 +60,14 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
-  void changesOfOneRevisionComeTogetherAndWithWhatWasBefore() {
+  void changesOfOneRevisionArriveTogetherWithPreviousValues() {
     client.kv().put("a", "1").await();
     awaitEveryMember();
     try (WatchIterator changes =
         client.watches().iterate(Watch.range(KeyRange.all()).withPrevious())) {
       changes.watcher().started().await();
       client.kv().commit(Txn.of(Put.of("a", "2"), Put.of("b", "1"), Delete.key("c"))).await();
-      WatchBatch batch = changes.poll(PATIENCE).orElseThrow();
+      WatchBatch batch = changes.poll(TIMEOUT).orElseThrow();
       assertEquals(2, batch.events().size());
       assertEquals("1", batch.events().get(0).previous().orElseThrow().valueText());
       assertTrue(batch.events().get(1).isCreate());
@@ -76,7 +76,7 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
-  void filtersKeepOutWhatIsNotWanted() {
+  void filtersDropUnwantedEvents() {
     Recorder puts = new Recorder();
     Recorder deletes = new Recorder();
     Watcher first = client.watches().listen(Watch.key("k").putsOnly(), puts);
@@ -94,7 +94,7 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
-  void aWatchIntoTheForgottenPastEndsWithTheRevisionToGoOnFrom() {
+  void aWatchFromACompactedRevisionFailsWithTheCompactRevision() {
     client.kv().put("k", "a").await();
     long last = client.kv().put("k", "b").await().revision();
     client.kv().compact(last).await();
@@ -119,14 +119,14 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
-  void aThousandWatchesShareAFewStreamsAndEachTellsItsOwn() {
+  void aThousandWatchesShareAFewStreamsAndEachGetsItsOwnEvents() {
     List<Recorder> recorders = new ArrayList<>();
     List<Watcher> watchers = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       recorders.add(new Recorder());
       watchers.add(client.watches().listen(Watch.key("key-" + i), recorders.get(i)));
     }
-    watchers.forEach(each -> each.started().await(PATIENCE));
+    watchers.forEach(each -> each.started().await(TIMEOUT));
     for (int i = 0; i < 1_000; i += 111) {
       client.kv().put("key-" + i, "v").await();
       assertEquals(List.of("key-" + i + "=v"), recorders.get(i).awaitChanges(1));
@@ -136,7 +136,7 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
-  void aSlowListenerLosesNothingAndHoldsUpNobody() throws Exception {
+  void aSlowListenerLosesNothingAndBlocksNoOthers() throws Exception {
     CountDownLatch blocked = new CountDownLatch(1);
     Recorder slow = new Recorder();
     Recorder quick = new Recorder();
@@ -187,14 +187,14 @@ class WatchTest extends OnEachServer {
     }
     Recorder quick = Recorder.of(client, Watch.key("k"));
     client.kv().put("stop", "now").await();
-    assertTrue(inside.await(PATIENCE.toSeconds(), TimeUnit.SECONDS), "not called: " + inside);
-    client.kv().put("k", "1").await(PATIENCE);
+    assertTrue(inside.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "not called: " + inside);
+    client.kv().put("k", "1").await(TIMEOUT);
     assertEquals(List.of("k=1"), quick.awaitChanges(1));
     blocked.countDown();
   }
 
   @Test
-  void aListenerThatFailsIsToldTheNextChangeAllTheSame() throws Exception {
+  void aListenerThatThrowsStillReceivesTheNextChange() throws Exception {
     Recorder seen = new Recorder();
     Watcher broken =
         client
@@ -222,7 +222,7 @@ class WatchTest extends OnEachServer {
   }
 
   @Test
-  void aPublisherTellsAsMuchAsWasRequested() throws Exception {
+  void aPublisherHonorsDemand() throws Exception {
     BlockingQueue<Object> told = new LinkedBlockingQueue<>();
     Flow.Subscription[] subscription = new Flow.Subscription[1];
     long from = client.kv().put("k", "0").await().revision();
@@ -285,7 +285,7 @@ class WatchTest extends OnEachServer {
       assertTrue(readTo < last, "read on to " + readTo + " of " + last);
       int read = 0;
       while (read < puts) {
-        for (WatchEvent event : changes.poll(PATIENCE).orElseThrow().events()) {
+        for (WatchEvent event : changes.poll(TIMEOUT).orElseThrow().events()) {
           assertEquals("k" + read++, event.keyText());
         }
       }

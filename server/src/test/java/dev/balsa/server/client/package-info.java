@@ -2,8 +2,8 @@
  * Does the Java client keep its promises? The same tests run against one member of Balsa, where it
  * is on the PATH against Debian's etcd, and against three members of Balsa: the classes marked
  * {@link dev.balsa.server.client.AlsoOnThreeMembers} always, all of them with {@code
- * -Dclient.suite=whole}. {@code Proxy} breaks what lies between. {@code tools/bin/client-bench}
- * measures beside jetcd.
+ * -Dclient.suite=whole}. {@code Proxy} injects network faults. {@code tools/bin/client-bench}
+ * compares the client with jetcd.
  *
  * <pre>
  *    mvn -pl server -am -Dtest='dev.balsa.server.client.*Test' -Dclient.suite=whole \
@@ -15,18 +15,17 @@
  * <pre>
  *    tests need containers              OnEachServer: every test here starts its server in this JVM;
  *                                       for users: dev.balsa.testkit.FreshServerTest, dev.balsa.embedded.FaultsTest
- *    keeping a lease alive just ends    LeaseTest.aLeaseLivesOnBeyondItsTime..., FaultTest.aLeaseIsRenewedAcross...
- *    and nobody is told why             FaultTest.theOwnerKnowsThatItsLeaseIsLostBeforeTheServer...,
- *                                       LeaseTest.theOwnerIsToldWhenSomebodyElseEndsTheLease
- *    a watch is not resumed after       FaultTest.whatHappenedWhileTheServerCouldNotBeReachedIsToldAfterwards,
- *    the server was away                ThreeMembersTest.everythingGoesOnWhenAllMembersWereAway
- *    going elsewhere takes seconds,     CutOffTest.aMemberThatFallsSilentIsLeftForAnother,
- *    reconnecting ever longer           FaultTest.thePauseBetweenAttemptsToConnectStaysShortHoweverLong...
- *    dead servers cost a processor      CutOffTest.aCutCostsNextToNothingAndAfterItTheWatchGoesOn...
- *    a name leads elsewhere             FaultTest.aNameThatLeadsElsewhereNowIsFollowedThere
- *    an address of a name is dead       FaultTest.ofAllAddressesOfANameOneThatAnswersIsEnough
+ *    a keep-alive stops silently        LeaseTest.aLeaseIsKeptAlive..., FaultTest.aLeaseIsRenewedAcross...,
+ *                                       FaultTest.theOwnerKnowsThatItsLeaseIsLost..., LeaseTest.theOwnerIsNotified...
+ *    a watch is not resumed after       FaultTest.changesDuringAnOutageAreDeliveredAfterwards,
+ *    an outage                          ThreeMembersTest.theClientRecoversAfterAllMembersWereDown
+ *    failover takes seconds             CutOffTest.theClientFailsOverFromASilentMember
+ *    the reconnect backoff grows        FaultTest.theReconnectBackoffStaysBounded
+ *    dead servers cost CPU time         CutOffTest.aPartitionIsCheap...
+ *    a host's address changes           FaultTest.aHostNameIsResolvedAgainWhenItsAddressChanges
+ *    one address of a host is dead      FaultTest.oneReachableAddressOfAHostNameIsEnough
  *    too many pings                     no pings are sent: see Endpoint
- *    tokens that end                    AdminTest.usersMayDoWhatTheirRolesAllowAndTokensAreRenewed
+ *    tokens expire                      AdminTest.usersMayDoWhatTheirRolesAllowAndTokensAreRenewed
  * </pre>
  */
 package dev.balsa.server.client;

@@ -13,17 +13,17 @@ import org.junit.jupiter.api.Test;
  */
 class DifferentialTest {
   private static final int REQUESTS = Integer.getInteger("interop.requests", 12_000);
-  private static final int REQUESTS_A_SEQUENCE = 2_000;
+  private static final int REQUESTS_PER_SEQUENCE = 2_000;
 
   @Test
-  void everyReplyIsEtcds() {
+  void everyResponseMatchesEtcd() {
     OnPath.assume("etcd");
     long seed = Long.getLong("interop.seed", ThreadLocalRandom.current().nextLong());
     System.out.println("differential: -Dinterop.seed=" + seed + " -Dinterop.requests=" + REQUESTS);
     RandomComparison comparison = new RandomComparison(Subjects::balsa);
     for (int sequence = 0; comparison.requests() < REQUESTS; sequence++) {
       RandomComparison.Finding found =
-          comparison.play(RandomComparison.steps(seed + sequence, REQUESTS_A_SEQUENCE));
+          comparison.play(RandomComparison.steps(seed + sequence, REQUESTS_PER_SEQUENCE));
       if (found != null) {
         System.out.println("differential: a difference, now being cut down: " + found.difference());
         fail("-Dinterop.seed=" + (seed + sequence) + "\n" + comparison.shrink(found).text());

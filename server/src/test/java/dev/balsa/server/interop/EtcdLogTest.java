@@ -99,7 +99,7 @@ class EtcdLogTest {
   }
 
   @Test
-  void whatAnybodyAsksForEndsAlike() {
+  void anonymousRequestsHaveTheSameResultAsInEtcd() {
     RandomLoad load = new RandomLoad(seed, List.of(client));
     load.run(REQUESTS);
     assertTrue(load.refused() > 0);
@@ -113,7 +113,7 @@ class EtcdLogTest {
   }
 
   @Test
-  void whatUsersAskForWithOrWithoutPermissionEndsAlike() {
+  void authenticatedRequestsHaveTheSameResultAsInEtcd() {
     try (EtcdUsers users = EtcdUsers.make(etcd)) {
       RandomLoad load = new RandomLoad(seed, users.clients());
       load.run(REQUESTS);
@@ -140,7 +140,7 @@ class EtcdLogTest {
   }
 
   @Test
-  void anAlarmThatTheServerRaisesIsInForceWhereverTheLogIsCarriedOut() {
+  void anAlarmRaisedByTheServerTakesEffectWhenTheLogIsApplied() {
     stop();
     start("--bcrypt-cost=4", "--quota-backend-bytes=" + QUOTA_BYTES);
     try (EtcdUsers users = EtcdUsers.make(etcd)) {
@@ -163,7 +163,7 @@ class EtcdLogTest {
   }
 
   @Test
-  void aLeaseThatIsTooLongIsRefusedWhereTheLogIsCarriedOut() {
+  void aLeaseThatIsTooLongIsRejectedWhenTheLogIsApplied() {
     LeaseGrantRequest grant =
         LeaseGrantRequest.newBuilder().setID(7).setTTL(ApplyRules.MAX_LEASE_SECONDS + 1).build();
     assertFalse(WireClient.await(client.send(grant)).isOk());
@@ -177,7 +177,7 @@ class EtcdLogTest {
   }
 
   @Test
-  void theSecondLearnerIsRefusedWhereTheLogIsCarriedOut() {
+  void theSecondLearnerIsRejectedWhenTheLogIsApplied() {
     Etcdctl etcdctl = new Etcdctl(etcd.endpoint());
     Etcdctl.Output first = etcdctl.run(addLearner("first", 18998));
     assertEquals(0, first.exit(), first.err());

@@ -116,7 +116,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void whatDebiansEtcdShowsIsShownHereWithTheSameTypeAndLabels() throws Exception {
+  void metricsOfDebiansEtcdHaveTheSameTypeAndLabels() throws Exception {
     try (EtcdProcess etcd = EtcdProcess.start()) {
       GatewayScript.play(etcd);
       Exposition theirs = Exposition.parse(get(etcd, "text/plain").body());
@@ -138,7 +138,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void speaksOpenMetricsToWhoLikesItBetterAndKeepsTheNames() throws Exception {
+  void servesOpenMetricsWhenPreferredAndKeepsTheNames() throws Exception {
     HttpResponse<String> answer =
         get(
             balsa,
@@ -154,7 +154,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void speaksPlainTextToWhoDoesNotAskForMore() throws Exception {
+  void servesPlainTextByDefault() throws Exception {
     for (String accept :
         List.of("*/*", "text/plain", "text/html, application/openmetrics-text;q=x")) {
       assertEquals(

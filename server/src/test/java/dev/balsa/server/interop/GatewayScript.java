@@ -28,7 +28,7 @@ final class GatewayScript {
 
   private static final Path SCRIPT = Path.of("src/test/resources/gateway.txt");
   private static final Pattern VARIABLE = Pattern.compile("\\$([a-z]+)");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -108,7 +108,7 @@ final class GatewayScript {
   }
 
   private void awaitKeys(String count, String range) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!http.send(request("POST", "/v3/kv/range", range), BodyHandlers.ofString())
         .body()
         .contains(count)) {
@@ -138,7 +138,7 @@ final class GatewayScript {
   private HttpRequest request(String method, String path, String body) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + path))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Origin", "http://good.example")
             .header("Content-Type", "application/json")
             .method(

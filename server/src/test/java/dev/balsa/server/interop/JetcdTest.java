@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings(
     "try") // A watcher is closed at the end of its block, that is all it is asked for.
 class JetcdTest {
-  private static final int SECONDS_MAX = 20;
+  private static final int MAX_SECONDS = 20;
 
   private Subject subject;
   private Client client;
@@ -61,7 +61,7 @@ class JetcdTest {
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(SECONDS_MAX, TimeUnit.SECONDS);
+    return future.get(MAX_SECONDS, TimeUnit.SECONDS);
   }
 
   private void put(String key, String value) throws Exception {
@@ -126,7 +126,7 @@ class JetcdTest {
       get(client.getKVClient().delete(bytes("k2")));
       List<String> seen = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
-        WatchEvent event = events.poll(SECONDS_MAX, TimeUnit.SECONDS);
+        WatchEvent event = events.poll(MAX_SECONDS, TimeUnit.SECONDS);
         KeyValue previous = event.getPrevKV();
         seen.add(
             event.getEventType()

@@ -146,7 +146,7 @@ class JoinedEtcdTest {
   }
 
   @Test
-  void whatTheLogHasNoLongerComesAsACopyOfTheStore() throws Exception {
+  void compactedEntriesArriveAsASnapshot() throws Exception {
     stop();
     etcd = EtcdProcess.start("--snapshot-count=100");
     etcdctl = new Etcdctl(etcd.endpoint());

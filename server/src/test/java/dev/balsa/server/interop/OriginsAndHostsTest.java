@@ -99,7 +99,7 @@ class OriginsAndHostsTest {
   }
 
   @Test
-  void areGrantedAndRefusedAsEtcdDoes() {
+  void areAllowedAndRejectedAsInEtcd() {
     List<String> expected;
     try (Subject etcd = EtcdProcess.start("--cors=" + ORIGINS, "--host-whitelist=" + HOSTS)) {
       expected = answersOf(etcd);
@@ -118,7 +118,7 @@ class OriginsAndHostsTest {
   }
 
   @Test
-  void areAllWelcomeUnlessSomebodySaysOtherwise() {
+  void areAllAllowedByDefault() {
     try (Subject etcd = Subjects.etcd();
         Subject balsa = Subjects.newest()) {
       assertEquals(String.join("\n", answersOf(etcd)), String.join("\n", answersOf(balsa)));

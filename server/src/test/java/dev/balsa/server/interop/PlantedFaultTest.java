@@ -30,7 +30,7 @@ class PlantedFaultTest {
   }
 
   @Test
-  void aCountThatIgnoresTheRestBehindTheLimitIsFoundAndCutDown() {
+  void aCountThatStopsAtTheLimitIsFoundAndShrunk() {
     RandomComparison comparison =
         new RandomComparison(
             Subjects::etcd,
@@ -82,7 +82,7 @@ class PlantedFaultTest {
   }
 
   @Test
-  void aSmallLieInATransactionIsFound() {
+  void aSmallErrorInATransactionIsFound() {
     isFound(
         PlantedFault.inMessages(
             TxnResponse.class,
@@ -96,7 +96,7 @@ class PlantedFaultTest {
   }
 
   @Test
-  void anotherGrantedTimeIsFound() {
+  void aDifferentTtlIsFound() {
     isFound(
         PlantedFault.inMessages(
             LeaseTimeToLiveResponse.class,

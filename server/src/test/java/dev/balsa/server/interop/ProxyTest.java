@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** etcd's gateway and gRPC proxy work in front of Balsa. */
 class ProxyTest {
 
-  private static final long PATIENCE_NANOS = 60_000_000_000L;
+  private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
   private Subject balsa;
   private Process proxy;
@@ -50,7 +50,7 @@ class ProxyTest {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     while (!isOpen(port)) {
       assertTrue(proxy.isAlive() && System.nanoTime() - end < 0, "the proxy does not listen");
     }
@@ -90,13 +90,13 @@ class ProxyTest {
   }
 
   @Test
-  void itsGatewayPassesConnectionsOn() throws IOException {
+  void etcdsGatewayForwardsConnections() throws IOException {
     proxy("gateway", "start");
     assertServes();
   }
 
   @Test
-  void itsGrpcProxyServesClientsAndSharesTheirWatches() throws IOException {
+  void etcdsGrpcProxyServesClientsAndSharesTheirWatches() throws IOException {
     proxy("grpc-proxy", "start");
     assertServes();
   }

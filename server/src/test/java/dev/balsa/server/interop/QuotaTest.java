@@ -18,7 +18,7 @@ class QuotaTest {
 
   private static final long QUOTA_BYTES = 16L << 20;
   private static final int VALUE_BYTES = 1 << 20;
-  private static final int PUTS_MAX = 64;
+  private static final int MAX_PUTS = 64;
   private static final int PUTS_AT_LEAST = 8;
 
   /** etcd's file grows ahead of what is in it, by how much depends on when it commits. */
@@ -63,7 +63,7 @@ class QuotaTest {
   /** Overwrites one key until there is no room; returns how often that went well. */
   private int fill(Subject subject, int atLeast) {
     int puts = 0;
-    while (puts < PUTS_MAX && puts(subject, "key", value)) {
+    while (puts < MAX_PUTS && puts(subject, "key", value)) {
       puts++;
     }
     assertTrue(puts >= atLeast && puts <= 16, puts + " values of a megabyte went in");
@@ -97,7 +97,7 @@ class QuotaTest {
   }
 
   @Test
-  void theSpaceComesBackByItselfAndSoDoesTheRightToWriteIfThatIsWanted() {
+  void spaceIsReclaimedAutomaticallyAndWritesResumeIfConfigured() {
     OnPath.assume("etcdctl");
     try (Subject balsa = Subjects.balsaWithQuota(QUOTA_BYTES, true)) {
       int puts = fill(balsa, PUTS_AT_LEAST);

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * difference to a few requests.
  */
 final class RandomComparison {
-  private static final int SHRINKING_RUNS_MAX = Integer.getInteger("interop.shrinks", 40);
+  private static final int MAX_SHRINKING_RUNS = Integer.getInteger("interop.shrinks", 40);
 
   private final Supplier<Subject> second;
   private final ClientInterceptor[] beforeSecond;
@@ -83,7 +83,7 @@ final class RandomComparison {
     Finding smallest = found;
     int runs = 0;
     for (int chunk = Math.max(1, found.steps().size() / 2); chunk >= 1; chunk /= 2) {
-      for (int from = 0; from < smallest.steps().size() - 1 && runs < SHRINKING_RUNS_MAX; runs++) {
+      for (int from = 0; from < smallest.steps().size() - 1 && runs < MAX_SHRINKING_RUNS; runs++) {
         List<Long> fewer = new ArrayList<>(smallest.steps());
         fewer.subList(from, Math.min(from + chunk, fewer.size() - 1)).clear();
         Finding again = play(fewer);

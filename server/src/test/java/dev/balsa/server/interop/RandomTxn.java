@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** Random transactions: nested, contradictory, too large, with absent parts and unknown numbers. */
 record RandomTxn(Dice dice, KnownState state, RandomKv kv) {
   private static final ByteString FROM_KEY_ON = ByteString.copyFrom(new byte[] {0});
-  private static final int NESTED_MAX = 3;
+  private static final int MAX_NESTED = 3;
   private static final int ABOVE_OPS_LIMIT = 129;
 
   TxnRequest txn() {
@@ -84,7 +84,7 @@ record RandomTxn(Dice dice, KnownState state, RandomKv kv) {
     if (dice.oneIn(150)) {
       return op.build();
     }
-    switch (dice.below(depth < NESTED_MAX ? 10 : 8)) {
+    switch (dice.below(depth < MAX_NESTED ? 10 : 8)) {
       case 0, 1, 2 -> op.setRequestRange(kv.range());
       case 3, 4, 5, 6 -> op.setRequestPut(kv.put());
       case 7 -> op.setRequestDeleteRange(kv.delete());

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Random requests on a watch stream. */
 record RandomWatch(Dice dice, KnownState state) {
-  private static final int OPEN_MAX = 12;
+  private static final int MAX_OPEN = 12;
   private static final long NO_SUCH_ID = 77_777;
 
   /** A stream number and what to send on it. */
@@ -23,7 +23,7 @@ record RandomWatch(Dice dice, KnownState state) {
               .build();
       return new OnStream(dice.below(streams), progress);
     }
-    if (choice <= 2 || state.watches().size() >= OPEN_MAX) {
+    if (choice <= 2 || state.watches().size() >= MAX_OPEN) {
       return cancel(streams);
     }
     int stream = dice.below(streams);

@@ -31,7 +31,7 @@ record Reply(Message message, Status.Code code, String text) {
 
   /** Requests and replies as one line each. */
   static final class Texts {
-    private static final int CHARACTERS_MAX = 2000;
+    private static final int MAX_CHARACTERS = 2000;
 
     private Texts() {}
 
@@ -41,7 +41,7 @@ record Reply(Message message, Status.Code code, String text) {
               + "{"
               + TextFormat.printer().shortDebugString(message)
               + "}";
-      return text.length() <= CHARACTERS_MAX ? text : text.substring(0, CHARACTERS_MAX) + "...";
+      return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "...";
     }
   }
 }

@@ -66,7 +66,7 @@ class RulesSince34Test {
   }
 
   @Test
-  void sortOptionsThatDoNotExistAreRefusedAfterTheKeyIsLookedAt() {
+  void invalidSortOptionsAreRejectedAfterTheKeyIsValidated() {
     Reply refused = Reply.error(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid sort option");
     assertEquals(refused, ask(RangeRequest.newBuilder().setKey(KEY).setSortOrderValue(3).build()));
     assertEquals(refused, ask(RangeRequest.newBuilder().setKey(KEY).setSortTargetValue(5).build()));

@@ -14,7 +14,7 @@ import java.time.Duration;
  * once what etcd gives then.
  */
 final class UncommittedRemoval {
-  private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private UncommittedRemoval() {}
@@ -42,7 +42,7 @@ final class UncommittedRemoval {
     String difference;
     do {
       difference = comparison.again();
-    } while (difference != null && System.nanoTime() - start < WAIT_MAX.toNanos());
+    } while (difference != null && System.nanoTime() - start < MAX_WAIT.toNanos());
     return difference;
   }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * etcd's guarantees for watches.
  */
 final class WatchTranscript implements StreamObserver<WatchResponse> {
-  private static final int SECONDS_MAX = 15;
+  private static final int MAX_SECONDS = 15;
 
   private final String name;
   private final StreamObserver<WatchRequest> requests;
@@ -38,7 +38,7 @@ final class WatchTranscript implements StreamObserver<WatchResponse> {
 
   /** The next created or canceled message. */
   WatchResponse answer() {
-    return poll(answers, SECONDS_MAX * 1000L, "created or canceled");
+    return poll(answers, MAX_SECONDS * 1000L, "created or canceled");
   }
 
   /** The next progress message, or null when there is none in time. */
@@ -55,7 +55,7 @@ final class WatchTranscript implements StreamObserver<WatchResponse> {
       WatchResponse response = queue.poll(millis, TimeUnit.MILLISECONDS);
       if (response == null) {
         throw new AssertionError(
-            name + " sent no message «" + what + "» within " + SECONDS_MAX + " s");
+            name + " sent no message «" + what + "» within " + MAX_SECONDS + " s");
       }
       return response;
     } catch (InterruptedException e) {
@@ -67,7 +67,7 @@ final class WatchTranscript implements StreamObserver<WatchResponse> {
    * The events of one watch so far, once there are so many, or when waiting has become pointless.
    */
   synchronized List<Event> events(long watchId, int count) {
-    long deadlineMs = SECONDS_MAX * 1000L;
+    long deadlineMs = MAX_SECONDS * 1000L;
     try {
       for (long waitedMs = 0; size(watchId) < count && waitedMs < deadlineMs; waitedMs += 50) {
         wait(50);

@@ -33,8 +33,8 @@ import java.util.concurrent.TimeoutException;
 
 /** A client of generated gRPC stubs on one connection, without retries. */
 final class WireClient implements AutoCloseable {
-  private static final int SECONDS_MAX = 20;
-  private static final int INBOUND_BYTES_MAX = 64 << 20;
+  private static final int MAX_SECONDS = 20;
+  private static final int MAX_INBOUND_BYTES = 64 << 20;
 
   private final ManagedChannel connection;
   private final KVGrpc.KVFutureStub kv;
@@ -50,7 +50,7 @@ final class WireClient implements AutoCloseable {
         NettyChannelBuilder.forAddress("127.0.0.1", port)
             .usePlaintext()
             .directExecutor()
-            .maxInboundMessageSize(INBOUND_BYTES_MAX)
+            .maxInboundMessageSize(MAX_INBOUND_BYTES)
             .build();
     Channel channel = ClientInterceptors.intercept(connection, interceptors);
     kv = KVGrpc.newFutureStub(channel);
@@ -112,9 +112,9 @@ final class WireClient implements AutoCloseable {
 
   static Reply await(CompletableFuture<Reply> reply) {
     try {
-      return reply.get(SECONDS_MAX, TimeUnit.SECONDS);
+      return reply.get(MAX_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      throw new AssertionError("no answer within " + SECONDS_MAX + " s");
+      throw new AssertionError("no answer within " + MAX_SECONDS + " s");
     } catch (InterruptedException | ExecutionException e) {
       throw new IllegalStateException(e);
     }
@@ -126,7 +126,7 @@ final class WireClient implements AutoCloseable {
     }
     keepAlive.onNext(request);
     try {
-      Reply reply = keepAlives.poll(SECONDS_MAX, TimeUnit.SECONDS);
+      Reply reply = keepAlives.poll(MAX_SECONDS, TimeUnit.SECONDS);
       return reply != null
           ? reply
           : Reply.error(io.grpc.Status.Code.DEADLINE_EXCEEDED, "no answer to keepalive");

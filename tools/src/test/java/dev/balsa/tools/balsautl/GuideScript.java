@@ -16,7 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Runs the commands of a page in bash, with the programs that it calls. */
-record GuideScript(Path directory, long patienceSeconds) {
+record GuideScript(Path directory, long timeoutSeconds) {
 
   /** The build creates it and its class archive before these tests. */
   private static final Path SERVER = Path.of("../server/bin/balsa");
@@ -53,7 +53,7 @@ record GuideScript(Path directory, long patienceSeconds) {
     Process guide = builder.start();
     boolean ended;
     try {
-      ended = guide.waitFor(patienceSeconds, TimeUnit.SECONDS);
+      ended = guide.waitFor(timeoutSeconds, TimeUnit.SECONDS);
     } finally {
       guide.descendants().forEach(ProcessHandle::destroyForcibly);
       guide.destroyForcibly();

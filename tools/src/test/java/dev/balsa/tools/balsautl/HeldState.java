@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 
 /** The state of a server, etcd or Balsa, as seen through its API; also makes random changes. */
 final class HeldState implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int PAGE = 5_000;
   private static final int PUTS_A_TXN = 100;
   private static final int DEFAULT_KEYS = 5_000;
@@ -48,7 +48,7 @@ final class HeldState implements AutoCloseable {
   HeldState(int port, int keys) {
     this.keys = keys;
     endpoint = "127.0.0.1:" + port;
-    client = BalsaClient.builder().endpoints(endpoint).requestTimeout(PATIENCE).build();
+    client = BalsaClient.builder().endpoints(endpoint).requestTimeout(TIMEOUT).build();
   }
 
   /** Puts every key once. */
@@ -124,7 +124,7 @@ final class HeldState implements AutoCloseable {
     try (WatchIterator watch =
         client.watches().iterate(Watch.range(KeyRange.all()).fromRevision(from))) {
       while (events.isEmpty() || events.get(events.size() - 1).revision() < to) {
-        events.addAll(watch.poll(PATIENCE).orElseThrow().events());
+        events.addAll(watch.poll(TIMEOUT).orElseThrow().events());
       }
     }
     return events;

@@ -170,7 +170,7 @@ class PlainMessagesTest {
       String there = "--endpoints=" + balsa.endpoints().get(0);
       for (List<String> each :
           List.of(
-              List.of("not an endpoint", "--endpoints=::1", "put", "k", "v", "--lease=1"),
+              List.of("invalid endpoint", "--endpoints=::1", "put", "k", "v", "--lease=1"),
               List.of("no such file or directory", there, "snapshot", "save", missing),
               List.of("'ten' is not a number", there, "get", "k", "--limit=ten"))) {
         String[] line = each.subList(1, each.size()).toArray(String[]::new);

@@ -19,7 +19,7 @@ public final class BackupDisk extends ForwardingDisk {
 
   private final BiConsumer<Path, IOException> unsynced;
   private volatile boolean syncs;
-  private volatile boolean told;
+  private volatile boolean reported;
 
   /**
    * Wraps a disk.
@@ -39,8 +39,8 @@ public final class BackupDisk extends ForwardingDisk {
     } catch (IOException e) {
       if (syncs) {
         throw e;
-      } else if (!told) {
-        told = true;
+      } else if (!reported) {
+        reported = true;
         unsynced.accept(directory, e);
       }
     }

@@ -58,7 +58,7 @@ final class ChannelFile implements DiskFile {
     while (source.hasRemaining()) {
       int count = channel.write(source, at);
       if (count <= 0) {
-        throw new EOFException(path + ": the disk takes no more bytes at " + at);
+        throw new EOFException(path + ": write made no progress at byte " + at);
       }
       at += count;
     }

@@ -43,7 +43,7 @@ public final class EncryptedDisk extends ForwardingDisk {
       }
       if (!keys.acceptsPlainText()) {
         throw new DamagedBlockException(
-            file, 0, "the file is not encrypted, although all files here are");
+            file, 0, "the file is not encrypted, but the directory is fully encrypted");
       }
       return opened;
     } catch (IOException | RuntimeException e) {

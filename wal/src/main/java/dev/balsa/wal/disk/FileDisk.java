@@ -87,7 +87,9 @@ public final class FileDisk implements Disk {
       throw new NoSuchFileException(
           directory.toString(),
           null,
-          "it is a link to " + Files.readSymbolicLink(directory) + ", which does not exist");
+          "it is a symbolic link to "
+              + Files.readSymbolicLink(directory)
+              + ", which does not exist");
     }
     Files.createDirectories(directory, permissions("rwx------"));
   }

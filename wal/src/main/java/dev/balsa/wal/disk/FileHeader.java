@@ -72,7 +72,7 @@ record FileHeader(int keyId, SecretKeySpec fileKey) {
     int format = bytes.getInt(FORMAT_AT);
     if (format != FORMAT) {
       throw new DamagedBlockException(
-          file.path(), FORMAT_AT, "encrypted in format " + format + ", which is not known here");
+          file.path(), FORMAT_AT, "unknown encryption format " + format);
     }
     int keyId = bytes.getInt(KEY_AT);
     byte[] check;

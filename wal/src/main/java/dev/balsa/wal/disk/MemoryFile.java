@@ -137,7 +137,7 @@ final class MemoryFile {
   /** A copy of the file as of its last sync; this one does not change. */
   synchronized MemoryFile synced() {
     if (unsynced == null) {
-      throw new IllegalStateException("this disk does not remember what was synced");
+      throw new IllegalStateException("this disk does not track synced data");
     }
     MemoryFile survivor = new MemoryFile(true);
     blocks.forEach((number, bytes) -> survivor.blocks.put(number, bytes.clone()));

@@ -42,14 +42,14 @@ class BackupDiskTest {
   private final Disk disk = new BackupDisk(shared, (at, why) -> told.add(why.getMessage()));
 
   @Test
-  void directoriesThatCannotBeSyncedAreNamedOnce() throws IOException {
+  void directoriesThatCannotBeSyncedAreReportedOnce() throws IOException {
     disk.syncDirectory(DIRECTORY);
     disk.syncDirectory(DIRECTORY);
     assertEquals(List.of("Invalid argument"), told);
   }
 
   @Test
-  void aDirectoryThatCouldBeSyncedAndNowCannotHasFailed() throws IOException {
+  void aSyncFailureAfterAnEarlierSuccessIsAnError() throws IOException {
     syncs = true;
     disk.syncDirectory(DIRECTORY);
     syncs = false;

@@ -59,7 +59,7 @@ class DiskContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatWasCutOffIsZeroWhenTheFileGrowsAgain(Kind kind) throws IOException {
+  void truncatedBytesAreZeroWhenTheFileGrowsAgain(Kind kind) throws IOException {
     Disk disk = directory(kind);
     try (DiskFile file = disk.open(temp.resolve("a"), Disk.Access.CREATE)) {
       byte[] ones = new byte[2000];
@@ -84,7 +84,7 @@ class DiskContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void namesBehaveAsNamesDo(Kind kind) throws IOException {
+  void directoryOperationsBehaveLikeAFileSystem(Kind kind) throws IOException {
     Disk disk = directory(kind);
     Path a = temp.resolve("a");
     Path b = temp.resolve("b");

@@ -61,7 +61,7 @@ class EncryptedDiskTest {
   }
 
   @Test
-  void aFileIsReadableWithItsKeyAndAsNothingElse() throws IOException {
+  void aFileIsReadableOnlyWithItsKey() throws IOException {
     write(FILE, MARK);
     assertEquals(-1, find(raw(FILE), MARK));
     assertArrayEquals(MARK, content(FILE));
@@ -74,7 +74,7 @@ class EncryptedDiskTest {
   }
 
   @Test
-  void aNewKeyTakesOverFileByFile() throws IOException {
+  void aKeyIsRotatedFileByFile() throws IOException {
     write(FILE, new byte[5000]);
     write(DIR.resolve("b"), MARK);
     keys.use(2);
@@ -148,7 +148,7 @@ class EncryptedDiskTest {
   }
 
   @Test
-  void aUnitOfBlocksInThePlaceOfAnotherIsRefused() throws IOException {
+  void aUnitOfBlocksReplacedByAnotherIsRejected() throws IOException {
     int unit = BlockCipher.MAX_UNIT_BLOCKS * 512;
     write(FILE, new byte[3 * BlockCipher.MAX_UNIT_BLOCKS * BlockCipher.DATA_BYTES]);
     byte[] raw = raw(FILE);
@@ -159,7 +159,7 @@ class EncryptedDiskTest {
   }
 
   @Test
-  void anInterruptedWriteLeavesWhatWasThereBefore() throws IOException {
+  void anInterruptedWriteKeepsThePreviousContent() throws IOException {
     byte[] before = "before".getBytes(StandardCharsets.UTF_8);
     byte[] bytes = new byte[4000];
     Arrays.fill(bytes, (byte) 7);
@@ -185,7 +185,7 @@ class EncryptedDiskTest {
   }
 
   @Test
-  void whatReplacesPartsOfAnInterruptedWriteStays() throws IOException {
+  void overwritesOfAnInterruptedWriteAreKept() throws IOException {
     byte[] interrupted = new byte[480 * 8];
     Arrays.fill(interrupted, (byte) 99);
     for (long seed = 0; seed < 200; seed++) {

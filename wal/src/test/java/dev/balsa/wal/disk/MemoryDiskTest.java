@@ -71,14 +71,14 @@ class MemoryDiskTest {
   }
 
   @Test
-  void locksEndWithTheMachine() throws IOException {
+  void aCrashReleasesLocks() throws IOException {
     disk.createDirectories(FILE.getParent());
     disk.open(FILE, Disk.Access.CREATE).tryLock();
     assertEquals(true, disk.crashed().open(FILE, Disk.Access.WRITE).tryLock());
   }
 
   @Test
-  void aDiskThatDoesNotRememberSaysSo() throws IOException {
+  void aDiskThatDoesNotTrackSyncsRejectsACrash() throws IOException {
     MemoryDisk plain = new MemoryDisk();
     plain.createDirectories(FILE.getParent());
     plain.open(FILE, Disk.Access.CREATE).close();

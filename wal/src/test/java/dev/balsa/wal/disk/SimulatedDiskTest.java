@@ -84,7 +84,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void butNotAlwaysInABlockThatWasANewOne() throws IOException {
+  void rewrittenDataInANewBlockMayBeLostAfterAFailedSync() throws IOException {
     boolean lost = false;
     for (int seed = 0; seed < 50; seed++) {
       lost |= writtenAgainAfterAFailedSync(seed, false) == 0;
@@ -127,7 +127,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void theSameSeedHasTheSameMisfortunes() throws IOException {
+  void theSameSeedCausesTheSameFaults() throws IOException {
     assertEquals(afterACrash(7), afterACrash(7));
   }
 

@@ -21,12 +21,12 @@ final class ApplicationProfiles {
   }
 
   void set(Profiles profiles) {
-    List<Runnable> told;
+    List<Runnable> toNotify;
     synchronized (this) {
       known = profiles;
-      told = List.copyOf(listeners);
+      toNotify = List.copyOf(listeners);
     }
-    told.forEach(Runnable::run);
+    toNotify.forEach(Runnable::run);
   }
 
   /**

@@ -45,7 +45,7 @@ record BeanRebinder(
               try {
                 rebind(name, bean, names);
               } catch (RuntimeException | Error e) {
-                LOG.log(System.Logger.Level.ERROR, name + " does not follow " + changed, e);
+                LOG.log(System.Logger.Level.ERROR, name + " cannot be rebound to " + changed, e);
               }
             });
   }
@@ -73,7 +73,7 @@ record BeanRebinder(
             reason ->
                 LOG.log(
                     System.Logger.Level.ERROR,
-                    "the bean " + name + " keeps its value of " + reason));
+                    "failed to rebind bean " + name + "; keeping its previous value of " + reason));
   }
 
   private static boolean isImmutable(ConfigurationPropertiesBean bean) {

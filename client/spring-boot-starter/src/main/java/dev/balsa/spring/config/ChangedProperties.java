@@ -40,7 +40,7 @@ record ChangedProperties(Set<ConfigurationPropertyName> names, RejectedPropertie
 
   private void copy(Object from, Object to, ConfigurationPropertyName name, BeanProperty property) {
     if (!property.isReadable()) {
-      rejected.add(name, null, "it has a setter, but neither a getter nor a field of its name");
+      rejected.add(name, null, "it has a setter, but no getter or field with the same name");
       return;
     }
     Object next = property.read(from);

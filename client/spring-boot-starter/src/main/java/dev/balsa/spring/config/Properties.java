@@ -147,11 +147,15 @@ record Properties(
     try {
       return new StoredFile(kv, parse(loader, kv));
     } catch (IOException | RuntimeException e) {
-      String reason = "the key " + kv.keyText() + " holds no such file: " + e.getMessage();
+      String reason =
+          "cannot parse the value of key "
+              + kv.keyText()
+              + " as a configuration file: "
+              + e.getMessage();
       if (strict) {
         throw new IllegalArgumentException(reason, e);
       }
-      LOG.log(System.Logger.Level.ERROR, "its properties stay as they were: " + reason);
+      LOG.log(System.Logger.Level.ERROR, "keeping the previous properties: " + reason);
       return new StoredFile(kv, before == null ? List.of() : before.documents());
     }
   }

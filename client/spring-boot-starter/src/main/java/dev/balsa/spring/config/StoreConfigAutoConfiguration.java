@@ -43,7 +43,7 @@ public class StoreConfigAutoConfiguration {
     }
 
     private void changed(Set<String> stored) {
-      attempt("the beans do not follow " + stored, () -> apply(stored));
+      attempt("failed to rebind beans after a change of " + stored, () -> apply(stored));
     }
 
     private void apply(Set<String> stored) {
@@ -51,8 +51,8 @@ public class StoreConfigAutoConfiguration {
           new PlaceholderReferences(context.getEnvironment().getPropertySources())
               .withReferring(stored);
       ConfigurationChanged event = new ConfigurationChanged(names);
-      attempt("the beans do not follow " + event, () -> beans.rebind(names));
-      attempt("a listener failed at " + event, () -> context.publishEvent(event));
+      attempt("failed to rebind beans after a change of " + event, () -> beans.rebind(names));
+      attempt("configuration listener failed on " + event, () -> context.publishEvent(event));
     }
 
     /** Logs exceptions of the application, which must not end the updates. */

@@ -17,24 +17,24 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     implements OriginLookup<String>, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(StorePropertySource.class.getName());
-  private static final long FIRST_BACKOFF_MILLIS = 100;
-  private static final long LONGEST_BACKOFF_MILLIS = 60_000;
+  private static final long INITIAL_BACKOFF_MILLIS = 100;
+  private static final long MAX_BACKOFF_MILLIS = 60_000;
 
   private final String prefix;
   private volatile Properties current;
 
   /** Held while the listener is called, so that it receives changes in order. */
-  private final Object telling = new Object();
+  private final Object notifyLock = new Object();
 
   // Guarded by telling.
-  private Properties told;
+  private Properties lastNotified;
   private Consumer<Set<String>> listener;
 
   // Guarded by this.
   /** Null until the store has been read. */
   private KeyRangeCache cache;
 
-  private long backoffMillis = FIRST_BACKOFF_MILLIS;
+  private long backoffMillis = INITIAL_BACKOFF_MILLIS;
   private boolean closed;
 
   /** After a restore, the same revision may have other content. Guarded by telling. */
@@ -50,7 +50,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     resource.open.add(this);
     this.prefix = resource.prefix;
     this.current = Properties.load(prefix, cache.revision(), cache.snapshot(), resource.profiles);
-    this.told = current;
+    this.lastNotified = current;
     follow(cache);
     resource.profiles.whenKnown(this::select);
   }
@@ -65,9 +65,9 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     resource.open.add(this);
     this.prefix = resource.prefix;
     this.current = Properties.load(prefix, 0, new TreeMap<>(), resource.profiles);
-    this.told = current;
+    this.lastNotified = current;
     resource.profiles.whenKnown(this::select);
-    followAgain(failure);
+    rewatch(failure);
   }
 
   /**
@@ -82,9 +82,9 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     if (from == null) {
       return;
     }
-    synchronized (telling) {
+    synchronized (notifyLock) {
       current = current.next(prefix, from.revision(), from.snapshot());
-      told = current;
+      lastNotified = current;
     }
   }
 
@@ -95,7 +95,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
         return;
       }
       cache = next;
-      backoffMillis = FIRST_BACKOFF_MILLIS;
+      backoffMillis = INITIAL_BACKOFF_MILLIS;
     }
     next.listen((key, before, after) -> refresh(next));
     refresh(next); // needed for a range that has become empty, for which the listener is not called
@@ -103,7 +103,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
         .whenComplete(
             (end, failure) -> {
               if (failure != null) {
-                followAgain(failure);
+                rewatch(failure);
               }
             });
   }
@@ -112,20 +112,20 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    * Retries after a failure. For example, permissions may be revoked and granted again while the
    * application runs.
    */
-  private void followAgain(Throwable failure) {
+  private void rewatch(Throwable failure) {
     long backoff;
     synchronized (this) {
       if (closed) {
         return;
       }
       backoff = backoffMillis;
-      backoffMillis = Math.min(2 * backoff, LONGEST_BACKOFF_MILLIS);
+      backoffMillis = Math.min(2 * backoff, MAX_BACKOFF_MILLIS);
     }
     LOG.log(
         System.Logger.Level.WARNING,
-        "the configuration in "
+        "failed to reload the configuration from "
             + name
-            + " stays as it is, and is read again in "
+            + "; keeping the current values and retrying in "
             + backoff
             + " ms: "
             + failure);
@@ -146,29 +146,29 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
                   if (failure == null) {
                     follow(next);
                   } else {
-                    followAgain(failure);
+                    rewatch(failure);
                   }
                 });
   }
 
   private void refresh(KeyRangeCache from) {
-    synchronized (telling) {
+    synchronized (notifyLock) {
       long revision = from.revision();
       long restores = source.restoresDetected();
       if (revision != current.revision() || restores != restoresSeen) {
         restoresSeen = restores;
         current = current.next(prefix, revision, from.snapshot());
-        tell();
+        notifyListener();
       }
     }
   }
 
-  private void tell() {
+  private void notifyListener() {
     if (listener == null) {
       return;
     }
-    Set<String> names = told.differences(current);
-    told = current;
+    Set<String> names = lastNotified.differences(current);
+    lastNotified = current;
     if (!names.isEmpty()) {
       listener.accept(names);
     }
@@ -181,9 +181,9 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    * @param changed must not throw
    */
   void follow(Consumer<Set<String>> changed) {
-    synchronized (telling) {
+    synchronized (notifyLock) {
       listener = changed;
-      tell();
+      notifyListener();
     }
   }
 

@@ -14,7 +14,7 @@ final class UnreadableStoreAnalyzer
     return cause.getLocation().hasPrefix(StoreResolver.SCHEME)
         ? new FailureAnalysis(
             cause.getMessage(),
-            "Check balsa.endpoints and that the cluster answers, or import 'optional:"
+            "Check balsa.endpoints and that the cluster is reachable, or import 'optional:"
                 + cause.getLocation()
                 + "' to start without this configuration",
             cause)

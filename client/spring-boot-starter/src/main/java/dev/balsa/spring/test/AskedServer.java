@@ -28,7 +28,7 @@ record AskedServer(int members, boolean ports) {
     }
     if (!ClassUtils.isPresent(SERVER, AskedServer.class.getClassLoader())) {
       throw new IllegalStateException(
-          "@WithBalsa needs dev.balsa:balsa-server among the dependencies of the test");
+          "@WithBalsa requires dev.balsa:balsa-server as a test dependency");
     }
     return Optional.of(new AskedServer(found.members(), found.ports()));
   }

@@ -14,7 +14,8 @@ final class NoDefaultServer {
 
   /** An invalid endpoint, which clients reject with a message that contains it. */
   private static final String REASON =
-      "none://@BalsaTest starts a server for the test alone: add @WithBalsa for the application";
+      "none://@BalsaTest starts a server for the test only: add @WithBalsa to give the"
+          + " application one";
 
   /** The property source with the lowest precedence in Spring Boot. */
   private static final String DEFAULTS = "defaultProperties";

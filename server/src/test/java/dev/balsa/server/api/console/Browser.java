@@ -37,7 +37,7 @@ final class Browser implements AutoCloseable {
   static final String ENTER = "\ue007";
   static final String ESCAPE = "\ue00c";
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final Pattern STARTED = Pattern.compile("successfully on port (\\d+)");
 
   private static final Pattern MOVED = Pattern.compile("stale|intercepted|not interactable");
@@ -250,7 +250,7 @@ final class Browser implements AutoCloseable {
       if (enough.test(found)) {
         return found;
       }
-      if (System.nanoTime() - begun > PATIENCE_NANOS) {
+      if (System.nanoTime() - begun > TIMEOUT_NANOS) {
         throw new AssertionError(
             otherwise + "; the page says:\n" + run("return document.body.innerText").getAsString());
       }

@@ -33,7 +33,7 @@ import javax.net.ssl.SSLSocket;
 final class TlsGreeter implements AutoCloseable {
 
   private static final String STRANGER = "stranger";
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final EventLoopGroup loops;
   private final Channel listening;
@@ -122,7 +122,7 @@ final class TlsGreeter implements AutoCloseable {
         .connect(InetAddress.getLoopbackAddress(), port())
         .syncUninterruptibly();
     try {
-      return heard.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return heard.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException | InterruptedException e) {
       throw new IOException("heard nothing", e);
     }
