@@ -25,7 +25,7 @@ public class IndexBenchmark {
   @Param({"10000", "1000000"})
   public int keys;
 
-  private final byte[][] asked = new byte[ORDER][];
+  private final byte[][] requested = new byte[ORDER][];
   private final Random random = new Random(1);
   private KeyIndex index;
   private IndexSnapshot snapshot;
@@ -41,7 +41,7 @@ public class IndexBenchmark {
       index.put(key(i), ++revision, 0);
     }
     for (int i = 0; i < ORDER; i++) {
-      asked[i] = key(random.nextInt(keys));
+      requested[i] = key(random.nextInt(keys));
     }
     snapshot = index.publish();
   }
@@ -51,7 +51,7 @@ public class IndexBenchmark {
   }
 
   private byte[] next() {
-    return asked[at++ & (ORDER - 1)];
+    return requested[at++ & (ORDER - 1)];
   }
 
   /** Looks up the newest entry of a key. */

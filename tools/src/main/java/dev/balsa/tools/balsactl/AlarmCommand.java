@@ -9,12 +9,13 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "alarm",
-    description = "Shows and resets alarms: a member whose store is full or corrupt.")
+    description =
+        "Lists and disarms alarms, which a member raises when its store is full or corrupt.")
 final class AlarmCommand extends CtlCommand {
 
   @Command(name = "list", description = "Lists the active alarms.")
   int list() {
-    return print(answer(alarms()));
+    return print(output(alarms()));
   }
 
   private AlarmResponse alarms() {
@@ -23,7 +24,7 @@ final class AlarmCommand extends CtlCommand {
         AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build());
   }
 
-  @Command(name = "disarm", description = "Resets all alarms.")
+  @Command(name = "disarm", description = "Disarms all alarms.")
   int disarm() {
     AlarmResponse.Builder ended = AlarmResponse.newBuilder();
     for (AlarmMember each : alarms().getAlarmsList()) {
@@ -37,10 +38,10 @@ final class AlarmCommand extends CtlCommand {
                   .build());
       ended.setHeader(response.getHeader()).addAllAlarms(response.getAlarmsList());
     }
-    return print(answer(ended.build()));
+    return print(output(ended.build()));
   }
 
-  private static CommandOutput answer(AlarmResponse response) {
+  private static CommandOutput output(AlarmResponse response) {
     List<String> lines =
         response.getAlarmsList().stream()
             .map(

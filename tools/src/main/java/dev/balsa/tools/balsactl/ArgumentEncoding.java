@@ -25,13 +25,13 @@ final class ArgumentEncoding {
         return "the value of " + variable.getKey() + " is not UTF-8";
       }
     }
-    if (own.stream().noneMatch(COMMANDS_ON_KEYS::contains) && !areText(own)) {
-      return "the arguments are not UTF-8, which only keys and values need not be";
+    if (own.stream().noneMatch(COMMANDS_ON_KEYS::contains) && !isValidUtf8(own)) {
+      return "the arguments are not UTF-8; only keys and values may be binary";
     }
-    return areText(toRun) ? null : "the command to run is not UTF-8";
+    return isValidUtf8(toRun) ? null : "the command to run is not UTF-8";
   }
 
-  private static boolean areText(List<String> words) {
+  private static boolean isValidUtf8(List<String> words) {
     return words.stream().allMatch(RawArguments::isText);
   }
 }

@@ -24,13 +24,13 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "balsactl",
     description =
-        "Talks to a running Balsa or etcd. Commands, flags and ETCDCTL_... variables are"
-            + " etcdctl's.",
-    commandListHeading = "%nCommands (balsactl COMMAND --help tells more):%n",
+        "Command-line client for Balsa and etcd, with etcdctl's commands, flags and"
+            + " ETCDCTL_... variables.",
+    commandListHeading = "%nCommands (see balsactl COMMAND --help):%n",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:Done.",
-      "1:Refused or failed; 2 to 5 as etcdctl tells them apart.",
+      "1:The command failed; 2 to 5 mean the same as in etcdctl.",
       "128:Wrong usage."
     },
     footer = {
@@ -39,11 +39,11 @@ import picocli.CommandLine.Mixin;
       "  balsactl put greeting hello",
       "  balsactl get --prefix config/ -w json",
       "  balsactl watch --prefix config/ --rev 1",
-      "  balsactl get --prefix config/ --at 10m            as it was ten minutes ago",
-      "  balsactl undo --prefix config/ --to 09:30         makes it so again",
-      "  balsactl lock nightly -- ./backup.sh              runs it while holding the lock",
+      "  balsactl get --prefix config/ --at 10m            read the keys as of ten minutes ago",
+      "  balsactl undo --prefix config/ --to 09:30         revert the keys to their state at 09:30",
+      "  balsactl lock nightly -- ./backup.sh              run a command while holding a lock",
       "  balsactl --endpoints a:2379,b:2379,c:2379 endpoint status -w table",
-      "  source <(balsactl completion bash)                completes commands and flags",
+      "  source <(balsactl completion bash)                enable shell completion",
     })
 final class BalsaCtl implements AutoCloseable {
 
@@ -96,7 +96,7 @@ final class BalsaCtl implements AutoCloseable {
 
   /** Runs one command on a terminal; the exit code is etcdctl's. */
   static int run(Terminal terminal, String... args) {
-    int end = runsAnother(args) ? Arrays.asList(args).indexOf("--") : -1;
+    int end = runsSubprocess(args) ? Arrays.asList(args).indexOf("--") : -1;
     String[] own = end < 0 ? args : Arrays.copyOf(args, end);
     List<String> toRun = end < 0 ? List.of() : List.of(args).subList(end + 1, args.length);
     String unreadable = ArgumentEncoding.problem(terminal.environment(), List.of(own), toRun);
@@ -119,31 +119,32 @@ final class BalsaCtl implements AutoCloseable {
     try {
       return command.call(this);
     } catch (Exception failure) {
-      return complain(failure);
+      return reportError(failure);
     }
   }
 
   /** Prints an error message and returns the exit code for it. */
-  int complain(Exception failure) {
+  int reportError(Exception failure) {
     if (terminal.isOutputClosed()) {
       return UserError.OUTPUT_CLOSED;
     }
     terminal.printError(terminal.coloured(Terminal.Colour.BAD, "Error:") + " " + explain(failure));
     if (flags.debug()) {
-      failure.printStackTrace(new PrintStream(terminal.complaints(), true, StandardCharsets.UTF_8));
+      failure.printStackTrace(
+          new PrintStream(terminal.errorStream(), true, StandardCharsets.UTF_8));
     }
     return exitCode(failure);
   }
 
   /** Whether this command treats what follows {@code --} as a command to run. */
-  private static boolean runsAnother(String... args) {
+  private static boolean runsSubprocess(String... args) {
     List<String> words = Arrays.asList(args);
     return words.contains("watch") || words.contains("lock");
   }
 
   private static int exitCode(Exception failure) {
-    if (failure instanceof UserError complaint) {
-      return complaint.exitCode();
+    if (failure instanceof UserError error) {
+      return error.exitCode();
     }
     return isFailedLogin(failure) ? UserError.BAD_CONNECTION : UserError.FAILED;
   }
@@ -193,7 +194,7 @@ final class BalsaCtl implements AutoCloseable {
     List<String> servers = new ArrayList<>(flags.plainServers());
     Collections.shuffle(servers);
     try (OneCall call = OneCall.to(servers).orElse(null)) {
-      return call == null ? Optional.empty() : call.ask(method, request, flags.commandTimeout());
+      return call == null ? Optional.empty() : call.call(method, request, flags.commandTimeout());
     } catch (OneCall.LateException late) {
       // The same message as the client's.
       throw new UserError(

@@ -71,7 +71,7 @@ record ChangeReader(BalsaCtl ctl, KeySelection selection) {
     request.addProperty("limit", limit);
     request.addProperty("before", before);
     request.addProperty("preview", Integer.MAX_VALUE);
-    return new JsonCalls(ctl).ask("changes", request);
+    return new JsonCalls(ctl).post("changes", request);
   }
 
   static long revision(JsonObject change) {

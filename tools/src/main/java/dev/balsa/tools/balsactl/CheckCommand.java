@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 @Command(name = "check", description = "Checks whether a cluster is fast enough.")
 final class CheckCommand extends CtlCommand {
 
-  private static final double SHARE_OF_RATE = 0.9;
+  private static final double MIN_RATE_FRACTION = 0.9;
   private static final double SLOWEST_SECONDS = 0.5;
   private static final double DEVIATION_SECONDS = 0.1;
 
@@ -45,14 +45,16 @@ final class CheckCommand extends CtlCommand {
               paramLabel = "SIZE",
               defaultValue = "s",
               description =
-                  "s: 150 writes/s of 50 clients; m: 1,000 of 200; l: 8,000 of 500; xl: 15,000 of"
-                      + " 1,000 (default: s).")
+                  "Load size. s: 150 writes/s from 50 clients; m: 1,000 from 200; l: 8,000"
+                      + " from 500; xl: 15,000 from 1,000 (default: s).")
           Load load,
       @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
               defaultValue = "/etcdctl-check-perf/",
-              description = "Where to write; removed afterwards (default: ${DEFAULT-VALUE}).")
+              description =
+                  "Prefix of the test keys, which are deleted afterwards (default:"
+                      + " ${DEFAULT-VALUE}).")
           String prefix,
       @Option(
               names = "--duration",
@@ -67,7 +69,7 @@ final class CheckCommand extends CtlCommand {
           boolean defragment)
       throws Exception {
     Ranges range = Ranges.prefix(bytes(prefix));
-    refuseIfUsed(range, prefix);
+    requireEmpty(range, prefix);
     SteadyWrites writes =
         new SteadyWrites(client().raw(), bytes(prefix), load.clients, load.writesPerSecond);
     SteadyWrites.Result result = writes.run(duration, terminal());
@@ -75,11 +77,11 @@ final class CheckCommand extends CtlCommand {
     if (defragment) {
       int unused = new DefragCommand().call(ctl());
     }
-    return judge(result, load.writesPerSecond);
+    return evaluate(result, load.writesPerSecond);
   }
 
-  private void refuseIfUsed(Ranges range, String prefix) {
-    long there =
+  private void requireEmpty(Ranges range, String prefix) {
+    long existing =
         read(
                 KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder()
@@ -88,7 +90,7 @@ final class CheckCommand extends CtlCommand {
                     .setCountOnly(true)
                     .build())
             .getCount();
-    if (there > 0) {
+    if (existing > 0) {
       throw new UserError(
           UserError.BAD_ARGS,
           "prefix \""
@@ -117,28 +119,28 @@ final class CheckCommand extends CtlCommand {
     }
   }
 
-  private int judge(SteadyWrites.Result result, int wanted) {
+  private int evaluate(SteadyWrites.Result result, int required) {
     List<Boolean> passed =
         List.of(
-            say(
+            printResult(
                 result.failures() == 0,
                 "too many errors: ERROR(" + result.firstFailure() + ") -> " + result.failures(),
                 null),
-            say(
-                result.writesPerSecond() > SHARE_OF_RATE * wanted,
+            printResult(
+                result.writesPerSecond() > MIN_RATE_FRACTION * required,
                 String.format(
                     Locale.ROOT,
-                    "Throughput too low: only %d writes/s, at least %d are wanted",
+                    "Throughput too low: only %d writes/s, expected at least %d",
                     (long) result.writesPerSecond(),
-                    (long) (SHARE_OF_RATE * wanted)),
+                    (long) (MIN_RATE_FRACTION * required)),
                 String.format(
                     Locale.ROOT, "Throughput is %d writes/s", (long) result.writesPerSecond())),
-            say(
+            printResult(
                 result.slowestSeconds() <= SLOWEST_SECONDS,
                 String.format(
                     Locale.ROOT, "Slowest request took too long: %fs", result.slowestSeconds()),
                 String.format(Locale.ROOT, "Slowest request took %fs", result.slowestSeconds())),
-            say(
+            printResult(
                 result.deviationSeconds() <= DEVIATION_SECONDS,
                 String.format(Locale.ROOT, "Stddev too high: %fs", result.deviationSeconds()),
                 String.format(Locale.ROOT, "Stddev is %fs", result.deviationSeconds())));
@@ -151,13 +153,13 @@ final class CheckCommand extends CtlCommand {
     return all ? 0 : UserError.FAILED;
   }
 
-  /** Prints the line for the result, unless a good result has none; returns {@code good}. */
-  private boolean say(boolean good, String bad, String fine) {
-    if (!good) {
+  /** Prints the line for the result, unless a good result has none; returns {@code passed}. */
+  private boolean printResult(boolean passed, String bad, String passMessage) {
+    if (!passed) {
       terminal().println(terminal().coloured(Terminal.Colour.BAD, "FAIL") + ": " + bad);
-    } else if (fine != null) {
-      terminal().println(terminal().coloured(Terminal.Colour.GOOD, "PASS") + ": " + fine);
+    } else if (passMessage != null) {
+      terminal().println(terminal().coloured(Terminal.Colour.GOOD, "PASS") + ": " + passMessage);
     }
-    return good;
+    return passed;
   }
 }

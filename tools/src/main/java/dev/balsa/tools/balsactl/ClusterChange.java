@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 record ClusterChange(BalsaCtl ctl) {
 
   /** Members refuse changes until all others have been connected for five seconds. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -42,18 +42,18 @@ record ClusterChange(BalsaCtl ctl) {
         .await();
   }
 
-  private MemberListResponse listOrComplain() {
+  private MemberListResponse listOrFail() {
     try {
       return list();
     } catch (NotAllowedException | InvalidRequestException refused) {
       throw refused;
-    } catch (BalsaException noAnswer) {
+    } catch (BalsaException unavailable) {
       throw new UserError(
           UserError.FAILED,
-          "no majority of the cluster answers at "
+          "cannot reach a quorum at "
               + String.join(",", ctl.flags().endpoints())
               + " ("
-              + noAnswer.getMessage()
+              + unavailable.getMessage()
               + "): bring the other members back first");
     }
   }
@@ -62,18 +62,18 @@ record ClusterChange(BalsaCtl ctl) {
   Member find(Optional<WalMetadata> identity, String name) {
     if (identity.isEmpty() && name == null) {
       throw new UserError(
-          UserError.BAD_ARGS, "the directory does not tell which member it is of: give --name");
+          UserError.BAD_ARGS, "cannot identify the member from its data directory: specify --name");
     }
-    MemberListResponse response = listOrComplain();
+    MemberListResponse response = listOrFail();
     if (identity.isPresent() && identity.get().clusterId() != response.getHeader().getClusterId()) {
-      throw new UserError(UserError.FAILED, "the directory is of a member of another cluster");
+      throw new UserError(UserError.FAILED, "the data directory belongs to another cluster");
     }
     for (Member each : response.getMembersList()) {
       boolean owns = identity.isPresent() && each.getID() == identity.get().nodeId();
       if (owns && name != null && !each.getName().equals(name)) {
         throw new UserError(
             UserError.FAILED,
-            "the directory belongs to member " + each.getName() + "; " + elsewhere(name));
+            "the directory belongs to member " + each.getName() + "; " + otherMachineHint(name));
       }
     }
     return response.getMembersList().stream()
@@ -84,42 +84,42 @@ record ClusterChange(BalsaCtl ctl) {
             () ->
                 new UserError(
                     UserError.FAILED,
-                    "the cluster has no such member (any more): balsactl member add makes one"));
+                    "the cluster has no such member: add it with balsactl member add"));
   }
 
   /** The advice for a directory that may be another member's. */
-  static String elsewhere(String name) {
-    return "if member " + name + " is on another machine, leave out --data-dir";
+  static String otherMachineHint(String name) {
+    return "if member " + name + " is on another machine, omit --data-dir";
   }
 
-  void refuseIfAnswering(Member member) {
+  void requireStopped(Member member) {
     if (status(member).isPresent()) {
       throw new UserError(
           UserError.FAILED,
-          "member " + member.getName() + " is running and answers: stop it, if it is damaged");
+          "member " + member.getName() + " is still running: if it is damaged, stop it first");
     }
   }
 
   /**
    * Refuses if the other members alone are no quorum: this member is removed and comes back empty.
    */
-  void refuseWithoutQuorum(Member member) {
+  void requireQuorum(Member member) {
     List<Member> voters =
         list().getMembersList().stream().filter(each -> !each.getIsLearner()).toList();
     int needed = voters.size() / 2 + 1;
-    long well =
+    long healthy =
         voters.stream()
             .filter(each -> each.getID() != member.getID())
             .filter(each -> status(each).filter(status -> status.getLeader() != 0).isPresent())
             .count();
-    if (well < needed) {
+    if (healthy < needed) {
       throw new UserError(
           UserError.FAILED,
-          "of the other voters "
-              + well
-              + " answer, and "
+          "the cluster would lose its quorum (other healthy voters: "
+              + healthy
+              + ", required: "
               + needed
-              + " are needed: the cluster would stand still. Bring them back first");
+              + "). Bring the other voters back first");
     }
   }
 
@@ -140,7 +140,7 @@ record ClusterChange(BalsaCtl ctl) {
           return Optional.of(status);
         }
       } catch (BalsaException unreachable) {
-        ctl.terminal().printError("No answer from " + url + ": " + unreachable.getMessage());
+        ctl.terminal().printError("Cannot reach " + url + ": " + unreachable.getMessage());
       }
     }
     return Optional.empty();
@@ -178,20 +178,20 @@ record ClusterChange(BalsaCtl ctl) {
 
   /** Repeats a change until it has taken effect; the reason for a refusal may be temporary. */
   private void retryUntilDone(BooleanSupplier done, Runnable change) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + RETRY_TIMEOUT_NANOS;
     while (true) {
       try {
         if (done.getAsBoolean()) {
           return;
         }
         change.run();
-      } catch (NotAllowedException | InvalidRequestException forGood) {
-        throw forGood;
-      } catch (BalsaException mayPass) {
+      } catch (NotAllowedException | InvalidRequestException permanent) {
+        throw permanent;
+      } catch (BalsaException retryable) {
         if (System.nanoTime() - end >= 0) {
-          throw mayPass;
+          throw retryable;
         }
-        ctl.terminal().printError("Not yet: " + mayPass.getMessage());
+        ctl.terminal().printError("Retrying: " + retryable.getMessage());
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

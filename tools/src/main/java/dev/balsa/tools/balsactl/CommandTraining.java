@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class CommandTraining {
 
-  private static final List<String> QUESTIONS =
+  private static final List<String> COMMAND_LINES =
       List.of(
           "put training 1",
           "get training",
@@ -31,18 +31,18 @@ final class CommandTraining {
   /** Runs the commands against a server that it starts itself. */
   public static void main(String[] args) {
     try (EmbeddedBalsa server = EmbeddedBalsa.builder().listen().start()) {
-      for (String question : QUESTIONS) {
-        ask("--endpoints=" + server.endpoints().get(0) + " " + question);
+      for (String commandLine : COMMAND_LINES) {
+        runCommand("--endpoints=" + server.endpoints().get(0) + " " + commandLine);
       }
     }
   }
 
-  private static void ask(String line) {
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
+  private static void runCommand(String line) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
     Terminal terminal =
-        new Terminal(new ByteArrayInputStream(new byte[0]), said, said, Map.of(), false, null);
+        new Terminal(new ByteArrayInputStream(new byte[0]), output, output, Map.of(), false, null);
     if (BalsaCtl.run(terminal, line.split(" ", -1)) != 0) {
-      throw new IllegalStateException(line + ": " + said);
+      throw new IllegalStateException(line + ": " + output);
     }
   }
 }

@@ -58,7 +58,7 @@ final class Commands {
           Map.entry("version", VersionCommand.class));
 
   /** Words that may need any of the commands; the last is an alias. */
-  private static final List<String> ABOUT_ALL =
+  private static final List<String> NEED_ALL_COMMANDS =
       List.of("-h", "--help", "help", "completion", "compact");
 
   private Commands() {}
@@ -72,10 +72,10 @@ final class Commands {
     Terminal terminal = ctl.terminal();
     CommandLine commandLine = describe(ctl, List.of(line));
     StringWriter help = new StringWriter();
-    PrintWriter complaints =
+    PrintWriter err =
         new PrintWriter(
-            new OutputStreamWriter(terminal.complaints(), StandardCharsets.UTF_8), true);
-    commandLine.setOut(new PrintWriter(help)).setErr(complaints);
+            new OutputStreamWriter(terminal.errorStream(), StandardCharsets.UTF_8), true);
+    commandLine.setOut(new PrintWriter(help)).setErr(err);
     int exitCode = commandLine.execute(line);
     if (help.getBuffer().length() > 0) {
       terminal.print(help.toString().getBytes(StandardCharsets.UTF_8));
@@ -88,7 +88,7 @@ final class Commands {
     // Describing a command to picocli takes milliseconds, so only the commands in the line are
     // added.
     boolean all =
-        words.stream().anyMatch(ABOUT_ALL::contains)
+        words.stream().anyMatch(NEED_ALL_COMMANDS::contains)
             || COMMANDS.stream().noneMatch(command -> words.contains(command.getKey()));
     for (Map.Entry<String, Class<?>> command : COMMANDS) {
       if (all || words.contains(command.getKey())) {
@@ -98,14 +98,16 @@ final class Commands {
     Program.withHelp(commandLine);
     commandLine.setDefaultValueProvider(new Variables(ctl.terminal(), commandLine));
     commandLine.setUsageHelpLongOptionsMaxWidth(30);
-    commandLine.setParameterExceptionHandler((wrong, args) -> refuse(ctl.terminal(), wrong));
-    commandLine.setExecutionExceptionHandler((failure, command, parsed) -> ctl.complain(failure));
+    commandLine.setParameterExceptionHandler(
+        (error, args) -> reportUsageError(ctl.terminal(), error));
+    commandLine.setExecutionExceptionHandler(
+        (failure, command, parsed) -> ctl.reportError(failure));
     return commandLine;
   }
 
-  private static int refuse(Terminal terminal, ParameterException wrong) {
-    terminal.printError("Error: " + FailureText.plain(wrong.getMessage()));
-    if (wrong instanceof UnmatchedArgumentException unknown
+  private static int reportUsageError(Terminal terminal, ParameterException error) {
+    terminal.printError("Error: " + FailureText.plain(error.getMessage()));
+    if (error instanceof UnmatchedArgumentException unknown
         && !unknown.getSuggestions().isEmpty()) {
       terminal.printError("");
       terminal.printError("Did you mean this?");
@@ -113,7 +115,7 @@ final class Commands {
       terminal.printError("");
     }
     terminal.printError(
-        "Run '" + wrong.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
+        "Run '" + error.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
     return UserError.BAD_ARGS;
   }
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
     description = "Removes the history before a revision.")
 final class CompactionCommand extends CtlCommand {
 
-  @Parameters(paramLabel = "REVISION", description = "The oldest revision that is kept.")
+  @Parameters(paramLabel = "REVISION", description = "The oldest revision to keep.")
   private List<String> arguments;
 
   @Option(names = "--physical", description = "Wait until the old revisions are removed from disk.")

@@ -74,17 +74,17 @@ final class ConnectionFlags {
       scope = ScopeType.INHERIT,
       converter = GlobalFlags.GoDuration.class,
       description =
-          "How long a server may be silent while a response is due, before it is asked whether it"
-              + " is there (default: 2.5s).")
-  private Duration silence;
+          "Idle time before a keepalive ping is sent while a response is pending (default: 2.5s).")
+  private Duration keepAliveTime;
 
   @Option(
       names = "--keepalive-timeout",
       paramLabel = "TIME",
       scope = ScopeType.INHERIT,
       converter = GlobalFlags.GoDuration.class,
-      description = "How long it may take to answer that; the longer of the two applies to both.")
-  private Duration answer;
+      description =
+          "Timeout of a keepalive ping; the larger of the two keepalive values applies to both.")
+  private Duration keepAliveTimeout;
 
   @Option(
       names = "--max-request-bytes",
@@ -115,10 +115,10 @@ final class ConnectionFlags {
   }
 
   /** Whether none of these flags is set. */
-  boolean areDefault() {
+  boolean isDefault() {
     return !isSecure()
-        && silence == null
-        && answer == null
+        && keepAliveTime == null
+        && keepAliveTimeout == null
         && maxRequestBytes == 0
         && maxResponseBytes == 0;
   }
@@ -132,9 +132,11 @@ final class ConnectionFlags {
 
   void into(BalsaClient.Builder builder) {
     builder.tls(tls());
-    if (silence != null || answer != null) {
-      boolean first = answer == null || (silence != null && silence.compareTo(answer) > 0);
-      builder.silenceLimit(first ? silence : answer);
+    if (keepAliveTime != null || keepAliveTimeout != null) {
+      boolean first =
+          keepAliveTimeout == null
+              || (keepAliveTime != null && keepAliveTime.compareTo(keepAliveTimeout) > 0);
+      builder.silenceLimit(first ? keepAliveTime : keepAliveTimeout);
     }
   }
 
@@ -158,7 +160,7 @@ final class ConnectionFlags {
 
   private Tls tls() {
     if ((certificate == null) != (key == null)) {
-      throw new UserError(UserError.BAD_ARGS, "--cert and --key belong together");
+      throw new UserError(UserError.BAD_ARGS, "--cert and --key must be used together");
     }
     Tls verifying = authorities == null ? Tls.system() : Tls.trusting(authorities);
     Tls tls = unverified ? Tls.insecureSkipVerify() : verifying;

@@ -76,8 +76,8 @@ abstract class CtlCommand implements Callable<Integer> {
     return print(CommandOutput.of(write(method, request)).simple(RawBytes.of(done)).headerFields());
   }
 
-  int print(CommandOutput answer) {
-    ctl().print(answer);
+  int print(CommandOutput output) {
+    ctl().print(output);
     return 0;
   }
 
@@ -116,8 +116,7 @@ abstract class CtlCommand implements Callable<Integer> {
   void hintAtPrefix(Ranges range) {
     Get key = Get.range(MomentResolver.keys(range)).countOnly();
     if (range.end().isEmpty() && client().kv().get(key).await().count() == 0) {
-      terminal()
-          .printError("there is no key of that name; --prefix stands for all keys that begin so");
+      terminal().printError("no such key; add --prefix to select all keys with this prefix");
     }
   }
 
@@ -125,14 +124,14 @@ abstract class CtlCommand implements Callable<Integer> {
     return arguments == null ? List.of() : arguments;
   }
 
-  static String only(List<String> arguments, String complaint) {
-    return exactly(1, arguments, complaint).get(0);
+  static String only(List<String> arguments, String message) {
+    return exactly(1, arguments, message).get(0);
   }
 
   /** The arguments; fails unless there are exactly {@code count}. */
-  static List<String> exactly(int count, List<String> arguments, String complaint) {
+  static List<String> exactly(int count, List<String> arguments, String message) {
     if (orEmpty(arguments).size() != count) {
-      throw new UserError(UserError.BAD_ARGS, complaint);
+      throw new UserError(UserError.BAD_ARGS, message);
     }
     return arguments;
   }
@@ -161,9 +160,9 @@ abstract class CtlCommand implements Callable<Integer> {
   }
 
   /** Says what failed, as etcdctl does for some commands; a failed login keeps its message. */
-  static RuntimeException failed(String what, BalsaException why) {
-    return BalsaCtl.isFailedLogin(why)
-        ? why
-        : new UserError(UserError.FAILED, what + " (" + FailureText.of(why) + ")");
+  static RuntimeException failed(String what, BalsaException cause) {
+    return BalsaCtl.isFailedLogin(cause)
+        ? cause
+        : new UserError(UserError.FAILED, what + " (" + FailureText.of(cause) + ")");
   }
 }

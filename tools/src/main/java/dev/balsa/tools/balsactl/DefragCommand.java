@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "defrag",
     description =
-        "Frees the disk space of removed data, on one server after the other. An etcd "
-            + "server answers no requests meanwhile; a Balsa server does.")
+        "Frees the disk space of deleted data, one server at a time. An etcd server blocks"
+            + " requests meanwhile; a Balsa server keeps serving.")
 final class DefragCommand extends CtlCommand {
 
   private static final Duration SHORTEST = Duration.ofMinutes(1);
@@ -26,18 +26,18 @@ final class DefragCommand extends CtlCommand {
   public Integer call() {
     EachMember members = new EachMember(ctl(), cluster);
     boolean[] failed = new boolean[1];
-    members.visit(asking -> failed[0] |= !defragment(asking));
+    members.visit(target -> failed[0] |= !defragment(target));
     return failed[0] ? UserError.FAILED : 0;
   }
 
-  private boolean defragment(Asking asking) {
+  private boolean defragment(Asking target) {
     long begin = System.nanoTime();
-    String member = " etcd member[" + asking.endpoint() + "]. took ";
+    String member = " etcd member[" + target.endpoint() + "]. took ";
     try {
       // Shows with the usual timeout whether the server can be reached.
       var unused =
-          asking.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-      asking
+          target.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+      target
           .withTimeoutOfAtLeast(SHORTEST)
           .write(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
     } catch (BalsaException e) {

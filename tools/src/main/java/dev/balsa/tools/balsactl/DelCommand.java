@@ -22,9 +22,10 @@ final class DelCommand extends CtlCommand {
 
   @Option(
       names = "--range",
-      description = "Has no effect: etcdctl waits before it deletes a range, unless this is given.")
+      description =
+          "No effect; accepted because etcdctl pauses before it deletes a range without this flag.")
   @SuppressWarnings("UnusedVariable")
-  private boolean atOnce;
+  private boolean skipPause;
 
   /** For {@link FastCommandPath}. */
   static DelCommand of(List<String> arguments, boolean prefix) {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "diff",
     description =
-        "Prints the keys created, changed and deleted between two moments; all keys if "
-            + "none is given.")
+        "Prints the keys created, changed and deleted between two points in time; compares"
+            + " all keys if none is given.")
 final class DiffCommand extends CtlCommand {
 
   @Mixin private SelectionArguments keys;
@@ -27,19 +27,22 @@ final class DiffCommand extends CtlCommand {
       names = "--from",
       paramLabel = "MOMENT",
       required = true,
-      description = "The older moment: " + Moment.EXAMPLES + ".")
+      description = "The earlier point in time: " + Moment.EXAMPLES + ".")
   private String from;
 
-  @Option(names = "--to", paramLabel = "MOMENT", description = "The newer moment (default: now).")
+  @Option(
+      names = "--to",
+      paramLabel = "MOMENT",
+      description = "The later point in time (default: now).")
   private String to = "now";
 
   @Override
   public Integer call() {
     KeySelection selection = keys.selectionOrAll("diff");
     Ranges range = selection.first();
-    MomentResolver past = new MomentResolver(this);
-    long older = past.revision("--from", from, range);
-    long newer = past.revision("--to", to, range);
+    MomentResolver resolver = new MomentResolver(this);
+    long older = resolver.revision("--from", from, range);
+    long newer = resolver.revision("--to", to, range);
     if (older > newer) {
       throw new UserError(
           UserError.BAD_ARGS,
@@ -47,7 +50,7 @@ final class DiffCommand extends CtlCommand {
     }
     Iterator<Difference> comparison =
         selection.differences(new State(client(), older), new State(client(), newer));
-    return past.reading(
+    return resolver.reading(
         () -> {
           LastWriters writers = LastWriters.NONE;
           if (comparison.hasNext()) {
@@ -57,14 +60,14 @@ final class DiffCommand extends CtlCommand {
           }
           return ctl().flags().format() == CommandOutput.Format.json
               ? printJson(comparison, writers, older, newer)
-              : printLines(comparison, writers, past, older, newer);
+              : printLines(comparison, writers, resolver, older, newer);
         });
   }
 
   private int printLines(
       Iterator<Difference> comparison,
       LastWriters writers,
-      MomentResolver past,
+      MomentResolver resolver,
       long older,
       long newer) {
     if (ctl().flags().format() != CommandOutput.Format.simple) {
@@ -77,7 +80,7 @@ final class DiffCommand extends CtlCommand {
       counts.merge(next.kind(), 1, Integer::sum);
       String title =
           writers.of(next.key()).map(user -> RawBytes.name(user) + " ").orElse("")
-              + word(next.kind())
+              + label(next.kind())
               + " "
               + keyName(next.key().toByteString());
       values.lines(title, next).forEach(terminal()::println);
@@ -89,12 +92,12 @@ final class DiffCommand extends CtlCommand {
                     counts.getOrDefault(Difference.Kind.CREATED, 0),
                     counts.getOrDefault(Difference.Kind.CHANGED, 0),
                     counts.getOrDefault(Difference.Kind.DELETED, 0),
-                    past.described(older),
-                    past.described(newer)));
+                    resolver.described(older),
+                    resolver.described(newer)));
     return 0;
   }
 
-  private static String word(Difference.Kind kind) {
+  private static String label(Difference.Kind kind) {
     return kind.name().toLowerCase(Locale.ROOT);
   }
 
@@ -104,7 +107,7 @@ final class DiffCommand extends CtlCommand {
     while (comparison.hasNext()) {
       Difference next = comparison.next();
       JsonObject change = new JsonObject();
-      change.addProperty("change", word(next.kind()));
+      change.addProperty("change", label(next.kind()));
       change.add("key", GoJson.base64(next.key().toByteString()));
       if (next.before() != null) {
         change.add("before", state(next.before()));

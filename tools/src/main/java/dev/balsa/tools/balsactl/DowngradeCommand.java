@@ -15,21 +15,21 @@ final class DowngradeCommand extends CtlCommand {
   @Command(name = "validate", description = "Checks whether the cluster can be downgraded.")
   int validate(@Parameters(paramLabel = "VERSION", arity = "0..*") List<String> arguments) {
     exactly(1, arguments, "TARGET_VERSION not provided");
-    return ask(DowngradeAction.VALIDATE, arguments.get(0), "Downgrade validate success, cluster");
+    return send(DowngradeAction.VALIDATE, arguments.get(0), "Downgrade validate success, cluster");
   }
 
   @Command(name = "enable", description = "Starts the downgrade.")
   int enable(@Parameters(paramLabel = "VERSION", arity = "0..*") List<String> arguments) {
     exactly(1, arguments, "TARGET_VERSION not provided");
-    return ask(DowngradeAction.ENABLE, arguments.get(0), "Downgrade enable success, cluster");
+    return send(DowngradeAction.ENABLE, arguments.get(0), "Downgrade enable success, cluster");
   }
 
   @Command(name = "cancel", description = "Cancels the downgrade.")
   int cancel() {
-    return ask(DowngradeAction.CANCEL, "", "Downgrade cancel success, cluster");
+    return send(DowngradeAction.CANCEL, "", "Downgrade cancel success, cluster");
   }
 
-  private int ask(DowngradeAction action, String target, String done) {
+  private int send(DowngradeAction action, String target, String done) {
     DowngradeResponse response =
         write(
             MaintenanceGrpc.getDowngradeMethod(),

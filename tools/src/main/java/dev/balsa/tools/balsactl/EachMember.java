@@ -60,10 +60,10 @@ final class EachMember {
       MemberListResponse known;
       try {
         known = memberList(false);
-      } catch (BalsaException alsoRefused) {
+      } catch (BalsaException fallbackFailure) {
         throw e;
       }
-      ctl.terminal().printError("no leader answers; these are the members that this server knows");
+      ctl.terminal().printError("cannot reach a leader; using this server's own member list");
       return known;
     }
   }
@@ -81,31 +81,37 @@ final class EachMember {
    * Sends one request to each server; a failure is printed, and the remaining servers are still
    * called.
    */
-  <A> Map<String, A> ask(String doing, Function<Asking, A> question) {
-    Map<String, A> answers = new LinkedHashMap<>();
+  <A> Map<String, A> queryAll(String action, Function<Asking, A> request) {
+    Map<String, A> responses = new LinkedHashMap<>();
     for (String endpoint : endpoints) {
       try (BalsaClient client = ctl.flags().connect(List.of(endpoint), ctl.terminal())) {
-        answers.put(endpoint, question.apply(asking(client, endpoint)));
+        responses.put(endpoint, request.apply(target(client, endpoint)));
       } catch (BalsaException e) {
         failed = true;
         ctl.terminal()
             .printError(
-                "Failed to " + doing + " of endpoint " + endpoint + " (" + FailureText.of(e) + ")");
+                "Failed to "
+                    + action
+                    + " of endpoint "
+                    + endpoint
+                    + " ("
+                    + FailureText.of(e)
+                    + ")");
       }
     }
-    return answers;
+    return responses;
   }
 
   /** Visits each server, regardless of failures. */
   void visit(Consumer<Asking> visitor) {
     for (String endpoint : endpoints) {
       try (BalsaClient client = ctl.flags().connect(List.of(endpoint), ctl.terminal())) {
-        visitor.accept(asking(client, endpoint));
+        visitor.accept(target(client, endpoint));
       }
     }
   }
 
-  private Asking asking(BalsaClient client, String endpoint) {
+  private Asking target(BalsaClient client, String endpoint) {
     return new Asking(client, endpoint, timeout, learners.contains(endpoint));
   }
 
@@ -123,8 +129,10 @@ final class EachMember {
    */
   record Asking(BalsaClient client, String endpoint, Duration timeout, boolean learner) {
 
-    Asking withTimeoutOfAtLeast(Duration least) {
-      return timeout.compareTo(least) >= 0 ? this : new Asking(client, endpoint, least, learner);
+    Asking withTimeoutOfAtLeast(Duration minimum) {
+      return timeout.compareTo(minimum) >= 0
+          ? this
+          : new Asking(client, endpoint, minimum, learner);
     }
 
     private String url() {

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "elect",
     description =
-        "Campaigns in an election with a proposal, prints the key when it has won, and "
-            + "leads until it is stopped; with --listen, it prints each leader instead.")
+        "Campaigns in an election with a proposal, prints the key once elected, and stays"
+            + " leader until stopped. With --listen, prints each leader instead.")
 final class ElectCommand extends CtlCommand {
 
   private static final Duration TTL = Duration.ofSeconds(60);
@@ -59,7 +59,8 @@ final class ElectCommand extends CtlCommand {
             .observe(
                 election,
                 leader ->
-                    terminal().tell(() -> leader.ifPresent(kv -> printHolder(asResponse(kv)))))) {
+                    terminal()
+                        .runListener(() -> leader.ifPresent(kv -> printHolder(asResponse(kv)))))) {
       CompletableFuture.anyOf(observation.ended(), stopped(() -> {}), terminal().outputClosed())
           .join();
       return 0;
@@ -77,7 +78,7 @@ final class ElectCommand extends CtlCommand {
           stopped(
               () -> {
                 boolean ignored = campaign.cancel(true);
-                giveBack(lease);
+                release(lease);
               });
       Leadership leadership = campaign.await();
       printHolder(
@@ -95,7 +96,7 @@ final class ElectCommand extends CtlCommand {
     return RangeResponse.newBuilder().addKvs(WatchPrinter.message(seen)).setCount(1).build();
   }
 
-  private static void giveBack(Lease lease) {
+  private static void release(Lease lease) {
     lease.close();
   }
 }

@@ -59,24 +59,24 @@ final class EndpointCommand extends CtlCommand {
   @Command(name = "status", description = "Prints the status of each endpoint.")
   int status() {
     EachMember members = new EachMember(ctl(), cluster);
-    Map<String, StatusResponse> answers =
-        members.ask(
+    Map<String, StatusResponse> responses =
+        members.queryAll(
             "get the status",
-            asking ->
-                asking.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
+            target ->
+                target.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
     List<List<String>> rows = new ArrayList<>();
     FieldsOutput fields = new FieldsOutput();
-    answers.forEach(
+    responses.forEach(
         (endpoint, status) -> {
           rows.add(row(endpoint, status));
           addFields(fields, endpoint, status);
         });
     print(
-        CommandOutput.of(() -> json("Status", answers))
+        CommandOutput.of(() -> json("Status", responses))
             .simple(() -> lines(rows))
-            .table(() -> new Table(STATUS, tableRows(answers)))
+            .table(() -> new Table(STATUS, tableRows(responses)))
             .fields(fields));
-    if (answers.values().stream().anyMatch(MoveMethods::isUnfinished)) {
+    if (responses.values().stream().anyMatch(MoveMethods::isUnfinished)) {
       terminal()
           .printError(
               "the move from etcd is unfinished: when every member runs Balsa, run balsactl"
@@ -89,21 +89,21 @@ final class EndpointCommand extends CtlCommand {
     return rows.stream().map(row -> RawBytes.of(String.join(", ", row))).toList();
   }
 
-  private static JsonArray json(String name, Map<String, ? extends Message> answers) {
+  private static JsonArray json(String name, Map<String, ? extends Message> responses) {
     JsonArray all = new JsonArray();
-    answers.forEach(
-        (endpoint, answer) -> {
+    responses.forEach(
+        (endpoint, response) -> {
           JsonObject one = new JsonObject();
           one.addProperty("Endpoint", endpoint);
-          one.add(name, GoJson.of(answer));
+          one.add(name, GoJson.of(response));
           all.add(one);
         });
     return all;
   }
 
-  private static List<List<String>> tableRows(Map<String, StatusResponse> answers) {
+  private static List<List<String>> tableRows(Map<String, StatusResponse> responses) {
     List<List<String>> rows = new ArrayList<>();
-    answers.forEach(
+    responses.forEach(
         (endpoint, status) -> {
           List<String> row = new ArrayList<>(row(endpoint, status));
           long percentUsed = status.getDbSizeInUse() * 100 / Math.max(1, status.getDbSize());
@@ -159,23 +159,23 @@ final class EndpointCommand extends CtlCommand {
               description = "Hash the history up to this revision.")
           long revision) {
     EachMember members = new EachMember(ctl(), cluster);
-    Map<String, HashKVResponse> answers =
-        members.ask(
+    Map<String, HashKVResponse> responses =
+        members.queryAll(
             "get the hash",
-            asking ->
-                asking.read(
+            target ->
+                target.read(
                     MaintenanceGrpc.getHashKVMethod(),
                     HashKVRequest.newBuilder().setRevision(revision).build()));
     List<List<String>> rows = new ArrayList<>();
     FieldsOutput fields = new FieldsOutput();
-    answers.forEach(
+    responses.forEach(
         (endpoint, hash) -> {
           String number = Integer.toUnsignedString(hash.getHash());
           rows.add(List.of(endpoint, number));
           fields.header(hash.getHeader()).quoted("Endpoint", endpoint).add("Hash", number).blank();
         });
     print(
-        CommandOutput.of(() -> json("HashKV", answers))
+        CommandOutput.of(() -> json("HashKV", responses))
             .simple(() -> lines(rows))
             .table(() -> new Table(List.of("ENDPOINT", "HASH"), rows))
             .fields(fields));
@@ -209,7 +209,7 @@ final class EndpointCommand extends CtlCommand {
   int health() {
     EachMember members = new EachMember(ctl(), cluster);
     List<Health> all = new ArrayList<>();
-    members.visit(asking -> all.add(health(asking)));
+    members.visit(target -> all.add(health(target)));
     FieldsOutput fields = new FieldsOutput();
     List<List<String>> rows = new ArrayList<>();
     JsonArray json = new JsonArray();
@@ -253,27 +253,27 @@ final class EndpointCommand extends CtlCommand {
                     : ""));
   }
 
-  private Health health(Asking asking) {
+  private Health health(Asking target) {
     long begin = System.nanoTime();
     String error = "";
     try {
       var unused =
-          asking.read(
+          target.read(
               KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(bytes("health")).build());
-      error = alarms(asking);
-    } catch (NotAllowedException fine) {
+      error = alarms(target);
+    } catch (NotAllowedException denied) {
       // A refused permission is a healthy answer, too: the check went through consensus.
       error = "";
     } catch (BalsaException e) {
       error = FailureText.of(e);
     }
     String took = took(System.nanoTime() - begin);
-    return new Health(asking.endpoint(), asking.learner(), error.isEmpty(), took, error);
+    return new Health(target.endpoint(), target.learner(), error.isEmpty(), took, error);
   }
 
-  private static String alarms(Asking asking) {
+  private static String alarms(Asking target) {
     AlarmResponse response =
-        asking.read(
+        target.read(
             MaintenanceGrpc.getAlarmMethod(),
             AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build());
     List<String> names =

@@ -12,13 +12,14 @@ import picocli.CommandLine.Option;
     name = "finish-move",
     description = {
       "Finishes a cluster's move from etcd, without downtime.",
-      "The cluster then records the times of changes and takes any number of observers. This closes"
-          + " the member-by-member way back to etcd. Every member must be running."
+      "The cluster then records the times of changes and accepts any number of observers."
+          + " Afterwards you cannot roll back to etcd member by member. Every member must be"
+          + " running."
     })
 final class FinishMoveCommand extends CtlCommand {
 
   private static final String NOTHING_TO_FINISH =
-      "Nothing to finish: this is a full Balsa cluster already";
+      "Nothing to finish: this is already a full Balsa cluster";
 
   @Option(
       names = {"-y", "--yes"},
@@ -59,8 +60,8 @@ final class FinishMoveCommand extends CtlCommand {
 
   private void confirm() {
     terminal().printError("Finish the move? [y/N]");
-    String answer = terminal().readLine();
-    if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
+    String reply = terminal().readLine();
+    if (reply == null || !reply.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
       throw new UserError(UserError.FAILED, "nothing was changed: answer yes, or set --yes");
     }
   }

@@ -24,7 +24,7 @@ final class GetCommand extends CtlCommand {
   @Option(
       names = "--at",
       paramLabel = "MOMENT",
-      description = "As they were then: " + Moment.EXAMPLES + ".")
+      description = "Read the keys at this point in time: " + Moment.EXAMPLES + ".")
   private String moment;
 
   @Option(names = "--limit", paramLabel = "COUNT", description = "Maximum number of keys.")
@@ -47,28 +47,34 @@ final class GetCommand extends CtlCommand {
               + "member, which may be stale.")
   private String consistency = "l";
 
-  @Option(names = "--min-mod-rev", paramLabel = "REVISION", description = "Changed then or later.")
+  @Option(
+      names = "--min-mod-rev",
+      paramLabel = "REVISION",
+      description = "Minimum modification revision.")
   private long minModRevision;
 
-  @Option(names = "--max-mod-rev", paramLabel = "REVISION", description = "Changed then or before.")
+  @Option(
+      names = "--max-mod-rev",
+      paramLabel = "REVISION",
+      description = "Maximum modification revision.")
   private long maxModRevision;
 
   @Option(
       names = "--min-create-rev",
       paramLabel = "REVISION",
-      description = "Created then or later.")
+      description = "Minimum creation revision.")
   private long minCreateRevision;
 
   @Option(
       names = "--max-create-rev",
       paramLabel = "REVISION",
-      description = "Created then or before.")
+      description = "Maximum creation revision.")
   private long maxCreateRevision;
 
   @Option(
       names = "--stream",
       description =
-          "Request many keys in parts, so that no response is large; not with another order.")
+          "Fetch the keys in pages to keep responses small; only with the default sort order.")
   private boolean stream;
 
   @Option(names = "--keys-only", description = "Print the keys only.")
@@ -137,7 +143,7 @@ final class GetCommand extends CtlCommand {
       return revision;
     }
     if (revision != 0) {
-      throw new UserError(UserError.BAD_ARGS, "--at and --rev say the same: choose one");
+      throw new UserError(UserError.BAD_ARGS, "--at and --rev cannot be used together");
     }
     return new MomentResolver(this).revision("--at", moment, range);
   }

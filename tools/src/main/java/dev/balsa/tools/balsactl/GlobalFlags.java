@@ -42,7 +42,7 @@ final class GlobalFlags {
   private static final int DIAL_SECONDS = 2;
 
   private static final String CLEAR = "http://";
-  private static final Pattern PLACE = Pattern.compile("[A-Za-z0-9_.-]+:[0-9]{1,5}");
+  private static final Pattern HOST_PORT = Pattern.compile("[A-Za-z0-9_.-]+:[0-9]{1,5}");
 
   /** The JVM's proxy settings, which grpc-java's transport follows. */
   private static final List<String> PROXIES =
@@ -182,17 +182,17 @@ final class GlobalFlags {
     if (named
         || debug
         || discovery.isUsed()
-        || !connection.areDefault()
+        || !connection.isDefault()
         || PROXIES.stream().anyMatch(each -> System.getProperty(each) != null)) {
       return List.of();
     }
     List<String> plain = new ArrayList<>();
     for (String each : endpoints()) {
-      String place = each.startsWith(CLEAR) ? each.substring(CLEAR.length()) : each;
-      if (!PLACE.matcher(place).matches()) {
+      String address = each.startsWith(CLEAR) ? each.substring(CLEAR.length()) : each;
+      if (!HOST_PORT.matcher(address).matches()) {
         return List.of();
       }
-      plain.add(place);
+      plain.add(address);
     }
     return plain;
   }
@@ -323,7 +323,7 @@ final class GlobalFlags {
         at = part.end();
       }
       if (at == 0 || at < text.length()) {
-        throw new TypeConversionException("no duration such as 5s or 250ms: " + text);
+        throw new TypeConversionException("expected a duration such as 5s or 250ms: " + text);
       }
       return Duration.ofNanos((long) nanos);
     }

@@ -28,40 +28,46 @@ final class HistoryCommand extends CtlCommand {
       description = "Approximate maximum number of changes (default: ${DEFAULT-VALUE}).")
   private int limit = 50;
 
-  @Option(names = "--before", paramLabel = "REVISION", description = "Only what happened before.")
+  @Option(
+      names = "--before",
+      paramLabel = "REVISION",
+      description = "Only changes before this revision.")
   private long before;
 
   @Option(
       names = "--from",
       paramLabel = "MOMENT",
-      description = "Only what happened since: " + Moment.EXAMPLES + ".")
+      description = "Only changes since this point in time: " + Moment.EXAMPLES + ".")
   private String from;
 
-  @Option(names = "--to", paramLabel = "MOMENT", description = "Only what happened up to then.")
+  @Option(
+      names = "--to",
+      paramLabel = "MOMENT",
+      description = "Only changes up to this point in time.")
   private String to;
 
   @Override
   public Integer call() {
     KeySelection selection = keys.selection("history");
     Ranges range = selection.first();
-    MomentResolver past = new MomentResolver(this);
-    long after = from == null ? 0 : past.revision("--from", from, range);
+    MomentResolver resolver = new MomentResolver(this);
+    long after = from == null ? 0 : resolver.revision("--from", from, range);
     if (to != null) {
-      long end = past.revision("--to", to, range) + 1;
+      long end = resolver.revision("--to", to, range) + 1;
       before = before == 0 ? end : Math.min(before, end);
     }
-    JsonObject answer = new ChangeReader(ctl(), selection).read(before, after, limit);
-    if (answer.getAsJsonArray("changes").isEmpty()) {
+    JsonObject response = new ChangeReader(ctl(), selection).read(before, after, limit);
+    if (response.getAsJsonArray("changes").isEmpty()) {
       keys.hintAtFlags(this, selection);
-      past.hintAtCompaction(answer);
+      resolver.hintAtCompaction(response);
     }
-    return print(CommandOutput.of(() -> answer).simple(() -> lines(answer, past)));
+    return print(CommandOutput.of(() -> response).simple(() -> lines(response, resolver)));
   }
 
-  private List<String> lines(JsonObject answer, MomentResolver past) {
+  private List<String> lines(JsonObject response, MomentResolver resolver) {
     List<String> lines = new ArrayList<>();
     ValueFormatter values = new ValueFormatter();
-    List<JsonElement> changes = answer.getAsJsonArray("changes").asList();
+    List<JsonElement> changes = response.getAsJsonArray("changes").asList();
     for (int i = 0; i < changes.size(); i++) {
       JsonObject change = changes.get(i).getAsJsonObject();
       JsonObject kv = change.getAsJsonObject("kv");
@@ -74,7 +80,7 @@ final class HistoryCommand extends CtlCommand {
               "%-8s %-19s %s%-7s %s%s",
               kv.get("mod_revision").getAsString(),
               change.has("time_ms")
-                  ? past.shown(Instant.ofEpochMilli(change.get("time_ms").getAsLong()))
+                  ? resolver.shown(Instant.ofEpochMilli(change.get("time_ms").getAsLong()))
                   : "-",
               change.has("user") ? RawBytes.name(change.get("user").getAsString()) + " " : "",
               deleted ? "deleted" : created ? "created" : "changed",

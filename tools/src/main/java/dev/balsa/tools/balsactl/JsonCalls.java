@@ -33,14 +33,14 @@ record JsonCalls(BalsaCtl ctl) {
    *
    * @param call the last part of the path
    */
-  JsonObject ask(String call, JsonObject question) {
+  JsonObject post(String call, JsonObject question) {
     return find(call, question)
         .orElseThrow(
             () ->
                 new UserError(
                     UserError.FAILED,
-                    "the server has no such call: it is no Balsa, or runs with"
-                        + " --balsa-console=off"));
+                    "the server does not support this command: it is not Balsa, or runs"
+                        + " with --balsa-console=off"));
   }
 
   /**
@@ -71,7 +71,7 @@ record JsonCalls(BalsaCtl ctl) {
         throw new UserError(UserError.FAILED, "interrupted");
       }
     }
-    throw new UserError(UserError.BAD_CONNECTION, "no server answers: " + last);
+    throw new UserError(UserError.BAD_CONNECTION, "cannot reach any server: " + last);
   }
 
   private HttpClient http(TlsLibrary library) {
@@ -116,17 +116,17 @@ record JsonCalls(BalsaCtl ctl) {
         .getToken();
   }
 
-  private static Optional<JsonObject> read(HttpResponse<String> answer) {
-    if (answer.statusCode() == MISSING) {
+  private static Optional<JsonObject> read(HttpResponse<String> response) {
+    if (response.statusCode() == MISSING) {
       return Optional.empty();
     }
     JsonObject json;
     try {
-      json = JsonParser.parseString(answer.body()).getAsJsonObject();
+      json = JsonParser.parseString(response.body()).getAsJsonObject();
     } catch (JsonParseException | IllegalStateException e) {
       return Optional.empty(); // the server that answered is not Balsa
     }
-    if (answer.statusCode() != OK) {
+    if (response.statusCode() != OK) {
       throw new UserError(UserError.FAILED, json.get("message").getAsString());
     }
     return Optional.of(json);

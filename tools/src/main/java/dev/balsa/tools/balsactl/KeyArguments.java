@@ -10,7 +10,7 @@ final class KeyArguments {
   @Parameters(
       paramLabel = "KEY [RANGE_END]",
       hideParamSyntax = true,
-      description = "The key, or the ends of a range.")
+      description = "The key, or the start and end of a range.")
   private List<String> arguments;
 
   @Option(names = "--prefix", description = "All keys with this prefix.")

@@ -36,23 +36,23 @@ final class LastWriters {
       if (about.isPresent() && about.get().get("auth_enabled").getAsBoolean()) {
         keys.ranges().forEach(range -> writers.read(calls, range, after, upTo));
       }
-    } catch (UserError refusal) {
-      command.terminal().printError("who changed what is not known: " + refusal.getMessage());
+    } catch (UserError error) {
+      command.terminal().printError("cannot determine who made the changes: " + error.getMessage());
     }
     return writers;
   }
 
   private void read(JsonCalls calls, Ranges range, long after, long upTo) {
-    JsonObject question = new JsonObject();
-    question.addProperty("key", HistoryCommand.base64(range.key()));
-    question.addProperty("range_end", HistoryCommand.base64(range.end()));
-    question.addProperty("limit", PAGE);
-    question.addProperty("preview", 1);
+    JsonObject request = new JsonObject();
+    request.addProperty("key", HistoryCommand.base64(range.key()));
+    request.addProperty("range_end", HistoryCommand.base64(range.end()));
+    request.addProperty("limit", PAGE);
+    request.addProperty("preview", 1);
     long before = upTo + 1;
     for (int seen = 0; before > after + 1 && seen < MAX_CHANGES; seen += PAGE) {
-      question.addProperty("before", before);
-      JsonObject answer = calls.ask("changes", question);
-      for (JsonElement each : answer.getAsJsonArray("changes")) {
+      request.addProperty("before", before);
+      JsonObject response = calls.post("changes", request);
+      for (JsonElement each : response.getAsJsonArray("changes")) {
         JsonObject change = each.getAsJsonObject();
         JsonObject kv = change.getAsJsonObject("kv");
         if (kv.get("mod_revision").getAsLong() > after) {
@@ -60,7 +60,7 @@ final class LastWriters {
           users.putIfAbsent(Bytes.from(HistoryCommand.bytes(kv, "key")), user);
         }
       }
-      before = answer.has("next") ? answer.get("next").getAsLong() : 0;
+      before = response.has("next") ? response.get("next").getAsLong() : 0;
     }
   }
 

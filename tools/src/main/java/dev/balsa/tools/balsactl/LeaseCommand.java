@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     description = "Manages leases: keys are deleted when their lease is not renewed in time.")
 final class LeaseCommand extends CtlCommand {
 
-  private static final int RENEWALS_A_TTL = 3;
+  private static final int RENEWALS_PER_TTL = 3;
 
   @Command(name = "grant", description = "Creates a lease with a time to live of TTL seconds.")
   int grant(@Parameters(paramLabel = "TTL", arity = "0..*") List<String> arguments) {
@@ -84,8 +84,8 @@ final class LeaseCommand extends CtlCommand {
     }
   }
 
-  private static long id(List<String> arguments, String complaint) {
-    return hexId(only(arguments, complaint), "lease ID arg");
+  private static long id(List<String> arguments, String failureMessage) {
+    return hexId(only(arguments, failureMessage), "lease ID arg");
   }
 
   @Command(name = "timetolive", description = "Prints the remaining time to live of a lease.")
@@ -174,7 +174,7 @@ final class LeaseCommand extends CtlCommand {
     }
     boolean on = !once;
     while (on && ttl > 0) {
-      on = terminal().pause(Duration.ofMillis(Math.max(1, ttl * 1_000 / RENEWALS_A_TTL)));
+      on = terminal().pause(Duration.ofMillis(Math.max(1, ttl * 1_000 / RENEWALS_PER_TTL)));
       ttl = on ? renew(id) : ttl;
     }
     if (ttl <= 0) {

@@ -18,9 +18,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lock",
     description =
-        "Waits for a lock, prints its key and holds it until it is stopped; or runs a command while"
-            + " holding it, which finds it in ETCD_LOCK_KEY and ETCD_LOCK_REV. Put -- in front of a"
-            + " command that has flags.")
+        "Acquires a lock, prints its key and holds it until stopped. With a command, holds"
+            + " the lock while the command runs and sets ETCD_LOCK_KEY and ETCD_LOCK_REV for it."
+            + " Put -- before a command that has flags.")
 final class LockCommand extends CtlCommand {
 
   @Parameters(

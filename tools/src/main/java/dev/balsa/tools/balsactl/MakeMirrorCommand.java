@@ -21,59 +21,65 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "make-mirror",
     description =
-        "Copies the keys of a running cluster, the one of --endpoints, into another one and repeats"
-            + " every change from then on, in its order, each exactly once. It may be stopped or"
-            + " killed at any time and goes on where it was: its position is a key of the"
-            + " destination, balsa.mirror/PREFIX>DEST-PREFIX.",
+        "Copies the keys of the cluster at --endpoints to another cluster, then replicates"
+            + " every change in order, exactly once. If it is stopped or killed, it resumes where"
+            + " it left off: its position is stored in the destination key"
+            + " balsa.mirror/PREFIX>DEST-PREFIX.",
     footer = {
       "",
-      "What a mirror cannot keep: revisions, versions and history (the destination counts its"
-          + " own), leases (keys arrive without one; when it ends, the deletion is mirrored), users"
-          + " and roles. A snapshot keeps all of that.",
+      "Not mirrored: revisions, versions and history (the destination has its own), leases"
+          + " (keys are copied without one, and deleted when it expires), users and roles. Use a"
+          + " snapshot to keep these.",
       "",
-      "To move: mirror, stop the writers, run it once more with --until-equal, and send the"
-          + " clients to the destination."
+      "To migrate: start the mirror, stop the writers, run it again with --until-equal, and"
+          + " point the clients at the destination."
     })
 final class MakeMirrorCommand extends CtlCommand {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-  @Parameters(paramLabel = "DESTINATION", description = "The other cluster's endpoints.")
+  @Parameters(paramLabel = "DESTINATION", description = "Endpoints of the destination cluster.")
   private List<String> arguments;
 
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that begin so.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Only mirror keys with this prefix.")
   private String prefix = "";
 
   @Option(
       names = "--dest-prefix",
       paramLabel = "TEXT",
-      description = "What stands in its place at the destination (default: the same).")
+      description = "Replaces --prefix at the destination (default: unchanged).")
   private String destPrefix;
 
-  @Option(names = "--no-dest-prefix", description = "Nothing stands in its place.")
+  @Option(names = "--no-dest-prefix", description = "Strip the prefix at the destination.")
   private boolean noDestPrefix;
 
   @Option(
       names = "--rev",
       paramLabel = "REVISION",
-      description = "Copy no keys, only repeat the changes from this revision on.")
+      description = "Skip the initial copy and replicate changes from this revision on.")
   private long revision;
 
   @Option(
       names = "--max-txn-ops",
       paramLabel = "N",
-      description = "The destination's limit (default: ${DEFAULT-VALUE}).")
+      description =
+          "The destination's limit on operations per transaction (default: ${DEFAULT-VALUE}).")
   private int maxTxnOps = 128;
 
   @Option(
       names = "--one-by-one",
-      description = "Never put changes of several revisions, though they wait, into one.")
+      description = "Never batch several revisions into one transaction.")
   private boolean oneByOne;
 
-  @Option(names = "--overwrite", description = "Replace or remove keys that are there already.")
+  @Option(
+      names = "--overwrite",
+      description = "Replace or delete existing keys at the destination.")
   private boolean overwrite;
 
-  @Option(names = "--until-equal", description = "End as soon as nothing is missing.")
+  @Option(names = "--until-equal", description = "Exit once the destination has caught up.")
   private boolean untilEqual;
 
   @Option(
@@ -81,22 +87,37 @@ final class MakeMirrorCommand extends CtlCommand {
       paramLabel = "TIME",
       defaultValue = "10s",
       converter = GlobalFlags.GoDuration.class,
-      description = "How often to say how far it is (default: ${DEFAULT-VALUE}).")
+      description = "Interval between progress reports (default: ${DEFAULT-VALUE}).")
   private Duration reportInterval;
 
-  @Option(names = "--dest-user", paramLabel = "NAME[:PASSWORD]", description = "As --user there.")
+  @Option(
+      names = "--dest-user",
+      paramLabel = "NAME[:PASSWORD]",
+      description = "Like --user, for the destination.")
   private String destUser;
 
-  @Option(names = "--dest-password", paramLabel = "TEXT", description = "As --password there.")
+  @Option(
+      names = "--dest-password",
+      paramLabel = "TEXT",
+      description = "Like --password, for the destination.")
   private String destPassword;
 
-  @Option(names = "--dest-cacert", paramLabel = "FILE", description = "As --cacert there.")
+  @Option(
+      names = "--dest-cacert",
+      paramLabel = "FILE",
+      description = "Like --cacert, for the destination.")
   private Path destAuthorities;
 
-  @Option(names = "--dest-cert", paramLabel = "FILE", description = "As --cert there.")
+  @Option(
+      names = "--dest-cert",
+      paramLabel = "FILE",
+      description = "Like --cert, for the destination.")
   private Path destCertificate;
 
-  @Option(names = "--dest-key", paramLabel = "FILE", description = "As --key there.")
+  @Option(
+      names = "--dest-key",
+      paramLabel = "FILE",
+      description = "Like --key, for the destination.")
   private Path destKey;
 
   @Option(
@@ -104,7 +125,7 @@ final class MakeMirrorCommand extends CtlCommand {
       arity = "0..1",
       fallbackValue = "true",
       defaultValue = "true",
-      description = "Talk plainly to a destination without a scheme (default: ${DEFAULT-VALUE}).")
+      description = "Use no TLS for a destination without a scheme (default: ${DEFAULT-VALUE}).")
   private boolean destInsecure;
 
   @Override
@@ -116,7 +137,7 @@ final class MakeMirrorCommand extends CtlCommand {
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
     }
     String target = noDestPrefix ? "" : destPrefix == null ? prefix : destPrefix;
-    MirrorPlan plan =
+    MirrorPlan config =
         new MirrorPlan(
             Bytes.of(prefix),
             Bytes.of(target),
@@ -127,7 +148,7 @@ final class MakeMirrorCommand extends CtlCommand {
             revision);
     try (BalsaClient destination = destination()) {
       Reporter reporter = new Reporter();
-      new Mirror(client(), destination, plan, reporter).run();
+      new Mirror(client(), destination, config, reporter).run();
       reporter.atEnd();
       return 0;
     } catch (MirrorException | IllegalArgumentException e) {
@@ -157,7 +178,7 @@ final class MakeMirrorCommand extends CtlCommand {
     }
 
     @Override
-    public void say(String text) {
+    public void onMessage(String text) {
       terminal().printError(text);
     }
 

@@ -42,8 +42,8 @@ final class MemberCommand extends CtlCommand {
               paramLabel = "l|s",
               defaultValue = "l",
               description =
-                  "l for linearizable (the default), or s for serializable: what this member"
-                      + " knows, also while the cluster has no leader.")
+                  "l for linearizable (the default), or s for serializable: this member's"
+                      + " own list, which is also available without a leader.")
           String consistency) {
     if (!List.of("l", "s").contains(consistency)) {
       throw new UserError(UserError.BAD_ARGS, "unknown consistency flag \"" + consistency + "\"");
@@ -93,7 +93,7 @@ final class MemberCommand extends CtlCommand {
           boolean learner,
       @Option(
               names = "--observer",
-              description = "Without a vote, to serve clients as a read replica.")
+              description = "Add it as an observer: a non-voting read replica.")
           boolean observer) {
     if (orEmpty(arguments).isEmpty()) {
       throw new UserError(UserError.BAD_ARGS, "member name not provided");

@@ -20,8 +20,9 @@ final class MomentResolver {
 
   private static final String TIME = "yyyy-MM-dd HH:mm:ss";
 
-  private static final String HOW_TO_GO_FURTHER_BACK =
-      "%na backup may have more: balsautl snapshot restore, then balsactl undo --from-server"
+  private static final String BACKUP_HINT =
+      ("%nto go further back, use a backup: balsautl snapshot restore, then balsactl undo"
+              + " --from-server")
           .formatted();
 
   /** The revision of a new store, before the first change. */
@@ -67,7 +68,8 @@ final class MomentResolver {
       if (then <= FIRST_REVISION) {
         command
             .terminal()
-            .printError("then the store was empty: its first change is " + described(then + 1));
+            .printError(
+                "the store was empty at that time: its first change is " + described(then + 1));
       }
       return then;
     }
@@ -76,7 +78,7 @@ final class MomentResolver {
       if (revision.number() > newest) {
         throw new UserError(
             UserError.BAD_ARGS,
-            "%s %d: a bare number is a revision, and the newest is %d"
+            "%s %d: a plain number means a revision, and the current revision is %d"
                 .formatted(flag, revision.number(), newest));
       }
       return revision.number();
@@ -101,18 +103,21 @@ final class MomentResolver {
       return read.get();
     } catch (CompactedException e) {
       // If the server's message has the time, it is complete.
-      String reach = e.getMessage().contains("reaches back") ? "" : reach();
-      throw new UserError(UserError.FAILED, e.getMessage() + reach + HOW_TO_GO_FURTHER_BACK);
+      String oldestRevisionHint =
+          e.getMessage().contains("reaches back") ? "" : oldestRevisionHint();
+      throw new UserError(UserError.FAILED, e.getMessage() + oldestRevisionHint + BACKUP_HINT);
     } catch (InvalidRequestException e) {
       throw e.getMessage().contains("unknown service")
           ? new UserError(
-              UserError.FAILED, "this server does not know its times, as etcd: name a revision")
+              UserError.FAILED,
+              "this server does not record the times of changes (etcd never does):"
+                  + " specify a revision")
           : e;
     }
   }
 
   /** The oldest available revision. A compacted watch reports it, a compacted read does not. */
-  private String reach() {
+  private String oldestRevisionHint() {
     try (WatchIterator watch = client().watches().iterate(Watch.key("\0").fromRevision(1))) {
       watch.poll(command.ctl().flags().dialTimeout());
       return "";
@@ -134,7 +139,7 @@ final class MomentResolver {
           .printError(
               "older changes were compacted: the history reaches back to "
                   + described(compacted)
-                  + HOW_TO_GO_FURTHER_BACK);
+                  + BACKUP_HINT);
     }
   }
 

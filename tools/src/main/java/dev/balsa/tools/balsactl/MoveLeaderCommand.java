@@ -16,14 +16,14 @@ import picocli.CommandLine.Parameters;
         "Transfers leadership to another member. The leader must be one of the " + "endpoints.")
 final class MoveLeaderCommand extends CtlCommand {
 
-  @Parameters(paramLabel = "ID", description = "Id of the new leader, in hexadecimal.")
+  @Parameters(paramLabel = "ID", description = "ID of the new leader, in hexadecimal.")
   private List<String> arguments;
 
   @Override
   public Integer call() {
     long target = hexId(only(arguments, "move-leader command needs 1 argument"), "member ID arg");
     List<Long> from = new ArrayList<>();
-    new EachMember(ctl(), false).visit(asking -> handOver(asking, target, from));
+    new EachMember(ctl(), false).visit(asking -> transferLeadership(asking, target, from));
     if (from.isEmpty()) {
       throw new UserError(
           UserError.FAILED, "no leader endpoint given at " + ctl().flags().endpoints());
@@ -37,7 +37,7 @@ final class MoveLeaderCommand extends CtlCommand {
     return 0;
   }
 
-  private void handOver(Asking asking, long target, List<Long> from) {
+  private void transferLeadership(Asking asking, long target, List<Long> from) {
     StatusResponse status =
         asking.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     long id = status.getHeader().getMemberId();

@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** The command {@code balsactl options}. */
-@Command(name = "options", description = "Prints the flags that every command has.")
+@Command(name = "options", description = "Prints the global flags.")
 final class OptionsCommand extends CtlCommand {
 
   @Spec private CommandSpec own;

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "put",
     description =
-        "Stores a value. Without a value it is read from the standard input, to its end. A value"
-            + " that begins with - goes behind --.")
+        "Stores a value. If none is given, reads it from standard input. Put -- before a"
+            + " value that begins with -.")
 final class PutCommand extends CtlCommand {
 
   static final String ARGUMENTS =

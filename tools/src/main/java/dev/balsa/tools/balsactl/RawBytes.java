@@ -9,7 +9,7 @@ import java.util.Locale;
 /** Strings with one char per byte ("octets"), so that stored bytes can be printed unchanged. */
 final class RawBytes {
 
-  private static final int UTF8_LENGTH_MAX = 4;
+  private static final int MAX_UTF8_LENGTH = 4;
   private static final int ASCII_LIMIT = 0x80;
 
   private RawBytes() {}
@@ -105,7 +105,7 @@ final class RawBytes {
 
   /** The number of bytes of the printable character at an offset; 0 if there is none. */
   private static int printableLength(ByteString bytes, int at) {
-    for (int length = 2; length <= UTF8_LENGTH_MAX && at + length <= bytes.size(); length++) {
+    for (int length = 2; length <= MAX_UTF8_LENGTH && at + length <= bytes.size(); length++) {
       String text = decoded(bytes.substring(at, at + length));
       if (text != null) {
         int codePoint = text.codePointAt(0);

@@ -27,23 +27,23 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebuild",
     description =
-        "Prepares a damaged, stopped member to be rebuilt from the others: removes it from the"
-            + " cluster, adds it again, gives its data directory another name (nothing is deleted),"
-            + " and prints what it has to be started with. --endpoints are those of the other"
-            + " members. Refuses while the member runs, and when too few others are well. If it is"
-            + " interrupted, the same command goes on.")
+        "Prepares a damaged, stopped member to be rebuilt from the others: removes it from"
+            + " the cluster, adds it again, renames its data directory (nothing is deleted), and"
+            + " prints the flags to start it with. Set --endpoints to the other members. Fails if"
+            + " the member is running or too few others are healthy. If interrupted, run the same"
+            + " command again to resume.")
 final class RebuildCommand extends CtlCommand {
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "The member's data directory. On another machine, give --name instead.")
+      description = "The member's data directory. From another machine, use --name instead.")
   private Path dataDir;
 
   @Option(
       names = "--wal-dir",
       paramLabel = "DIR",
-      description = "Where its log is, if it runs with --wal-dir.")
+      description = "The member's log directory, if it runs with --wal-dir.")
   private Path walDir;
 
   @Option(
@@ -82,12 +82,12 @@ final class RebuildCommand extends CtlCommand {
 
   /** Changes only the cluster; the plan is kept in the working directory meanwhile. */
   private String rebuildByName() throws IOException {
-    Path place =
+    Path planLocation =
         Path.of("balsa-member-%08x".formatted((ctl().flags().endpoints() + name).hashCode()));
-    RebuildPlan plan = plan(place, Optional.empty());
+    RebuildPlan plan = plan(planLocation, Optional.empty());
     cluster.remove(plan.id());
     List<Member> members = cluster.add(plan);
-    RebuildPlan.remove(place);
+    RebuildPlan.remove(planLocation);
     return startWith(plan, members);
   }
 
@@ -98,7 +98,7 @@ final class RebuildCommand extends CtlCommand {
       stopped = StoppedMemberDirectories.in(dataDir, walDir, encryption);
       lock = stopped.lockToRead();
     } catch (IOException e) {
-      String hint = name == null ? "" : "; " + ClusterChange.elsewhere(name);
+      String hint = name == null ? "" : "; " + ClusterChange.otherMachineHint(name);
       throw new UserError(UserError.FAILED, FailureText.of(e) + hint);
     }
     RebuildPlan plan;
@@ -114,24 +114,24 @@ final class RebuildCommand extends CtlCommand {
   }
 
   /**
-   * @param place the path beside which the plan is stored
+   * @param planLocation the path beside which the plan is stored
    */
-  private RebuildPlan plan(Path place, Optional<WalMetadata> identity) throws IOException {
-    Optional<RebuildPlan> interrupted = RebuildPlan.load(place);
+  private RebuildPlan plan(Path planLocation, Optional<WalMetadata> identity) throws IOException {
+    Optional<RebuildPlan> interrupted = RebuildPlan.load(planLocation);
     if (interrupted.isPresent()) {
-      terminal().printError("Going on with the rebuild of " + interrupted.get().name());
+      terminal().printError("Resuming the rebuild of " + interrupted.get().name());
       return interrupted.get();
     }
     Member member = cluster.find(identity, name);
-    cluster.refuseIfAnswering(member);
-    cluster.refuseWithoutQuorum(member);
+    cluster.requireStopped(member);
+    cluster.requireQuorum(member);
     RebuildPlan plan =
         new RebuildPlan(
             member.getID(),
             member.getName(),
             String.join(",", member.getPeerURLsList()),
             member.getIsLearner());
-    plan.save(place);
+    plan.save(planLocation);
     return plan;
   }
 
@@ -139,8 +139,8 @@ final class RebuildCommand extends CtlCommand {
    * Moves the directories away; skips those that an interrupted attempt has moved or that were
    * created since.
    */
-  private void moveAside(RebuildPlan plan, Optional<WalMetadata> whose) throws IOException {
-    if (whose.isPresent() && whose.get().nodeId() != plan.id()) {
+  private void moveAside(RebuildPlan plan, Optional<WalMetadata> identity) throws IOException {
+    if (identity.isPresent() && identity.get().nodeId() != plan.id()) {
       return;
     }
     // The log goes last: until then it identifies the member.
@@ -150,7 +150,7 @@ final class RebuildCommand extends CtlCommand {
     }
     for (Path directory : directories) {
       StoppedMemberDirectories.moveAside(directory)
-          .ifPresent(aside -> terminal().printError("What was in " + directory + ": " + aside));
+          .ifPresent(aside -> terminal().printError("Moved " + directory + " to " + aside));
     }
   }
 

@@ -43,7 +43,7 @@ record RebuildPlan(long id, String name, String peerUrls, boolean learner) {
     }
     List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
     if (lines.size() != LINES) {
-      throw new UserError(UserError.FAILED, file + " is not what a rebuild leaves");
+      throw new UserError(UserError.FAILED, file + " is not a valid rebuild plan");
     }
     return Optional.of(
         new RebuildPlan(

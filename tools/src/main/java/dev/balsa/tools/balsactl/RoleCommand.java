@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands {@code balsactl role …}. */
-@Command(name = "role", description = "Roles, which may read and write keys.")
+@Command(name = "role", description = "Manages roles and their permissions.")
 final class RoleCommand extends CtlCommand {
 
   @Command(name = "add", description = "Adds a role.")

@@ -12,7 +12,9 @@ final class SelectionArguments {
   @Parameters(
       paramLabel = "KEY [RANGE_END]",
       hideParamSyntax = true,
-      description = "The key, or the ends of a range; with --prefix or --pattern, any number.")
+      description =
+          "The key, or the start and end of a range; with --prefix or --pattern, any number"
+              + " of prefixes or patterns.")
   private List<String> arguments;
 
   @Option(names = "--prefix", description = "All keys with one of these prefixes.")
@@ -24,8 +26,8 @@ final class SelectionArguments {
   @Option(
       names = "--pattern",
       description =
-          "All keys that match one of these patterns. A * matches any text; a pattern with one that"
-              + " ends in / matches all keys below, as in '/registry/*/shop/'.")
+          "All keys that match one of these patterns. * matches any text; a pattern that"
+              + " contains * and ends in / matches all keys below it, as in '/registry/*/shop/'.")
   private boolean pattern;
 
   private List<String> words() {

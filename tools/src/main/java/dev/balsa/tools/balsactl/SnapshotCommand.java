@@ -23,7 +23,8 @@ final class SnapshotCommand extends CtlCommand {
 
   @Command(
       name = "save",
-      description = "Saves a server's data to a file, which appears when it is complete.")
+      description =
+          "Saves a server's data to a file, which is renamed into place once it is complete.")
   int save(@Parameters(paramLabel = "FILE", arity = "0..*") List<String> arguments)
       throws IOException {
     exactly(1, arguments, "snapshot save expects one argument <filename>");
@@ -43,7 +44,7 @@ final class SnapshotCommand extends CtlCommand {
       out.getChannel().force(true);
     } catch (BalsaException | UncheckedIOException e) {
       Files.deleteIfExists(part);
-      throw new UserError(UserError.FAILED, "no snapshot: " + e.getMessage());
+      throw new UserError(UserError.FAILED, "failed to save snapshot: " + e.getMessage());
     } catch (IOException e) {
       Files.deleteIfExists(part); // release the disk space that the incomplete file takes
       throw e;

@@ -28,7 +28,7 @@ record SourceEndpoints(GlobalFlags flags) {
     boolean isLocal;
     try {
       URI version = URI.create(plain + "/version");
-      if (version.getHost() == null || !answersWithoutTls(version)) {
+      if (version.getHost() == null || !acceptsPlaintext(version)) {
         return url;
       }
       isLocal = InetAddress.getByName(version.getHost()).isLoopbackAddress();
@@ -44,7 +44,7 @@ record SourceEndpoints(GlobalFlags flags) {
     return plain;
   }
 
-  private boolean answersWithoutTls(URI version) throws IOException {
+  private boolean acceptsPlaintext(URI version) throws IOException {
     HttpURLConnection probe = (HttpURLConnection) version.toURL().openConnection(Proxy.NO_PROXY);
     try {
       probe.setInstanceFollowRedirects(false);

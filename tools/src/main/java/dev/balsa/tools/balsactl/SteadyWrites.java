@@ -23,7 +23,7 @@ final class SteadyWrites {
 
   private final RawCalls calls;
   private final ByteString prefix;
-  private final int inFlightMax;
+  private final int maxInFlight;
   private final int writesPerSecond;
   private final ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
 
@@ -32,10 +32,10 @@ final class SteadyWrites {
   private long failures;
   private String firstFailure = "";
 
-  SteadyWrites(RawCalls calls, ByteString prefix, int inFlightMax, int writesPerSecond) {
+  SteadyWrites(RawCalls calls, ByteString prefix, int maxInFlight, int writesPerSecond) {
     this.calls = calls;
     this.prefix = prefix;
-    this.inFlightMax = inFlightMax;
+    this.maxInFlight = maxInFlight;
     this.writesPerSecond = writesPerSecond;
   }
 
@@ -47,7 +47,7 @@ final class SteadyWrites {
       String firstFailure) {}
 
   Result run(Duration duration, Terminal terminal) {
-    Semaphore free = new Semaphore(inFlightMax);
+    Semaphore free = new Semaphore(maxInFlight);
     long begin = System.nanoTime();
     long count = Math.max(1, duration.toNanos() * writesPerSecond / 1_000_000_000L);
     long nextProgress = begin;
@@ -63,7 +63,7 @@ final class SteadyWrites {
               String.format(Locale.ROOT, "%d %% of %d s", i * 100 / count, duration.toSeconds()));
         }
       }
-      free.acquire(inFlightMax);
+      free.acquire(maxInFlight);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UserError(UserError.FAILED, "interrupted");

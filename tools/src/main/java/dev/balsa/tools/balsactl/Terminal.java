@@ -202,7 +202,7 @@ final class Terminal {
   }
 
   /** Standard error, for error messages and progress. */
-  OutputStream complaints() {
+  OutputStream errorStream() {
     return err;
   }
 
@@ -228,7 +228,7 @@ final class Terminal {
   }
 
   /** Runs a listener that prints; a closed pipe ends the command through {@link #outputClosed}. */
-  void tell(Runnable printing) {
+  void runListener(Runnable printing) {
     try {
       printing.run();
     } catch (UncheckedIOException e) {

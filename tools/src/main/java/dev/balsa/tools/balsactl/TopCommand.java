@@ -17,10 +17,10 @@ import picocli.CommandLine.Option;
     name = "top",
     customSynopsis = "balsactl top [FLAGS] [KEY [RANGE_END]]",
     description =
-        "Prints which prefixes, keys, users, clients and methods cost most at present, which"
-            + " watchers are slow, and which leases are about to run out (Balsa's servers only). In"
-            + " a terminal again and again, until Ctrl-C. With a key or a range, only the requests"
-            + " and watchers that use it.")
+        "Shows the busiest prefixes, keys, users, clients and methods, slow watchers, and"
+            + " leases that are about to expire (Balsa servers only). In a terminal, refreshes"
+            + " until Ctrl-C. With a key or range, shows only the requests and watchers that use"
+            + " it.")
 final class TopCommand extends CtlCommand {
 
   /**
@@ -46,19 +46,21 @@ final class TopCommand extends CtlCommand {
   @Option(
       names = "--sort",
       paramLabel = "FIGURE",
-      description = "By requests, bytes or cpu (default: ${DEFAULT-VALUE}).")
+      description = "Sort by requests, bytes or cpu (default: ${DEFAULT-VALUE}).")
   private Order sort = Order.requests;
 
   @Option(
       names = "--limit",
       paramLabel = "COUNT",
-      description = "Lines of each list (default: ${DEFAULT-VALUE}).")
+      description = "Rows per list (default: ${DEFAULT-VALUE}).")
   private int limit = 5;
 
-  @Option(names = "--cluster", description = "All members together, not one of --endpoints.")
+  @Option(
+      names = "--cluster",
+      description = "Combine all members instead of showing one of --endpoints.")
   private boolean cluster;
 
-  @Option(names = "--once", description = "Print it once, in a terminal too.")
+  @Option(names = "--once", description = "Print once and exit, even in a terminal.")
   private boolean once;
 
   @Option(
@@ -66,13 +68,13 @@ final class TopCommand extends CtlCommand {
       paramLabel = "TIME",
       defaultValue = "2s",
       converter = GlobalFlags.GoDuration.class,
-      description = "How often it is printed in a terminal (default: ${DEFAULT-VALUE}).")
+      description = "Refresh interval in a terminal (default: ${DEFAULT-VALUE}).")
   private Duration interval;
 
   @Override
   public Integer call() {
     if (limit < 1) {
-      throw new UserError(UserError.BAD_ARGS, "--limit is 1 or more");
+      throw new UserError(UserError.BAD_ARGS, "--limit must be at least 1");
     }
     List<String> endpoints = cluster ? members() : List.of();
     boolean live =
@@ -81,11 +83,11 @@ final class TopCommand extends CtlCommand {
             && !terminal().coloured(Terminal.Colour.QUIET, "").isEmpty(); // a terminal
     TopView view = new TopView(limit, sort.name());
     if (!live) {
-      JsonObject answer = ask(endpoints, view);
-      return print(CommandOutput.of(() -> answer).simple(() -> view.lines(answer)));
+      JsonObject response = query(endpoints, view);
+      return print(CommandOutput.of(() -> response).simple(() -> view.lines(response)));
     }
     do {
-      List<String> lines = view.lines(ask(endpoints, view));
+      List<String> lines = view.lines(query(endpoints, view));
       terminal().replaceScreen(String.join("\n", lines));
     } while (terminal().pause(interval));
     return 0;
@@ -104,34 +106,36 @@ final class TopCommand extends CtlCommand {
     return endpoints;
   }
 
-  private JsonObject ask(List<String> endpoints, TopView view) {
-    JsonObject question = new JsonObject();
-    question.addProperty("sort", sort.name());
-    question.addProperty("limit", endpoints.isEmpty() ? limit : Math.min(1_000, limit * MERGED));
-    question.addProperty("client", client);
+  private JsonObject query(List<String> endpoints, TopView view) {
+    JsonObject request = new JsonObject();
+    request.addProperty("sort", sort.name());
+    request.addProperty("limit", endpoints.isEmpty() ? limit : Math.min(1_000, limit * MERGED));
+    request.addProperty("client", client);
     if (keys.isGiven()) {
       Ranges range = keys.range("top");
-      question.addProperty("key", HistoryCommand.base64(range.key()));
-      question.addProperty("range_end", HistoryCommand.base64(range.end()));
+      request.addProperty("key", HistoryCommand.base64(range.key()));
+      request.addProperty("range_end", HistoryCommand.base64(range.end()));
     }
     JsonCalls calls = new JsonCalls(ctl());
     if (endpoints.isEmpty()) {
-      return calls.ask("top", question);
+      return calls.post("top", request);
     }
-    JsonArray answers = new JsonArray();
+    JsonArray responses = new JsonArray();
     for (String endpoint : endpoints) {
       try {
-        Optional<JsonObject> answer = calls.find(List.of(endpoint), "top", question);
-        answer.ifPresentOrElse(
-            answers::add,
-            () -> terminal().printError(endpoint + " is no Balsa, or has no console"));
+        Optional<JsonObject> response = calls.find(List.of(endpoint), "top", request);
+        response.ifPresentOrElse(
+            responses::add,
+            () ->
+                terminal()
+                    .printError(endpoint + " is not a Balsa server, or its console is disabled"));
       } catch (UserError unreachable) {
         terminal().printError(endpoint + ": " + unreachable.getMessage());
       }
     }
-    if (answers.isEmpty()) {
-      throw new UserError(UserError.FAILED, "no member has answered");
+    if (responses.isEmpty()) {
+      throw new UserError(UserError.FAILED, "no member responded");
     }
-    return view.merged(answers);
+    return view.merged(responses);
   }
 }

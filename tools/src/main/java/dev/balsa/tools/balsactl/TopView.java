@@ -14,7 +14,7 @@ import java.util.Map;
 /** Formats the members' answers for {@code balsactl top}. */
 record TopView(int limit, String sort) {
 
-  private static final List<String> FIGURES =
+  private static final List<String> METRICS =
       List.of("requests_per_second", "bytes_per_second", "cpu_percent");
   private static final List<String> UNITS = List.of("B", "KB", "MB", "GB", "TB");
 
@@ -29,45 +29,45 @@ record TopView(int limit, String sort) {
           new Part("clients", "client", "CLIENT"),
           new Part("methods", "method", "METHOD"));
 
-  private String figure() {
+  private String metric() {
     return sort.equals("cpu") ? "cpu_percent" : sort + "_per_second";
   }
 
-  JsonObject merged(JsonArray answers) {
+  JsonObject merged(JsonArray responses) {
     JsonObject all = new JsonObject();
-    all.addProperty("members", answers.size());
+    all.addProperty("members", responses.size());
     double seconds = 0;
-    for (JsonElement each : answers) {
+    for (JsonElement each : responses) {
       seconds = Math.max(seconds, each.getAsJsonObject().get("seconds").getAsDouble());
     }
     all.addProperty("seconds", seconds);
-    FIGURES.forEach(figure -> all.addProperty(figure, sum(answers, figure)));
+    METRICS.forEach(metric -> all.addProperty(metric, sum(responses, metric)));
     for (Part part : PARTS) {
-      all.add(part.list(), summed(answers, part.list(), part.field(), FIGURES, figure()));
+      all.add(part.list(), summed(responses, part.list(), part.field(), METRICS, metric()));
     }
-    all.addProperty("watchers", (long) sum(answers, "watchers"));
+    all.addProperty("watchers", (long) sum(responses, "watchers"));
     all.add(
         "watched_prefixes",
-        summed(answers, "watched_prefixes", "prefix", List.of("watchers"), "watchers"));
-    List<JsonObject> streams = rows(answers, "watch_streams");
+        summed(responses, "watched_prefixes", "prefix", List.of("watchers"), "watchers"));
+    List<JsonObject> streams = rows(responses, "watch_streams");
     streams.sort(descending("revisions_behind"));
     all.add("watch_streams", first(streams));
-    all.add("expiring_leases", first(rows(answers, "expiring_leases")));
+    all.add("expiring_leases", first(rows(responses, "expiring_leases")));
     return all;
   }
 
-  private static double sum(JsonArray answers, String figure) {
+  private static double sum(JsonArray responses, String metric) {
     double sum = 0;
-    for (JsonElement each : answers) {
-      sum += each.getAsJsonObject().get(figure).getAsDouble();
+    for (JsonElement each : responses) {
+      sum += each.getAsJsonObject().get(metric).getAsDouble();
     }
     return sum;
   }
 
-  private static List<JsonObject> rows(JsonArray answers, String list) {
+  private static List<JsonObject> rows(JsonArray responses, String list) {
     List<JsonObject> rows = new ArrayList<>();
-    for (JsonElement answer : answers) {
-      JsonElement some = answer.getAsJsonObject().get(list);
+    for (JsonElement response : responses) {
+      JsonElement some = response.getAsJsonObject().get(list);
       if (some != null && some.isJsonArray()) {
         some.getAsJsonArray().forEach(row -> rows.add(row.getAsJsonObject()));
       }
@@ -76,14 +76,14 @@ record TopView(int limit, String sort) {
   }
 
   private JsonArray summed(
-      JsonArray answers, String list, String field, List<String> figures, String order) {
+      JsonArray responses, String list, String field, List<String> metrics, String order) {
     Map<String, JsonObject> byName = new LinkedHashMap<>();
-    for (JsonObject row : rows(answers, list)) {
+    for (JsonObject row : rows(responses, list)) {
       JsonObject before = byName.putIfAbsent(row.get(field).getAsString(), row);
       if (before != null) {
-        for (String figure : figures) {
+        for (String metric : metrics) {
           before.addProperty(
-              figure, before.get(figure).getAsDouble() + row.get(figure).getAsDouble());
+              metric, before.get(metric).getAsDouble() + row.get(metric).getAsDouble());
         }
       }
     }
@@ -92,8 +92,8 @@ record TopView(int limit, String sort) {
     return first(sums);
   }
 
-  private static Comparator<JsonObject> descending(String figure) {
-    return Comparator.comparingDouble((JsonObject row) -> row.get(figure).getAsDouble()).reversed();
+  private static Comparator<JsonObject> descending(String metric) {
+    return Comparator.comparingDouble((JsonObject row) -> row.get(metric).getAsDouble()).reversed();
   }
 
   private JsonArray first(List<JsonObject> rows) {
@@ -103,32 +103,34 @@ record TopView(int limit, String sort) {
   }
 
   /** Lines of octets. */
-  List<String> lines(JsonObject answer) {
+  List<String> lines(JsonObject response) {
     List<String> lines = new ArrayList<>();
     lines.add(
         String.format(
             Locale.ROOT,
             "the last %.0f s%s",
-            Math.max(1, answer.get("seconds").getAsDouble()),
-            answer.has("members") ? " of " + answer.get("members").getAsInt() + " members" : ""));
+            Math.max(1, response.get("seconds").getAsDouble()),
+            response.has("members")
+                ? " of " + response.get("members").getAsInt() + " members"
+                : ""));
     lines.add(String.format(Locale.ROOT, "%10s %10s %7s", "requests/s", "bytes/s", "CPU %"));
-    lines.add(figures(answer) + "  in all");
+    lines.add(metrics(response) + "  in all");
     for (Part part : PARTS) {
-      JsonArray rows = answer.getAsJsonArray(part.list());
+      JsonArray rows = response.getAsJsonArray(part.list());
       if (!rows.isEmpty()) {
         lines.add(String.format(Locale.ROOT, "%29s  %s", "", part.heading()));
       }
       for (JsonElement each : rows) {
         JsonObject row = each.getAsJsonObject();
-        lines.add(figures(row) + "  " + name(row, part.field()));
+        lines.add(metrics(row) + "  " + name(row, part.field()));
       }
     }
-    watchers(answer, lines);
-    leases(answer, lines);
+    watchers(response, lines);
+    leases(response, lines);
     return lines;
   }
 
-  private static String figures(JsonObject row) {
+  private static String metrics(JsonObject row) {
     return String.format(
         Locale.ROOT,
         "%10s %10s %7.1f",
@@ -159,19 +161,19 @@ record TopView(int limit, String sort) {
     return RawBytes.name(row.get(field).getAsString());
   }
 
-  private static void watchers(JsonObject answer, List<String> lines) {
-    long watchers = answer.get("watchers").getAsLong();
+  private static void watchers(JsonObject response, List<String> lines) {
+    long watchers = response.get("watchers").getAsLong();
     if (watchers == 0) {
       return;
     }
     lines.add(count(watchers, "watcher"));
-    for (JsonElement each : answer.getAsJsonArray("watched_prefixes")) {
+    for (JsonElement each : response.getAsJsonArray("watched_prefixes")) {
       JsonObject row = each.getAsJsonObject();
       lines.add(
           String.format(Locale.ROOT, "%,10d  ", row.get("watchers").getAsLong())
               + name(row, "prefix"));
     }
-    for (JsonElement each : answer.getAsJsonArray("watch_streams")) {
+    for (JsonElement each : response.getAsJsonArray("watch_streams")) {
       JsonObject row = each.getAsJsonObject();
       long behind = row.get("revisions_behind").getAsLong();
       if (behind > 0) {
@@ -185,17 +187,17 @@ record TopView(int limit, String sort) {
     }
   }
 
-  private static void leases(JsonObject answer, List<String> lines) {
-    JsonElement expiring = answer.get("expiring_leases");
+  private static void leases(JsonObject response, List<String> lines) {
+    JsonElement expiring = response.get("expiring_leases");
     if (expiring == null || !expiring.isJsonArray()) {
-      lines.add("only the leader knows which leases are about to run out: use --cluster");
+      lines.add("only the leader knows which leases are about to expire: use --cluster");
       return;
     }
     for (JsonElement each : expiring.getAsJsonArray()) {
       JsonObject row = each.getAsJsonObject();
       lines.add(
           String.format(
-              "%s will run out in %s s unless renewed",
+              "%s will expire in %s s unless renewed",
               count(row.get("leases").getAsLong(), "lease"), row.get("in_seconds").getAsLong()));
     }
   }

@@ -12,53 +12,53 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "tree",
     description =
-        "Prints one level of the keys, with how many keys are below; quick over millions (Balsa's"
-            + " servers only).")
+        "Prints one level of the key hierarchy with the number of keys below each entry;"
+            + " fast even with millions of keys (Balsa servers only).")
 final class TreeCommand extends CtlCommand {
 
   @Parameters(
       paramLabel = "[PREFIX]",
       arity = "0..1",
-      description = "Where; everything if not said.")
+      description = "The prefix to list (default: the top level).")
   private String prefix = "";
 
   @Option(
       names = "--separator",
       paramLabel = "TEXT",
-      description = "What ends a level (default: ${DEFAULT-VALUE}).")
+      description = "Separator between levels (default: ${DEFAULT-VALUE}).")
   private String separator = "/";
 
   @Option(
       names = "--at",
       paramLabel = "MOMENT",
-      description = "As it was then: " + Moment.EXAMPLES + ".")
+      description = "List the keys at this point in time: " + Moment.EXAMPLES + ".")
   private String moment;
 
   @Override
   public Integer call() {
-    JsonObject question = new JsonObject();
-    question.addProperty("prefix", HistoryCommand.base64(bytes(prefix)));
-    question.addProperty("separator", HistoryCommand.base64(bytes(separator)));
-    question.addProperty("limit", 1_000);
+    JsonObject request = new JsonObject();
+    request.addProperty("prefix", HistoryCommand.base64(bytes(prefix)));
+    request.addProperty("separator", HistoryCommand.base64(bytes(separator)));
+    request.addProperty("limit", 1_000);
     if (moment != null) {
       Ranges range = Ranges.prefix(bytes(prefix));
-      question.addProperty("revision", new MomentResolver(this).revision("--at", moment, range));
+      request.addProperty("revision", new MomentResolver(this).revision("--at", moment, range));
     }
     JsonCalls calls = new JsonCalls(ctl());
-    JsonObject answer = calls.ask("tree", question);
-    JsonObject part = answer;
+    JsonObject response = calls.post("tree", request);
+    JsonObject part = response;
     while (part.has("next")) {
-      question.add("from", part.get("next"));
-      part = calls.ask("tree", question);
-      answer.getAsJsonArray("entries").addAll(part.getAsJsonArray("entries"));
+      request.add("from", part.get("next"));
+      part = calls.post("tree", request);
+      response.getAsJsonArray("entries").addAll(part.getAsJsonArray("entries"));
     }
-    answer.remove("next");
-    return print(CommandOutput.of(() -> answer).simple(() -> lines(answer)));
+    response.remove("next");
+    return print(CommandOutput.of(() -> response).simple(() -> lines(response)));
   }
 
-  private List<String> lines(JsonObject answer) {
+  private List<String> lines(JsonObject response) {
     List<String> lines = new ArrayList<>();
-    for (JsonElement each : answer.getAsJsonArray("entries")) {
+    for (JsonElement each : response.getAsJsonArray("entries")) {
       JsonObject entry = each.getAsJsonObject();
       lines.add(
           entry.has("prefix")

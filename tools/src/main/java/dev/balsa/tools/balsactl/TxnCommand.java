@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "txn",
     description =
-        "Reads a transaction from the standard input: conditions, what to do if all hold, and what"
-            + " to do if not; an empty line ends each part.",
+        "Reads a transaction from standard input: comparisons, requests on success, and"
+            + " requests on failure. An empty line ends each part.",
     footer = {
       "",
       "  value(\"greeting\") = \"hello\"        also create, mod, version, lease; =, !=, <, >",
@@ -75,7 +75,7 @@ final class TxnCommand extends CtlCommand {
           each.getResponseDeleteRange().getPrevKvsList().forEach(kv -> add(lines, kv));
         }
         case RESPONSE_TXN -> lines.addAll(simple(each.getResponseTxn()));
-        default -> throw new UserError(UserError.FAILED, "unknown answer: " + each);
+        default -> throw new UserError(UserError.FAILED, "unknown response type: " + each);
       }
     }
     return lines;
@@ -94,7 +94,7 @@ final class TxnCommand extends CtlCommand {
         case RESPONSE_PUT -> PutCommand.fields(fields, each.getResponsePut());
         case RESPONSE_RANGE -> GetCommand.fields(fields, each.getResponseRange());
         case RESPONSE_DELETE_RANGE -> DelCommand.fields(fields, each.getResponseDeleteRange());
-        default -> throw new UserError(UserError.FAILED, "unknown answer: " + each);
+        default -> throw new UserError(UserError.FAILED, "unknown response type: " + each);
       }
     }
     return fields;

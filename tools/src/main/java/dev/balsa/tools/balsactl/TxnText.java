@@ -188,7 +188,7 @@ final class TxnText {
       case '"', '\\', '\'' -> escape;
       default ->
           throw invalid(
-              String.format(Locale.ROOT, "unknown escape in a quoted text: \\%c", escape));
+              String.format(Locale.ROOT, "unknown escape in a quoted string: \\%c", escape));
     };
   }
 

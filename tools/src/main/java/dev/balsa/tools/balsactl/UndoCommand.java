@@ -27,15 +27,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "undo",
     description =
-        "Restores a key, or the keys of a range, to an earlier moment: deleted keys "
-            + "come back, changed ones get their old value, and new ones are deleted. Shows "
-            + "the changes first and asks for confirmation.",
+        "Reverts a key, or the keys of a range, to an earlier point in time: deleted keys"
+            + " are restored, changed keys get their old value, and new keys are deleted. Shows"
+            + " the changes first and asks for confirmation.",
     footer = {
       "",
-      "Keys go in transactions of up to --max-txn-ops. One that another client changes meanwhile"
-          + " stays as it is, and is named; run the command again to undo that, too, or to go on"
-          + " after an interruption. Keys keep their leases; one whose lease is gone is left out,"
-          + " or comes back without one (--without-leases)."
+      "Keys are written in transactions of up to --max-txn-ops. A key that another client"
+          + " changes meanwhile is skipped and reported; run the command again to revert it too,"
+          + " or to resume after an interruption. Keys keep their leases; a key whose lease is"
+          + " gone is skipped, or restored without a lease (--without-leases)."
     })
 final class UndoCommand extends CtlCommand {
 
@@ -47,15 +47,15 @@ final class UndoCommand extends CtlCommand {
   @Option(
       names = "--to",
       paramLabel = "MOMENT",
-      description = "The moment to go back to: " + Moment.EXAMPLES + ".")
+      description = "The point in time to revert to: " + Moment.EXAMPLES + ".")
   private String to;
 
   @Option(
       names = "--from-server",
       paramLabel = "ENDPOINTS",
       description =
-          "Where it still is as it was, such as a server that was restored from a backup; --to is a"
-              + " moment there, and the newest one if not said.")
+          "Read the old values from this server, such as one restored from a backup; --to"
+              + " then refers to its history and defaults to its current revision.")
   private String source;
 
   @Option(names = "--dry-run", description = "Only show the changes.")
@@ -68,31 +68,30 @@ final class UndoCommand extends CtlCommand {
 
   @Option(
       names = "--without-leases",
-      description = "A key whose lease is gone comes back as one that stays.")
+      description = "Restore keys whose lease is gone as permanent keys.")
   private boolean withoutLeases;
 
   @Option(
       names = "--max-txn-ops",
       paramLabel = "N",
-      description = "The server's limit (default: ${DEFAULT-VALUE}).")
+      description = "The server's limit on operations per transaction (default: ${DEFAULT-VALUE}).")
   private int maxTxnOps = 128;
 
   /** A key that is not changed, and the reason. */
-  private record Left(Bytes key, String why) {}
+  private record Left(Bytes key, String reason) {}
 
   private final List<Left> left = new ArrayList<>();
   private final ValueFormatter values = new ValueFormatter();
-  private long leftInAll;
+  private long totalSkipped;
 
   @Override
   public Integer call() {
     KeySelection selection = keys.selection("undo");
     if (maxTxnOps < 1) {
-      throw new UserError(UserError.BAD_ARGS, "--max-txn-ops must be 1 at least");
+      throw new UserError(UserError.BAD_ARGS, "--max-txn-ops must be at least 1");
     }
     if (to == null && source == null) {
-      throw new UserError(
-          UserError.BAD_ARGS, "undo needs the moment to go back to, such as --to 10m");
+      throw new UserError(UserError.BAD_ARGS, "undo needs a point in time, such as --to 10m");
     }
     if (source == null) {
       return undoFrom(client(), selection);
@@ -115,7 +114,7 @@ final class UndoCommand extends CtlCommand {
             if (!needed || dryRun) {
               return 0;
             }
-            ask();
+            confirm();
           }
           return undo(selection, then, now);
         });
@@ -125,10 +124,10 @@ final class UndoCommand extends CtlCommand {
     return new Undo(client(), maxTxnOps, withoutLeases, this::leave);
   }
 
-  private void leave(Bytes key, String why) {
-    leftInAll++;
+  private void leave(Bytes key, String reason) {
+    totalSkipped++;
     if (left.size() < MAX_SHOWN) {
-      left.add(new Left(key, why));
+      left.add(new Left(key, reason));
     }
   }
 
@@ -201,8 +200,8 @@ final class UndoCommand extends CtlCommand {
         untouched == 0 ? "" : ", " + untouched + " to leave as they are");
   }
 
-  private void ask() {
-    terminal().printError("Do it? [y/N]");
+  private void confirm() {
+    terminal().printError("Proceed? [y/N]");
     String answer = terminal().readLine();
     if (answer == null) {
       throw new UserError(
@@ -223,7 +222,7 @@ final class UndoCommand extends CtlCommand {
       while (comparison.hasNext()) {
         undo.add(comparison.next());
         if (++count % 1_000 == 0) {
-          terminal().progress(count + " keys looked at");
+          terminal().progress(count + " keys checked");
         }
       }
       undo.flush();
@@ -234,16 +233,16 @@ final class UndoCommand extends CtlCommand {
       stopped = e;
     }
     terminal().progress("");
-    tell(undo, then.revision(), now.revision());
-    if (leftInAll == 0 && isNothingDone(undo)) {
+    printResult(undo, then.revision(), now.revision());
+    if (totalSkipped == 0 && isNothingDone(undo)) {
       hintAtLastChange(selection, then, new MomentResolver(this));
     }
     if (stopped != null) {
       throw new UserError(
           UserError.FAILED,
-          "stopped before the end, and the same command goes on: " + stopped.getMessage());
+          "undo is incomplete; run the same command again to resume: " + stopped.getMessage());
     }
-    return leftInAll == 0 ? 0 : UserError.FAILED;
+    return totalSkipped == 0 ? 0 : UserError.FAILED;
   }
 
   /**
@@ -273,7 +272,7 @@ final class UndoCommand extends CtlCommand {
     if (last <= then.revision()) {
       terminal()
           .printError(
-              "nothing has changed since; the last change is %s, and this takes it back:%n  %s"
+              "nothing has changed since then; the last change is %s. To revert it:%n  %s"
                   .formatted(
                       past.described(last),
                       "balsactl undo " + keys.typed() + " --to " + (last - 1)));
@@ -289,7 +288,7 @@ final class UndoCommand extends CtlCommand {
     return true;
   }
 
-  private void tell(Undo undo, long then, long now) {
+  private void printResult(Undo undo, long then, long now) {
     long restored = undo.done(Difference.Kind.DELETED);
     long changed = undo.done(Difference.Kind.CHANGED);
     long deleted = undo.done(Difference.Kind.CREATED);
@@ -299,16 +298,17 @@ final class UndoCommand extends CtlCommand {
                 () -> {
                   List<String> lines = new ArrayList<>();
                   for (Left each : left) {
-                    lines.add("left " + keyName(each.key().toByteString()) + ": " + each.why());
+                    lines.add("left " + keyName(each.key().toByteString()) + ": " + each.reason());
                   }
-                  if (leftInAll > left.size()) {
-                    lines.add("... and " + (leftInAll - left.size()) + " more");
+                  if (totalSkipped > left.size()) {
+                    lines.add("... and " + (totalSkipped - left.size()) + " more");
                   }
                   lines.add(
                       "%d restored, %d changed back, %d deleted, %d left as they are"
-                          .formatted(restored, changed, deleted, leftInAll));
+                          .formatted(restored, changed, deleted, totalSkipped));
                   if (restored + changed + deleted > 0) {
-                    lines.add("what was there before is revision " + now + ": undo --to " + now);
+                    lines.add(
+                        "the state before this undo is revision " + now + ": undo --to " + now);
                   }
                   return lines;
                 }));
@@ -321,13 +321,13 @@ final class UndoCommand extends CtlCommand {
     json.addProperty("restored", restored);
     json.addProperty("changed_back", changed);
     json.addProperty("deleted", deleted);
-    json.addProperty("left", leftInAll);
+    json.addProperty("left", totalSkipped);
     JsonArray some = new JsonArray();
     for (Left each : left) {
       JsonObject one = new JsonObject();
       ByteString key = each.key().toByteString();
       one.add("key", GoJson.base64(key));
-      one.addProperty("reason", each.why());
+      one.addProperty("reason", each.reason());
       some.add(one);
     }
     json.add("left_keys", some);

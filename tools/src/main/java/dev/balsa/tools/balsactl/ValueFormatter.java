@@ -110,13 +110,13 @@ final class ValueFormatter {
   private static void changes(ByteString before, ByteString after, List<String> lines) {
     List<String> old = split(before);
     List<String> now = split(after);
-    int most = Math.min(old.size(), now.size());
+    int limit = Math.min(old.size(), now.size());
     int begin = 0;
-    while (begin < most && old.get(begin).equals(now.get(begin))) {
+    while (begin < limit && old.get(begin).equals(now.get(begin))) {
       begin++;
     }
     int end = 0;
-    while (end < most - begin
+    while (end < limit - begin
         && old.get(old.size() - 1 - end).equals(now.get(now.size() - 1 - end))) {
       end++;
     }

@@ -17,20 +17,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     description =
-        "Prints changes of a key, or of the keys of a range [key, range_end), until it is stopped."
-            + " It goes on where it was when a server is lost. Behind -- may stand a command, which"
-            + " is run for each change and finds it in ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE,"
-            + " ETCD_WATCH_KEY and ETCD_WATCH_VALUE.",
-    footer = {
-      "",
-      "ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END stand for the arguments where there are none."
-    })
+        "Prints changes to a key, or to the keys of a range [key, range_end), until"
+            + " stopped. Resumes where it left off after a server failure. A command after --"
+            + " runs for each change, with ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE,"
+            + " ETCD_WATCH_KEY and ETCD_WATCH_VALUE set.",
+    footer = {"", "Without arguments, ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END are used."})
 final class WatchCommand extends CtlCommand {
 
   @Parameters(
       paramLabel = "KEY [RANGE_END]",
       hideParamSyntax = true,
-      description = "The key, or the ends of a range.")
+      description = "The key, or the start and end of a range.")
   private List<String> arguments;
 
   @Option(names = "--prefix", description = "All keys with this prefix.")

@@ -37,12 +37,12 @@ final class WatchPrinter implements WatchListener {
   public void onBatch(WatchBatch batch) {
     if (command.isEmpty()) {
       WatchResponse response = response(batch);
-      CommandOutput answer =
+      CommandOutput output =
           CommandOutput.of(response)
               .simple(() -> simple(response))
               .fields(fields(response))
               .json(() -> json(response));
-      ctl.terminal().tell(() -> ctl.print(answer));
+      ctl.terminal().runListener(() -> ctl.print(output));
     } else {
       batch.events().forEach(event -> run(batch.revision(), event));
     }
@@ -50,11 +50,11 @@ final class WatchPrinter implements WatchListener {
 
   @Override
   public void onProgress(long revision) {
-    ctl.terminal().tell(() -> ctl.terminal().println("progress notify: " + revision));
+    ctl.terminal().runListener(() -> ctl.terminal().println("progress notify: " + revision));
   }
 
-  void compacted(CompactedException why) {
-    ctl.terminal().printError("watch was canceled (" + why.getMessage() + ")");
+  void compacted(CompactedException cause) {
+    ctl.terminal().printError("watch was canceled (" + cause.getMessage() + ")");
   }
 
   private static WatchResponse response(WatchBatch batch) {

@@ -29,12 +29,13 @@ final class ArchiveRestore {
   /**
    * The target of a restore: entries beyond either limit are not applied.
    *
-   * @param way which backup and which log to use
+   * @param restorePath which backup and which log to use
    * @param byTime whether the index was found by the times of entries
    */
-  private record Goal(Archive.RestorePath way, long lastIndex, long lastRevision, boolean byTime) {
-    Goal(Archive.RestorePath way, long lastIndex, long lastRevision) {
-      this(way, lastIndex, lastRevision, false);
+  private record Goal(
+      Archive.RestorePath restorePath, long lastIndex, long lastRevision, boolean byTime) {
+    Goal(Archive.RestorePath restorePath, long lastIndex, long lastRevision) {
+      this(restorePath, lastIndex, lastRevision, false);
     }
   }
 
@@ -44,7 +45,7 @@ final class ArchiveRestore {
   private final PrintWriter err;
 
   /** Starting with the newest backup's. */
-  private final List<Archive.RestorePath> ways;
+  private final List<Archive.RestorePath> restorePaths;
 
   private ArchiveRestore(Path path, Identities identities, String cluster, PrintWriter err)
       throws IOException {
@@ -52,8 +53,8 @@ final class ArchiveRestore {
     this.identities = identities;
     this.directory = new ArchiveDirectory(new FileDisk(), path, identities);
     this.err = err;
-    this.ways = new ArrayList<>(ClusterChoice.in(path, directory).choose(cluster).ways());
-    Collections.reverse(ways);
+    this.restorePaths = new ArrayList<>(ClusterChoice.in(path, directory).choose(cluster).ways());
+    Collections.reverse(restorePaths);
   }
 
   /**
@@ -67,7 +68,7 @@ final class ArchiveRestore {
   static ArchiveRestore of(Path directory, Identities identities, String cluster, PrintWriter err)
       throws IOException {
     if (!Files.isDirectory(directory)) {
-      throw new UtlException(directory + " is no directory");
+      throw new UtlException(directory + " is not a directory");
     }
     return new ArchiveRestore(directory, identities, cluster, err);
   }
@@ -80,18 +81,18 @@ final class ArchiveRestore {
    */
   RestoredMemberWriter.Result run(
       Moment moment, LastChange before, ClusterFlags.Plan plan, long bumpBy) throws IOException {
-    for (Archive.RestorePath way : candidates(moment)) {
-      Goal goal = goal(moment, way);
+    for (Archive.RestorePath restorePath : candidates(moment)) {
+      Goal goal = goal(moment, restorePath);
       try {
         return found(before == null ? goal : before(before, goal, plan), plan, bumpBy);
       } catch (TooNewException e) {
         // A backup may contain slightly more than its name says; then the previous one is used.
-        err.println(way.backup().text() + " has more than that moment");
+        err.println(restorePath.backup().text() + " is newer than the restore point; skipping it");
       }
     }
-    Archive.RestorePath oldest = ways.get(ways.size() - 1);
+    Archive.RestorePath oldest = restorePaths.get(restorePaths.size() - 1);
     throw new UtlException(
-        "%s reaches back to revision %d, of %s"
+        "%s reaches back to revision %d, written at %s"
             .formatted(path, oldest.backup().revision(), oldest.backup().at()));
   }
 
@@ -100,45 +101,48 @@ final class ArchiveRestore {
    */
   private List<Archive.RestorePath> candidates(Moment moment) {
     long end = moment instanceof Moment.Time time ? time.instant().toEpochMilli() : Long.MAX_VALUE;
-    return ways.stream()
-        .filter(way -> way.backup().at().toEpochMilli() <= end)
+    return restorePaths.stream()
+        .filter(restorePath -> restorePath.backup().at().toEpochMilli() <= end)
         .filter(
-            way ->
+            restorePath ->
                 !(moment instanceof Moment.Revision revision)
-                    || way.backup().revision() <= revision.number())
+                    || restorePath.backup().revision() <= revision.number())
         .sorted(
-            Comparator.comparingLong((Archive.RestorePath way) -> Math.min(end, way.lastMillis()))
+            Comparator.comparingLong(
+                    (Archive.RestorePath restorePath) -> Math.min(end, restorePath.lastMillis()))
                 .reversed())
         .toList();
   }
 
-  private Goal goal(Moment moment, Archive.RestorePath way) throws IOException {
+  private Goal goal(Moment moment, Archive.RestorePath restorePath) throws IOException {
     if (moment instanceof Moment.Revision revision) {
-      return new Goal(way, way.lastIndex(), revision.number());
+      return new Goal(restorePath, restorePath.lastIndex(), revision.number());
     } else if (moment instanceof Moment.Time time) {
-      if (time.instant().toEpochMilli() > way.lastMillis()) {
-        tellEnd(way);
+      if (time.instant().toEpochMilli() > restorePath.lastMillis()) {
+        reportEnd(restorePath);
       }
       return new Goal(
-          way,
-          new TimestampSearch(directory, way).lastBefore(time.instant()),
+          restorePath,
+          new TimestampSearch(directory, restorePath).lastBefore(time.instant()),
           Long.MAX_VALUE,
           true);
     }
-    tellEnd(way);
-    return new Goal(way, way.lastIndex(), Long.MAX_VALUE);
+    reportEnd(restorePath);
+    return new Goal(restorePath, restorePath.lastIndex(), Long.MAX_VALUE);
   }
 
   /**
    * Prints the time of the newest change. Fails if there is more log than can be reached, because
    * the result would not be the newest state.
    */
-  private void tellEnd(Archive.RestorePath way) throws UtlException {
-    if (!way.obstacle().isEmpty()) {
+  private void reportEnd(Archive.RestorePath restorePath) throws UtlException {
+    if (!restorePath.obstacle().isEmpty()) {
       throw new UtlException(
-          way.obstacle() + "; a restore is possible until --at " + time(way.lastMillis()));
+          restorePath.obstacle()
+              + "; a restore is possible until --at "
+              + time(restorePath.lastMillis()));
     }
-    err.println("the newest change in " + path + " is of " + time(way.lastMillis()));
+    err.println("the latest change in " + path + " was made at " + time(restorePath.lastMillis()));
     err.flush();
   }
 
@@ -152,31 +156,34 @@ final class ArchiveRestore {
    */
   private Goal before(LastChange change, Goal goal, ClusterFlags.Plan plan) throws IOException {
     Goal from = goal;
-    for (int i = ways.indexOf(goal.way()); ; i++) {
+    for (int i = restorePaths.indexOf(goal.restorePath()); ; i++) {
       Goal searched = from;
-      try (BackupFile backup = open(searched.way(), plan)) {
+      try (BackupFile backup = open(searched.restorePath(), plan)) {
         new RestoredMemberWriter(plan, err, records(backup))
-            .rehearse(
-                new BoltBackend(backup.bolt()), store -> replay(searched, store, change::see));
+            .dryRun(
+                new BoltBackend(backup.bolt()),
+                store -> replay(searched, store, change::onApplied));
       }
       if (change.index() > 0) {
-        err.println("'" + change + "' was last done with revision " + change.revision());
+        err.println("the last '" + change + "' was at revision " + change.revision());
         err.flush();
-        return new Goal(searched.way(), change.index() - 1, Long.MAX_VALUE);
+        return new Goal(searched.restorePath(), change.index() - 1, Long.MAX_VALUE);
       }
-      if (i + 1 == ways.size()) {
-        throw new UtlException("there is no '" + change + "' since " + ways.get(i).backup().at());
+      if (i + 1 == restorePaths.size()) {
+        throw new UtlException(
+            "there is no '" + change + "' since " + restorePaths.get(i).backup().at());
       }
-      Archive.RestorePath older = ways.get(i + 1);
-      boolean goesOn = older.line() != 0 && older.line() == from.way().line();
-      long end = goesOn ? from.way().firstIndex() : older.lastIndex();
+      Archive.RestorePath older = restorePaths.get(i + 1);
+      boolean continues = older.line() != 0 && older.line() == from.restorePath().line();
+      long end = continues ? from.restorePath().firstIndex() : older.lastIndex();
       from = new Goal(older, Math.min(older.lastIndex(), end), Long.MAX_VALUE);
     }
   }
 
-  private BackupFile open(Archive.RestorePath way, ClusterFlags.Plan plan) throws IOException {
+  private BackupFile open(Archive.RestorePath restorePath, ClusterFlags.Plan plan)
+      throws IOException {
     return BackupFile.open(
-        directory.file(way.backup()), identities, plan.dataDir().toAbsolutePath());
+        directory.file(restorePath.backup()), identities, plan.dataDir().toAbsolutePath());
   }
 
   private long records(BackupFile backup) throws IOException {
@@ -186,7 +193,7 @@ final class ArchiveRestore {
 
   private RestoredMemberWriter.Result found(Goal goal, ClusterFlags.Plan plan, long bumpBy)
       throws IOException {
-    try (BackupFile backup = open(goal.way(), plan)) {
+    try (BackupFile backup = open(goal.restorePath(), plan)) {
       return new RestoredMemberWriter(plan, err, records(backup))
           .run(
               new BoltBackend(backup.bolt()),
@@ -195,18 +202,20 @@ final class ArchiveRestore {
     }
   }
 
-  private void replay(Goal goal, Store store, BiConsumer<Long, AppliedEntry> witness)
+  private void replay(Goal goal, Store store, BiConsumer<Long, AppliedEntry> listener)
       throws IOException {
-    Archive.RestorePath way = goal.way();
+    Archive.RestorePath restorePath = goal.restorePath();
     if (store.revision() > goal.lastRevision()) {
       throw new TooNewException();
     }
-    if (!way.pieces().isEmpty()) {
+    if (!restorePath.pieces().isEmpty()) {
       ArchiveReplay replay =
-          new ArchiveReplay(store, way.origin(), way.firstIndex(), goal.lastRevision(), witness);
+          new ArchiveReplay(
+              store, restorePath.origin(), restorePath.firstIndex(), goal.lastRevision(), listener);
       try (ProgressReporter progress =
-          new ProgressReporter(err, "applying", "entries", goal.lastIndex() - way.firstIndex())) {
-        for (Archive.LogSegment piece : way.pieces()) {
+          new ProgressReporter(
+              err, "applying", "entries", goal.lastIndex() - restorePath.firstIndex())) {
+        for (Archive.LogSegment piece : restorePath.pieces()) {
           if (replay.index() < goal.lastIndex() && !replay.isDone()) {
             apply(piece, goal, replay, progress);
           }
@@ -220,12 +229,12 @@ final class ArchiveRestore {
     }
     if (goal.lastRevision() != Long.MAX_VALUE && store.revision() < goal.lastRevision()) {
       throw new UtlException(
-          "%s the newest revision in %s is %d, of %s"
+          "%s the newest revision in %s is %d, written at %s"
               .formatted(
-                  way.obstacle().isEmpty() ? "" : way.obstacle() + ";",
+                  restorePath.obstacle().isEmpty() ? "" : restorePath.obstacle() + ";",
                   path,
                   store.revision(),
-                  time(way.lastMillis()))
+                  time(restorePath.lastMillis()))
               .strip());
     }
   }
@@ -237,7 +246,7 @@ final class ArchiveRestore {
       for (Chunk chunk : directory.read(piece.name())) {
         if (chunk.header().lastIndex() > replay.index()) {
           replay.apply(chunk.header(), directory.entries(chunk), goal.lastIndex());
-          progress.accept(replay.index() - goal.way().firstIndex());
+          progress.accept(replay.index() - goal.restorePath().firstIndex());
         }
       }
     } catch (Chunk.DamagedException e) {
@@ -258,10 +267,10 @@ final class ArchiveRestore {
 
   /** The time of the last change before a piece of the log, or of the backup. */
   private static long beginMillis(Archive.LogSegment piece, Goal goal) {
-    int at = goal.way().pieces().indexOf(piece);
+    int at = goal.restorePath().pieces().indexOf(piece);
     return at == 0
-        ? goal.way().backup().at().toEpochMilli()
-        : goal.way().pieces().get(at - 1).lastMillis();
+        ? goal.restorePath().backup().at().toEpochMilli()
+        : goal.restorePath().pieces().get(at - 1).lastMillis();
   }
 
   /** The backup contains more than the requested point in time. */

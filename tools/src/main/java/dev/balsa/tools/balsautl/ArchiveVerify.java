@@ -32,7 +32,7 @@ final class ArchiveVerify {
   private final Identities identities;
   private final PrintWriter err;
   private final List<OutputFlags.Row> rows = new ArrayList<>();
-  private boolean sound = true;
+  private boolean intact = true;
 
   ArchiveVerify(Path path, Identities identities, PrintWriter err) {
     this.directory = new ArchiveDirectory(new FileDisk(), path, identities);
@@ -48,18 +48,20 @@ final class ArchiveVerify {
     for (BackupName name : directory.backups()) {
       note(name.text(), () -> check(name, sealed.get(name.text())));
     }
-    for (Archive.RestorePath way : Archive.of(directory).restorePaths()) {
-      if (!way.obstacle().isEmpty()) {
-        note(way.backup().text(), () -> "the log behind it ends early: " + way.obstacle());
-        sound = false;
+    for (Archive.RestorePath restorePath : Archive.of(directory).restorePaths()) {
+      if (!restorePath.obstacle().isEmpty()) {
+        note(
+            restorePath.backup().text(),
+            () -> "the log after this backup ends early: " + restorePath.obstacle());
+        intact = false;
       }
     }
     return rows;
   }
 
   /** Whether no file is damaged or missing. */
-  boolean isSound() {
-    return sound;
+  boolean isIntact() {
+    return intact;
   }
 
   private interface Check {
@@ -72,7 +74,7 @@ final class ArchiveVerify {
       found = check.run();
     } catch (IOException | RuntimeException e) {
       found = e.getMessage();
-      sound = false;
+      intact = false;
     }
     rows.add(new OutputFlags.Row().put("FILE", "file", file).put("FOUND", "found", found));
   }
@@ -95,9 +97,9 @@ final class ArchiveVerify {
     Path file = directory.file(name);
     if (name.sealed() && identities.isEmpty()) {
       if (sha256 == null) {
-        return "encrypted; the log does not know its checksum: --identity FILE looks into it";
+        return "encrypted, and the log has no checksum for it: use --identity FILE to verify it";
       } else if (!sha256.equals(sha256(file))) {
-        throw new UtlException(file + " is damaged: it does not have the SHA-256 that was noted");
+        throw new UtlException(file + " is damaged: its SHA-256 does not match the recorded one");
       }
       return SEALED;
     }

@@ -58,16 +58,16 @@ final class BackupFile implements Closeable {
    */
   static BackupFile open(Path path, Identities identities, Path scratch) throws IOException {
     if (Files.isDirectory(path)) {
-      throw new UtlException(path + " is a directory; a snapshot file is asked for");
+      throw new UtlException(path + " is a directory; expected a snapshot file");
     }
     if (!isSealed(path)) {
       return new BackupFile(path, FileChannel.open(path, StandardOpenOption.READ));
     }
-    Path room = scratch;
-    while (!Files.isDirectory(room)) {
-      room = room.getParent();
+    Path tempDirectory = scratch;
+    while (!Files.isDirectory(tempDirectory)) {
+      tempDirectory = tempDirectory.getParent();
     }
-    FileChannel plain = nameless(room);
+    FileChannel plain = openAnonymousFile(tempDirectory);
     try {
       decrypt(path, identities, plain);
     } catch (IOException | RuntimeException e) {
@@ -81,7 +81,7 @@ final class BackupFile implements Closeable {
    * An unnamed file, which disappears with the process however it ends: decrypted data must not
    * stay on disk.
    */
-  private static FileChannel nameless(Path directory) throws IOException {
+  private static FileChannel openAnonymousFile(Path directory) throws IOException {
     Path name = Files.createTempFile(directory, "balsautl-", ".db");
     return FileChannel.open(
         name,
@@ -128,15 +128,15 @@ final class BackupFile implements Closeable {
     if (!hasChecksum()) {
       throw new UtlException(
           path
-              + " has no checksum at its end, as files copied from a data directory have none;"
-              + " --skip-hash-check takes it as it is");
+              + " has no checksum at its end, which is normal for a file copied from a data"
+              + " directory; use --skip-hash-check to accept it");
     }
     InputStream in = Channels.newInputStream(plain.position(0));
     byte[] found = Sha256.of(in, sizeBytes - SHA_BYTES, err);
     byte[] stored = in.readNBytes(SHA_BYTES);
     if (!Arrays.equals(stored, found)) {
       throw new UtlException(
-          path + " is damaged: its content does not have the SHA-256 that stands at its end");
+          path + " is damaged: its content does not match the SHA-256 at its end");
     }
   }
 

@@ -16,26 +16,21 @@ import picocli.CommandLine.Command;
       DefragFilesCommand.class
     },
     description =
-        "Works on data that no server is using: backups, data directories, the data of an etcd."
-            + " Takes etcdutl's options where etcdutl has the command.",
-    commandListHeading = "%nCommands (balsautl COMMAND --help tells more):%n",
+        "Offline tool for backups and for the data directories of stopped Balsa and etcd"
+            + " members. Commands that etcdutl also has take the same options.",
+    commandListHeading = "%nCommands (see balsautl COMMAND --help):%n",
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {
-      "0:Done; nothing is wrong.",
-      "1:Refused, failed, or damage found.",
-      "2:Wrong usage."
-    },
+    exitCodeList = {"0:Success.", "1:The command failed or found damage.", "2:Wrong usage."},
     footer = {
       "",
       "Examples:",
-      "  etcdctl snapshot save backup.db                        a backup of a running Balsa or"
-          + " etcd",
-      "  balsautl snapshot verify backup.db                     is it whole?",
-      "  balsautl snapshot restore backup.db --data-dir new     a data directory from it",
+      "  etcdctl snapshot save backup.db                        back up a running Balsa or etcd",
+      "  balsautl snapshot verify backup.db                     verify the backup",
+      "  balsautl snapshot restore backup.db --data-dir new     restore it to a data directory",
       "  balsautl migrate --from-data-dir old.etcd --data-dir new",
       "                                                         take over the data of a stopped"
           + " etcd",
-      "  balsautl check new                                     is a data directory in order?",
+      "  balsautl check new                                     check a data directory for damage",
     })
 public final class BalsaUtl {
 

@@ -30,7 +30,7 @@ record BoltBackend(BoltFile file) implements Backend {
       BoltCursor cursor = file.cursor(bucket(space), key);
       return cursor.next() && Arrays.equals(cursor.key(), key) ? cursor.value() : null;
     } catch (IOException e) {
-      throw trouble(e);
+      throw toMvccException(e);
     }
   }
 
@@ -44,17 +44,17 @@ record BoltBackend(BoltFile file) implements Backend {
         // the visitor has done the work
       }
     } catch (IOException e) {
-      throw trouble(e);
+      throw toMvccException(e);
     }
   }
 
-  private static MvccException trouble(IOException e) {
+  private static MvccException toMvccException(IOException e) {
     Kind kind = e instanceof BoltDamagedException ? Kind.CORRUPT : Kind.STORAGE;
     return new MvccException(kind, e.getMessage(), e);
   }
 
   private static MvccException readOnly() {
-    return new MvccException(Kind.STORAGE, "a bbolt file is only read, never changed");
+    return new MvccException(Kind.STORAGE, "a bbolt file is read-only");
   }
 
   @Override

@@ -19,15 +19,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description =
-        "Checks the data directory of a stopped member, reading every byte that counts and changing"
-            + " none: the chain of checksums of the log, every record of the store with its"
-            + " checksum, the history against itself, the saved key index against the history, and"
-            + " whether store and log belong together.",
+        "Checks the data directory of a stopped member without changing it: the log's"
+            + " checksum chain, the checksum of every store record, the consistency of the"
+            + " history, the saved key index against the history, and whether store and log match.",
     footer = {
       "",
-      "What to do about damage is said with it. A torn end of the log is no damage: the server"
-          + " cuts it off when it starts. A damaged key index does no harm: delete the file, or"
-          + " leave it; the next start reads the history instead, and it is saved anew.",
+      "If it finds damage, it prints what to do. A torn log tail is not damage: the server"
+          + " truncates it at startup. A damaged key index is harmless: you may delete the file"
+          + " or leave it, and the next start rebuilds it from the history.",
     })
 final class CheckFilesCommand implements Callable<Integer> {
 
@@ -45,7 +44,7 @@ final class CheckFilesCommand implements Callable<Integer> {
   private boolean damaged;
 
   /** Whether there is damage that a restart cannot repair. */
-  private boolean beyondRepair;
+  private boolean unrecoverable;
 
   @Override
   public Integer call() throws IOException {
@@ -57,20 +56,20 @@ final class CheckFilesCommand implements Callable<Integer> {
       checkStore(log, member, member.store());
     }
     output.print(List.of("PART", "STATE", "DETAILS"), rows);
-    advise();
+    printAdvice();
     return damaged ? BalsaUtl.FAILED : 0;
   }
 
   /** Prints advice for people; programs read the rows. */
-  private void advise() {
-    if (beyondRepair) {
+  private void printAdvice() {
+    if (unrecoverable) {
       PrintWriter err = output.err();
-      err.println("What to do: this directory must not be served any more.");
-      err.println("  One of several members, which the others then bring up to date:");
+      err.println("What to do: do not start a member on this directory again.");
+      err.println("  If the cluster has other members, rebuild this one from them:");
       err.println(
           "    balsactl --endpoints OTHER-MEMBERS member rebuild "
               + ShellWords.join(flags.arguments(dataDir)));
-      err.println("  The only member, from its last backup:");
+      err.println("  If it is the only member, restore its last backup:");
       err.println("    balsautl snapshot restore BACKUP --data-dir NEW-DIRECTORY");
       err.flush();
     }
@@ -79,7 +78,7 @@ final class CheckFilesCommand implements Callable<Integer> {
   private void checkStore(LogCheck log, StoppedMemberDirectories member, Path directory)
       throws IOException {
     IndexCheck index = new IndexCheck(member, directory);
-    boolean whole = false;
+    boolean storeIntact = false;
     try (Store store = member.openStore(directory, output.err(), SavedIndex.NONE)) {
       ClusterState cluster = ClusterState.load(store);
       // Reads every record of every space and verifies its checksum.
@@ -95,14 +94,14 @@ final class CheckFilesCommand implements Callable<Integer> {
               store.leases().size(),
               cluster.snapshot().members().size(),
               hash));
-      String apart = log.problem() == null ? log.apartFrom(store.appliedIndex()) : null;
-      row("together", apart, "the store has applied the log up to " + store.appliedIndex());
+      String mismatch = log.problem() == null ? log.mismatchWith(store.appliedIndex()) : null;
+      row("together", mismatch, "the store has applied the log up to " + store.appliedIndex());
       index.expect(store);
-      whole = true;
+      storeIntact = true;
     } catch (MvccException | IllegalArgumentException e) {
       row("store", e.getMessage(), "");
     }
-    if (whole && index.isThere()) {
+    if (storeIntact && index.exists()) {
       index.read(output.err());
       row(INDEX, index.problem(), index.summary());
     }
@@ -110,7 +109,7 @@ final class CheckFilesCommand implements Callable<Integer> {
 
   private void row(String part, String problem, String details) {
     damaged |= problem != null;
-    beyondRepair |= problem != null && !part.equals(INDEX);
+    unrecoverable |= problem != null && !part.equals(INDEX);
     String state = problem == null ? OK : DAMAGED;
     String text = problem == null ? details : problem;
     rows.add(

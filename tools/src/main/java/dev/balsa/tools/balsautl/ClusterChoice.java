@@ -70,20 +70,20 @@ final class ClusterChoice {
    */
   ArchivedCluster choose(String name) throws UtlException {
     if (clusters.isEmpty()) {
-      throw new UtlException(path + " has no backup of a member in it (balsa-….db)");
+      throw new UtlException(path + " contains no backups (balsa-….db)");
     }
     String wanted = name == null ? null : name.strip();
-    List<ArchivedCluster> fitting =
+    List<ArchivedCluster> matching =
         clusters.stream().filter(each -> wanted == null || each.isNamed(wanted)).toList();
-    if (fitting.size() == 1) {
-      return fitting.get(0);
+    if (matching.size() == 1) {
+      return matching.get(0);
     }
     throw new UtlException(
-        (fitting.isEmpty()
+        (matching.isEmpty()
                 ? path + " has no backups of " + name.strip() + "; "
-                : path + " has backups of " + fitting.size() + " clusters; ")
+                : path + " has backups of " + matching.size() + " clusters; ")
             + "choose one of these:"
-            + (fitting.isEmpty() ? clusters : fitting)
+            + (matching.isEmpty() ? clusters : matching)
                 .stream().map(this::option).collect(Collectors.joining()));
   }
 

@@ -22,13 +22,13 @@ final class ClusterFlags {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "The data directory; no member may be in it yet (default: NAME.etcd).")
+      description = "The data directory; must not contain a member yet (default: NAME.etcd).")
   private String dataDir;
 
   @Option(
       names = "--wal-dir",
       paramLabel = "DIR",
-      description = "Where the log goes (default: inside the data directory).")
+      description = "The log directory (default: inside the data directory).")
   private String walDir;
 
   @Option(
@@ -41,8 +41,8 @@ final class ClusterFlags {
       names = "--initial-cluster",
       paramLabel = "NAME=URL,...",
       description = {
-        "All members of the new cluster with their peer addresses. Make the directory of each of"
-            + " them from the same snapshot with the same value (default: this member alone)."
+        "All members of the new cluster with their peer URLs. Restore each of them from the"
+            + " same snapshot with the same value (default: this member alone)."
       })
   private String initialCluster;
 
@@ -50,15 +50,15 @@ final class ClusterFlags {
       names = "--initial-cluster-token",
       paramLabel = "TOKEN",
       description = {
-        "What the IDs of the cluster and its members are made from (default: one of its own for"
-            + " each restored cluster; etcd-cluster, as etcd's tools have it, for migrate)."
+        "Token from which the cluster and member IDs are derived (default: unique to each"
+            + " restored cluster; for migrate, etcd-cluster, as in etcd's tools)."
       })
   private String token;
 
   @Option(
       names = "--initial-advertise-peer-urls",
       paramLabel = "URL,...",
-      description = "The member's own peer addresses (default: http://localhost:2380).")
+      description = "This member's peer URLs (default: http://localhost:2380).")
   private String peerUrls;
 
   @Mixin private EncryptionFlags encryption;

@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "convert-to-etcd",
     description =
-        "Turns the data directory of a stopped Balsa back into an etcd's. It must have been an"
-            + " etcd's before, or that of a member that has joined one. The etcd goes on as the"
-            + " same member, with everything that was written since.",
+        "Converts the data directory of a stopped Balsa member back to etcd's format. The"
+            + " directory must come from etcd, or from a member that joined an etcd cluster. etcd"
+            + " then runs as the same member, with all data written since.",
     footer = {
       "",
       "  systemctl stop balsa",
@@ -42,7 +42,7 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (!Files.isDirectory(dataDir)) {
-      throw new UtlException(dataDir + " is no directory");
+      throw new UtlException(dataDir + " is not a directory");
     }
     StoppedMemberDirectories member = flags.in(dataDir);
     Closeable lock = member.lockToChange();
@@ -59,15 +59,15 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
     Path memberDir = config.build().memberDir();
     EtcdConverter.repair(member.disk(), memberDir, member.walDir());
     if (EtcdStub.isEtcds(new FileDisk(), memberDir)) {
-      output.err().println(dataDir + " is an etcd's already");
+      output.err().println(dataDir + " is already an etcd data directory");
       return 0;
     }
     // A log that no etcd can continue is refused before anything is decrypted.
     boolean refused = member.identity().map(owner -> owner.etcdRelease().isEmpty()).orElse(true);
     if (!refused && member.hasFinishedMove()) {
       throw new UtlException(
-          "balsactl finish-move has closed this way back: start Balsa, run etcdctl snapshot save,"
-              + " and restore that with etcdutl snapshot restore");
+          "cannot convert after balsactl finish-move: start Balsa, run etcdctl snapshot"
+              + " save, and restore the snapshot with etcdutl snapshot restore");
     }
     DataEncryption keys =
         refused ? member.encryption() : flags.encryption().disable(config, new FileDisk());
@@ -83,7 +83,7 @@ final class ConvertToEtcdCommand implements Callable<Integer> {
             .put("ETCD", "etcdRelease", result.etcdRelease())
             .put("REVISION", "revision", result.revision())
             .put("ENTRIES TO APPLY", "entriesToApply", result.entriesToApply()),
-        "%s is etcd's again, as member %x at revision %d: start etcd %s on it"
+        "%s was converted to etcd's format, as member %x at revision %d: start etcd %s on it"
             .formatted(
                 dataDir,
                 result.memberId(),

@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "defrag",
     description =
-        "Gives the space of removed revisions in the data directory of a stopped member back. A"
-            + " running one is asked with etcdctl defrag, and does most of it by itself.")
+        "Frees the disk space of compacted revisions in the data directory of a stopped"
+            + " member. A running member does most of this automatically; use etcdctl defrag for"
+            + " the rest.")
 final class DefragFilesCommand implements Callable<Integer> {
 
   private static final long POLL_SECONDS = 1;
@@ -60,7 +61,7 @@ final class DefragFilesCommand implements Callable<Integer> {
       try {
         work.get(POLL_SECONDS, TimeUnit.SECONDS);
         return;
-      } catch (TimeoutException notYet) {
+      } catch (TimeoutException stillRunning) {
         progress.accept(seconds);
       } catch (ExecutionException e) {
         throw e.getCause() instanceof RuntimeException failed

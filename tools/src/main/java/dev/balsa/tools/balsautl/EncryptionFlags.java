@@ -18,13 +18,13 @@ public final class EncryptionFlags {
   @Option(
       names = "--balsa-encryption-key-file",
       paramLabel = "FILE",
-      description = "The key of the member's data, if it is encrypted.")
+      description = "The member's encryption key file, if its data is encrypted.")
   private String keyFile = "";
 
   @Option(
       names = "--balsa-encryption-command",
       paramLabel = "CMD",
-      description = "The command that has the key, likewise.")
+      description = "The member's encryption key command, if its data is encrypted.")
   private String command = "";
 
   /** The flags that were given, for a command that the user runs next. */

@@ -32,7 +32,7 @@ final class EtcdLogReplay {
   /** More than etcd ever leaves; a longer rest means that the bbolt file is from elsewhere. */
   private static final long MAX_BYTES = 1L << 30;
 
-  private static final int ENTRIES_A_BATCH = 512;
+  private static final int ENTRIES_PER_BATCH = 512;
 
   private final long fileIndex;
 
@@ -92,11 +92,10 @@ final class EtcdLogReplay {
     int at = Math.toIntExact(entry.index() - fileIndex - 1);
     if (at > entries.size()) {
       throw new UtlException(
-          "the bbolt file ends at log index "
+          "the bbolt file and the log do not match: the file ends at index "
               + fileIndex
-              + ", but the log goes on at "
-              + entry.index()
-              + " only: they do not belong together");
+              + ", but the log continues at index "
+              + entry.index());
     }
     while (entries.size() > at) {
       bytes -= entries.remove(entries.size() - 1).sizeBytes();
@@ -105,8 +104,8 @@ final class EtcdLogReplay {
     bytes += entry.sizeBytes();
     if (bytes > MAX_BYTES) {
       throw new UtlException(
-          "the log goes on for more than 1 GiB after the bbolt file ends: start the etcd once and"
-              + " stop it, so that it brings its file up to date");
+          "the log is more than 1 GiB ahead of the bbolt file: start and stop etcd once so"
+              + " that it updates the file");
     }
   }
 
@@ -150,18 +149,18 @@ final class EtcdLogReplay {
     AuthState auth = AuthState.load(store, none);
     Applier applier =
         new Applier(store, ClusterState.load(store), auth, ApplyRules.ofUnknownEtcd());
-    for (int from = 0; from < entries.size(); from += ENTRIES_A_BATCH) {
-      List<Entry> some = entries.subList(from, Math.min(from + ENTRIES_A_BATCH, entries.size()));
+    for (int from = 0; from < entries.size(); from += ENTRIES_PER_BATCH) {
+      List<Entry> batch = entries.subList(from, Math.min(from + ENTRIES_PER_BATCH, entries.size()));
       store.beginBatch();
-      for (Entry entry : some) {
-        carryOut(applier, entry);
+      for (Entry entry : batch) {
+        applyEntry(applier, entry);
       }
-      Entry last = some.get(some.size() - 1);
+      Entry last = batch.get(batch.size() - 1);
       store.commitBatch(last.index(), last.term());
     }
   }
 
-  private static void carryOut(Applier applier, Entry entry) throws UtlException {
+  private static void applyEntry(Applier applier, Entry entry) throws UtlException {
     if (entry.type() != EntryType.NORMAL || entry.sizeBytes() == 0) {
       return; // the old cluster's membership is not taken over
     }
@@ -173,12 +172,12 @@ final class EtcdLogReplay {
       applier.apply(entry.index(), entry.data());
     } catch (IllegalStateException e) {
       throw new UtlException(
-          "the log's entry "
+          "log entry "
               + entry.index()
               + " ("
               + kind
-              + ") is not in the bbolt file yet and cannot be carried out here: start the etcd once"
-              + " and stop it, so that it brings its file up to date",
+              + ") is not in the bbolt file yet and cannot be applied offline: start and stop"
+              + " etcd once so that it updates the file",
           e);
     }
   }

@@ -17,21 +17,21 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "hashkv",
     description =
-        "Prints the hash over the history of all keys up to a revision, the same that etcdctl"
-            + " endpoint hashkv prints of a running member. Two are comparable when revision and"
-            + " compacted revision agree.")
+        "Prints the hash of the key history up to a revision, as etcdctl endpoint hashkv"
+            + " does for a running member. Two hashes are comparable if their revisions and"
+            + " compacted revisions match.")
 final class HashKvCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "FILE|DIR",
       description =
-          "A snapshot, an etcd's member/snap/db, or the data directory of a stopped Balsa.")
+          "A snapshot, etcd's member/snap/db, or the data directory of a stopped Balsa member.")
   private Path source;
 
   @Option(
       names = "--rev",
       paramLabel = "REVISION",
-      description = "The last revision to take in (default: the current one).")
+      description = "The last revision to include (default: the current one).")
   private long revision;
 
   @Mixin private IdentityFlag identity;

@@ -12,8 +12,9 @@ final class IdentityFlag {
       names = "--identity",
       paramLabel = "FILE",
       description =
-          "The private key for what is encrypted, as age-keygen writes it. Meanwhile a copy without"
-              + " a name takes up its size on the disk of --data-dir, or of the current directory.")
+          "Private key for encrypted backups, as written by age-keygen. Decryption needs"
+              + " space for an unnamed temporary copy on the disk of --data-dir, or of the"
+              + " current directory.")
   private Path file;
 
   Identities identities() throws IOException {

@@ -40,14 +40,14 @@ final class IndexCheck implements SavedIndex {
     this.file = directory.resolve(StoreDirectory.KEY_INDEX);
   }
 
-  boolean isThere() {
+  boolean exists() {
     return Files.exists(file);
   }
 
   /** Records the index of a store that was built from the whole history. */
   void expect(Store store) throws IOException {
     comparable = store.finishedCompactRevision() == store.view().compactRevision();
-    if (isThere() && comparable) {
+    if (exists() && comparable) {
       expected = digest(store);
     }
   }
@@ -56,7 +56,7 @@ final class IndexCheck implements SavedIndex {
   void read(PrintWriter err) throws IOException {
     try (Store store = member.openStore(directory, err, this)) {
       if (problem == null && comparable && digest(store) != expected) {
-        problem = file + ": it can be read, and is not the index that the history makes";
+        problem = file + ": the index is readable but does not match the history";
       }
     }
   }
@@ -72,8 +72,8 @@ final class IndexCheck implements SavedIndex {
 
   private static long digest(Store store) throws IOException {
     CRC32C crc = new CRC32C();
-    OutputStream nowhere = new CheckedOutputStream(OutputStream.nullOutputStream(), crc);
-    store.view().saveIndex(Channels.newChannel(nowhere));
+    OutputStream sink = new CheckedOutputStream(OutputStream.nullOutputStream(), crc);
+    store.view().saveIndex(Channels.newChannel(sink));
     return crc.getValue();
   }
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 final class LastChange {
 
-  private static final Pattern SHAPE =
+  private static final Pattern SYNTAX =
       Pattern.compile(
           "(delete|del|remove|rm|put|write)\\s+(.+)", Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
 
@@ -46,12 +46,12 @@ final class LastChange {
   }
 
   private static Kind kind(String typed) {
-    Matcher parts = SHAPE.matcher(typed.strip());
+    Matcher parts = SYNTAX.matcher(typed.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "\""
+          "invalid change \""
               + typed
-              + "\" is no change: write 'delete KEY', 'delete PREFIX*', or put for delete");
+              + "\": expected 'delete KEY', 'delete PREFIX*', 'put KEY' or 'put PREFIX*'");
     }
     boolean puts = List.of("put", "write").contains(parts.group(1).toLowerCase(Locale.ROOT));
     return new Kind(
@@ -60,7 +60,7 @@ final class LastChange {
   }
 
   /** Examines an applied entry. */
-  void see(long appliedIndex, AppliedEntry applied) {
+  void onApplied(long appliedIndex, AppliedEntry applied) {
     if (applied.kind() == CommandKind.LEASE_REVOKE) {
       return;
     }

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description =
-        "Prints which moments can be restored from a member's --balsa-backup-dir: a line for each"
-            + " backup, and until when the log goes on behind it.")
+        "Lists the restore points in a member's --balsa-backup-dir: one line per backup,"
+            + " with the time up to which the archived log continues it.")
 final class ListCommand implements Callable<Integer> {
 
   @Option(
@@ -33,26 +33,29 @@ final class ListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (!Files.isDirectory(directory)) {
-      throw new UtlException(directory + " is no directory");
+      throw new UtlException(directory + " is not a directory");
     }
     ArchiveDirectory archive = new ArchiveDirectory(new FileDisk(), directory);
     ClusterChoice clusters = ClusterChoice.in(directory, archive);
     output.print(
         List.of("BACKUP", "REVISION", "FROM", "UNTIL", "ENTRIES", "MORE", "CLUSTER"),
         Archive.of(archive).restorePaths().stream()
-            .map(way -> row(way).put("CLUSTER", "cluster", clusters.clusterOf(way.backup())))
+            .map(
+                restorePath ->
+                    row(restorePath)
+                        .put("CLUSTER", "cluster", clusters.clusterOf(restorePath.backup())))
             .toList());
     return 0;
   }
 
-  private static OutputFlags.Row row(Archive.RestorePath way) {
-    Instant until = Instant.ofEpochMilli(way.lastMillis()).truncatedTo(ChronoUnit.SECONDS);
+  private static OutputFlags.Row row(Archive.RestorePath restorePath) {
+    Instant until = Instant.ofEpochMilli(restorePath.lastMillis()).truncatedTo(ChronoUnit.SECONDS);
     return new OutputFlags.Row()
-        .put("BACKUP", "backup", way.backup().text())
-        .put("REVISION", "revision", way.backup().revision())
-        .put("FROM", "from", way.backup().at().toString())
+        .put("BACKUP", "backup", restorePath.backup().text())
+        .put("REVISION", "revision", restorePath.backup().revision())
+        .put("FROM", "from", restorePath.backup().at().toString())
         .put("UNTIL", "until", until.toString())
-        .put("ENTRIES", "entries", way.lastIndex() - way.firstIndex())
-        .put("MORE", "obstacle", way.obstacle());
+        .put("ENTRIES", "entries", restorePath.lastIndex() - restorePath.firstIndex())
+        .put("MORE", "obstacle", restorePath.obstacle());
   }
 }

@@ -80,17 +80,17 @@ final class LogCheck {
         + state.term()
         + ", committed "
         + state.commit()
-        + (tornAt == null ? "" : ", an unfinished write at its end (" + tornAt + ")");
+        + (tornAt == null ? "" : ", torn write at the end (" + tornAt + ")");
   }
 
   /** The reason why a store with this applied index does not belong to the log; null if it does. */
-  String apartFrom(long appliedIndex) {
+  String mismatchWith(long appliedIndex) {
     if (appliedIndex >= markIndex && appliedIndex <= lastIndex) {
       return null;
     }
     return "the store has applied the log up to "
         + appliedIndex
-        + ", but the log reaches from its mark at "
+        + ", but the log runs from its snapshot mark at "
         + markIndex
         + " to "
         + lastIndex;

@@ -20,20 +20,21 @@ import picocli.CommandLine.Option;
 @Command(
     name = "migrate",
     description =
-        "Makes a data directory of Balsa from that of a stopped etcd: its bbolt file, and what its"
-            + " log has beyond it. Keys, history, revisions, leases, users and roles stay what they"
-            + " are. The etcd's directory is only read.",
+        "Creates a Balsa data directory from that of a stopped etcd member: its bbolt file"
+            + " and any newer log entries. Keys, history, revisions, leases, users and roles are"
+            + " preserved. etcd's directory is not modified.",
     footer = {
       "",
       "  systemctl stop etcd",
       "  balsautl migrate --from-data-dir /var/lib/etcd/default --data-dir /var/lib/balsa",
       "  balsa --data-dir /var/lib/balsa",
       "",
-      "Of a cluster of several, name the directories of all members, or of a majority, by"
-          + " repeating --from-data-dir: the one whose log has all that was acknowledged is taken."
-          + " Make every new member's directory from the same ones, with --name, --initial-cluster"
-          + " and --initial-advertise-peer-urls as for snapshot restore.",
-      "The way back: etcdctl snapshot save from Balsa, etcdctl snapshot restore, etcd.",
+      "For a multi-member cluster, repeat --from-data-dir for all members, or at least a"
+          + " majority; the one with the most up-to-date log is used. Create every new member's"
+          + " directory from the same sources, with --name, --initial-cluster and"
+          + " --initial-advertise-peer-urls as for snapshot restore.",
+      "To roll back: run etcdctl snapshot save against Balsa, then etcdctl snapshot"
+          + " restore, and start etcd.",
     })
 final class MigrateCommand implements Callable<Integer> {
 
@@ -41,14 +42,15 @@ final class MigrateCommand implements Callable<Integer> {
       names = "--from-data-dir",
       paramLabel = "DIR",
       required = true,
-      description = "The data directory of the etcd; once for each member that is at hand.")
+      description = "etcd's data directory; repeat for each available member.")
   private List<Path> fromDataDirs;
 
   @Option(
       names = "--from-wal-dir",
       paramLabel = "DIR",
       description =
-          "Where the etcd's log is, if it ran with --wal-dir; as often and in that order.")
+          "etcd's log directory, if it ran with --wal-dir; one per --from-data-dir, in the"
+              + " same order.")
   private List<Path> fromWalDirs = List.of();
 
   @Mixin private ClusterFlags cluster;
@@ -57,7 +59,8 @@ final class MigrateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (!fromWalDirs.isEmpty() && fromWalDirs.size() != fromDataDirs.size()) {
-      throw output.wrongUse("--from-wal-dir is given once for each --from-data-dir, or never");
+      throw output.usageError(
+          "specify --from-wal-dir once for each --from-data-dir, or not at all");
     }
     ClusterFlags.Plan plan = cluster.plan();
     PrintWriter err = output.err();
@@ -65,10 +68,10 @@ final class MigrateCommand implements Callable<Integer> {
     try (BackupFile file = BackupFile.open(source.db())) {
       long records = file.checkPages(err).getOrDefault("key", 0L);
       BoltBackend state = new BoltBackend(file.bolt());
-      tell(source.tail(), members(state), err);
-      RestoredMemberWriter.Result made =
+      printReplaySummary(source.tail(), members(state), err);
+      RestoredMemberWriter.Result result =
           new RestoredMemberWriter(plan, err, records).run(state, 0, source.tail()::replay);
-      RestoreCommand.report(made, output);
+      RestoreCommand.report(result, output);
     }
     return 0;
   }
@@ -90,7 +93,7 @@ final class MigrateCommand implements Callable<Integer> {
       best = best == null || next.tail().isAheadOf(best.tail()) ? next : best;
     }
     if (fromDataDirs.size() > 1) {
-      err.println("what " + best.dataDir() + " holds is taken over");
+      err.println("using the data in " + best.dataDir());
     }
     return best;
   }
@@ -100,13 +103,13 @@ final class MigrateCommand implements Callable<Integer> {
     boolean balsas = Files.exists(dataDir.resolve(DataDirectories.MEMBER).resolve("store"));
     if (EtcdStub.isInstalled(new FileDisk(), dataDir.resolve(DataDirectories.MEMBER))) {
       throw new UtlException(
-          dataDir + " was an etcd's and is Balsa's now: start Balsa on it, or convert-to-etcd");
+          dataDir + " was already taken over by Balsa: start Balsa on it, or run convert-to-etcd");
     }
     if (!Files.exists(db)) {
       throw new UtlException(
           balsas
-              ? dataDir + " is a data directory of Balsa already: start Balsa on it"
-              : dataDir + " is no data directory of an etcd: it has no member/snap/db");
+              ? dataDir + " is already a Balsa data directory: start Balsa on it"
+              : dataDir + " is not an etcd data directory: it has no member/snap/db");
     }
     StoppedMemberDirectories member = StoppedMemberDirectories.in(dataDir, walDir).withLog();
     DirectoryLock lock = member.lockToRead();
@@ -116,17 +119,17 @@ final class MigrateCommand implements Callable<Integer> {
       if (index <= 0 && balsas) {
         throw new UtlException(
             dataDir
-                + " is Balsa's, and an etcd was started on it by mistake; its data are all there:"
-                + " start Balsa on it, or call convert-to-etcd if etcd is to have it");
+                + " is a Balsa data directory on which etcd was started by mistake; no data"
+                + " was lost: start Balsa on it, or run convert-to-etcd to return it to etcd");
       } else if (index < 0) {
-        throw new UtlException(db + " does not say up to which entry of the log it goes");
+        throw new UtlException(db + " does not record the index of its last applied log entry");
       }
       return new Source(dataDir, db, EtcdLogReplay.read(new FileDisk(), member.walDir(), index));
     }
   }
 
-  private void tell(EtcdLogReplay tail, int members, PrintWriter err) {
-    err.println(tail.size() + " entries of the log go beyond the bbolt file and are carried out");
+  private void printReplaySummary(EtcdLogReplay tail, int members, PrintWriter err) {
+    err.println(tail.size() + " log entries are newer than the bbolt file and will be applied");
     if (members > 1 && tail.undecided() > 0) {
       err.println(
           tail.undecided()
@@ -135,11 +138,11 @@ final class MigrateCommand implements Callable<Integer> {
     }
     if (fromDataDirs.size() <= members / 2) {
       err.println(
-          "named: "
+          "only "
               + fromDataDirs.size()
               + " of the cluster's "
               + members
-              + " members; only with a majority is every acknowledged write sure to be there");
+              + " members were specified; without a majority, acknowledged writes may be missing");
     }
     err.flush();
   }

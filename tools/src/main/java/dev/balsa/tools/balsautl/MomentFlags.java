@@ -13,8 +13,8 @@ final class MomentFlags {
       names = "--backup-dir",
       paramLabel = "DIR",
       description = {
-        "In place of FILE: what a member keeps with its --balsa-backup-dir. Takes the right backup"
-            + " and applies the log behind it, up to the newest change or as follows."
+        "Instead of FILE: a member's --balsa-backup-dir. Selects a backup and replays the"
+            + " archived log on it, up to the latest change or the point set by the options below."
       })
   private Path backupDir;
 
@@ -22,8 +22,8 @@ final class MomentFlags {
       names = "--cluster",
       paramLabel = "ID",
       description = {
-        "Whose backups, where several clusters share the directory: the ID of the cluster or of a"
-            + " member, or the name of a backup. balsautl snapshot list shows them."
+        "The cluster to restore, if several share the directory: a cluster ID, member ID or"
+            + " backup name, as shown by balsautl snapshot list."
       })
   private String cluster;
 
@@ -31,26 +31,22 @@ final class MomentFlags {
       names = "--at",
       paramLabel = "TIME",
       description = {
-        "The state of this moment: "
+        "Restore to this point in time: "
             + Moment.EXAMPLES
-            + ". What was written in that very second is"
-            + " not in it."
+            + ". Writes made during that second are excluded."
       })
   private String at;
 
-  @Option(
-      names = "--revision",
-      paramLabel = "N",
-      description = "The state with this revision as its newest one.")
+  @Option(names = "--revision", paramLabel = "N", description = "Restore to this revision.")
   private long revision;
 
   @Option(
       names = "--before",
       paramLabel = "CHANGE",
       description = {
-        "The state before the last such change, which is 'delete KEY' or 'put KEY'; a * in KEY"
-            + " matches any text. If repeated, the last change that fits any of them; with --at or"
-            + " --revision, the last one before that."
+        "Restore to just before the last matching change: 'delete KEY' or 'put KEY', where"
+            + " * in KEY matches any text. If repeated, the last change that matches any of them;"
+            + " with --at or --revision, the last one before that point."
       })
   private String[] before;
 
@@ -91,12 +87,12 @@ final class MomentFlags {
   }
 
   /** The contradiction between flags; null if there is none. */
-  String fault() {
+  String conflict() {
     if (backupDir == null && (at != null || revision != 0 || before != null || cluster != null)) {
-      return "--cluster, --at, --revision and --before choose from a --backup-dir";
+      return "--cluster, --at, --revision and --before require --backup-dir";
     } else if (at != null && revision != 0) {
-      return "--at and --revision both name a moment: one of them will do";
+      return "--at and --revision cannot be used together";
     }
-    return revision < 0 ? "--revision: a revision is 1 or more" : null;
+    return revision < 0 ? "--revision must be at least 1" : null;
   }
 }

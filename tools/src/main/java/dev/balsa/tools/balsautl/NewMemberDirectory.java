@@ -64,7 +64,7 @@ final class NewMemberDirectory implements AutoCloseable {
    */
   static NewMemberDirectory begin(ClusterFlags.Plan plan) throws IOException {
     NewMemberDirectory member = new NewMemberDirectory(plan.dataDir(), plan.walDir());
-    member.refuseExisting();
+    member.requireAbsent();
     for (Path at = member.dataDir; at != null && !Files.exists(at); at = at.getParent()) {
       member.created = at;
     }
@@ -82,7 +82,7 @@ final class NewMemberDirectory implements AutoCloseable {
   }
 
   private void prepare(EncryptionFlags key) throws IOException {
-    refuseExisting(); // again, because another process may have been faster
+    requireAbsent(); // again, because another process may have been faster
     Path unused = dataDir.resolve(DataDirectories.MEMBER);
     DirectoryLock.acquireExisting(disk, unused, unused).close();
     deleteTree(unused);
@@ -103,15 +103,17 @@ final class NewMemberDirectory implements AutoCloseable {
         && DirectoryLock.FILES.containsAll(disk.list(member));
   }
 
-  private void refuseExisting() throws IOException {
+  private void requireAbsent() throws IOException {
     Path member = dataDir.resolve(DataDirectories.MEMBER);
     if (Files.exists(member) && !isUnused(member)) {
       throw new UtlException(
-          "a member exists already in " + dataDir + "; name another --data-dir, or move it away");
+          "a member already exists in "
+              + dataDir
+              + "; specify another --data-dir, or move it away");
     }
     if (walElsewhere && Wal.exists(disk, walDir)) {
       throw new UtlException(
-          "a log exists already in " + walDir + "; name another --wal-dir, or move it away");
+          "a log already exists in " + walDir + "; specify another --wal-dir, or move it away");
     }
   }
 

@@ -64,8 +64,8 @@ final class OutputFlags {
   }
 
   /** An error about contradictory arguments. */
-  ParameterException wrongUse(String why) {
-    return new ParameterException(command.commandLine(), why);
+  ParameterException usageError(String message) {
+    return new ParameterException(command.commandLine(), message);
   }
 
   void print(Row row) {

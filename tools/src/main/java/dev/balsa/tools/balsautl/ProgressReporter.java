@@ -70,8 +70,8 @@ final class ProgressReporter implements LongConsumer, AutoCloseable {
   }
 
   /** Sets the total once it is known, at least roughly; 0 if unknown. */
-  ProgressReporter outOf(long aboutTotal) {
-    total = aboutTotal;
+  ProgressReporter outOf(long estimatedTotal) {
+    total = estimatedTotal;
     return this;
   }
 
@@ -87,9 +87,9 @@ final class ProgressReporter implements LongConsumer, AutoCloseable {
     shown = true;
     double seconds = (now - beginNanos) / NANOS_PER_SECOND;
     if (terminal) {
-      err.print("\r" + padded(bar() + amount() + outlook(seconds)));
+      err.print("\r" + padded(bar() + amount() + estimate(seconds)));
     } else {
-      err.println(work + ": " + amount() + share() + outlook(seconds));
+      err.println(work + ": " + amount() + share() + estimate(seconds));
     }
     err.flush();
   }
@@ -137,17 +137,17 @@ final class ProgressReporter implements LongConsumer, AutoCloseable {
   }
 
   /** The remaining time at the current rate; if the total is unknown, the rate. */
-  private String outlook(double seconds) {
+  private String estimate(double seconds) {
     if (done <= 0 || unit.equals(SECONDS) || (total > 0 && done >= total)) {
       return "";
     }
     if (total > 0) {
       return ", " + duration(seconds * (total - done) / done) + " left";
     }
-    double pace = done / Math.max(seconds, 1 / NANOS_PER_SECOND);
+    double rate = done / Math.max(seconds, 1 / NANOS_PER_SECOND);
     return unit.equals(BYTES)
-        ? ", " + Sizes.text((long) pace) + "/s"
-        : String.format(Locale.ROOT, ", %,.0f/s", pace);
+        ? ", " + Sizes.text((long) rate) + "/s"
+        : String.format(Locale.ROOT, ", %,.0f/s", rate);
   }
 
   private String took() {

@@ -13,26 +13,25 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description =
-        "Makes a data directory from a snapshot of Balsa or of etcd: every key with its history,"
-            + " leases, users and roles, at their old revisions. The members of the old cluster"
-            + " stay behind: what starts on the directory is a member of a new cluster.",
+        "Creates a data directory from a Balsa or etcd snapshot, with all keys, their"
+            + " history and revisions, leases, users and roles. The old membership is not"
+            + " restored: the directory belongs to a new cluster.",
     footer = {
       "",
       "One member:",
       "  balsautl snapshot restore backup.db --data-dir m1.etcd",
-      "Three members, each on its machine, all from the same file:",
+      "Three members, each on its own machine, all from the same file:",
       "  balsautl snapshot restore backup.db --name m1 --data-dir m1.etcd \\",
       "    --initial-cluster m1=http://a:2380,m2=http://b:2380,m3=http://c:2380 \\",
       "    --initial-advertise-peer-urls http://a:2380",
-      "Without --initial-cluster the directory is a cluster of its own; a member whose flags name"
-          + " others refuses it, and prints what to do.",
-      "A moment of a running member's --balsa-backup-dir, such as before a client deleted too"
-          + " much:",
+      "Without --initial-cluster, the result is a single-member cluster; a member whose"
+          + " flags list other members refuses to start on it and prints what to do.",
+      "A point in time from a member's --balsa-backup-dir, such as before an accidental delete:",
       "  balsautl snapshot restore --backup-dir backups --at 09:30 --data-dir m1.etcd",
       "  balsautl snapshot restore --backup-dir backups --data-dir m1.etcd \\",
       "    --before 'delete app/*'",
-      "Watchers and caches that outlive the move (such as Kubernetes' informers) must not go on at"
-          + " revisions that mean something else now: add --bump-revision 1000000000"
+      "If watchers or caches (such as Kubernetes informers) outlive the restore, they must"
+          + " not resume at revisions that now hold other data: add --bump-revision 1000000000"
           + " --mark-compacted.",
     })
 final class RestoreCommand implements Callable<Integer> {
@@ -47,22 +46,21 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--skip-hash-check",
       description = {
-        "Take a file without a checksum, such as one copied from a data directory, or with a wrong"
-            + " one."
+        "Accept a file with a missing or wrong checksum, such as one copied from a data directory."
       })
   private boolean skipHashCheck;
 
   @Option(
       names = "--bump-revision",
       paramLabel = "N",
-      description = "Move the current revision ahead by so much.")
+      description = "Increase the current revision by this amount; requires --mark-compacted.")
   private long bumpBy;
 
   @Option(
       names = "--mark-compacted",
       description = {
-        "Mark the revision after the bump as compacted, so that watchers of older ones are told so;"
-            + " goes with --bump-revision only, and it with this."
+        "Mark the bumped revision as compacted, which cancels watchers of older revisions;"
+            + " requires --bump-revision."
       })
   private boolean markCompacted;
 
@@ -71,20 +69,21 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (bumpBy < 0 || (bumpBy > 0) != markCompacted) {
-      throw output.wrongUse(
-          "--bump-revision (more than 0) and --mark-compacted are given together or not at all");
+      throw output.usageError(
+          "--bump-revision (greater than 0) and --mark-compacted must be used together");
     }
-    String fault = moment.fault();
-    if (fault == null && (file == null) == (moment.backupDir() == null)) {
-      fault = "either a FILE is asked for or a --backup-dir";
+    String conflict = moment.conflict();
+    if (conflict == null && (file == null) == (moment.backupDir() == null)) {
+      conflict = "specify either FILE or --backup-dir";
     }
-    if (fault != null) {
-      throw output.wrongUse(fault);
+    if (conflict != null) {
+      throw output.usageError(conflict);
     }
     ClusterFlags.Plan plan = cluster.restoredPlan();
     PrintWriter err = output.err();
-    RestoredMemberWriter.Result made = file == null ? fromArchive(plan, err) : fromFile(plan, err);
-    report(made, output);
+    RestoredMemberWriter.Result result =
+        file == null ? fromArchive(plan, err) : fromFile(plan, err);
+    report(result, output);
     return 0;
   }
 
@@ -96,7 +95,7 @@ final class RestoreCommand implements Callable<Integer> {
       at = moment.moment();
       before = moment.before();
     } catch (IllegalArgumentException e) {
-      throw output.wrongUse(e.getMessage());
+      throw output.usageError(e.getMessage());
     }
     return ArchiveRestore.of(moment.backupDir(), identity.identities(), moment.cluster(), err)
         .run(at, before, plan, bumpBy);
@@ -116,8 +115,8 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  static void report(RestoredMemberWriter.Result made, OutputFlags output) {
-    ClusterFlags.Plan plan = made.plan();
+  static void report(RestoredMemberWriter.Result result, OutputFlags output) {
+    ClusterFlags.Plan plan = result.plan();
     output.printDone(
         new OutputFlags.Row()
             .put("DATA DIR", "dataDir", plan.dataDir().toString())
@@ -125,16 +124,16 @@ final class RestoreCommand implements Callable<Integer> {
             .put("NAME", "name", plan.name())
             .put("MEMBER ID", "memberId", Long.toHexString(plan.self().id()))
             .put("CLUSTER ID", "clusterId", Long.toHexString(plan.clusterId()))
-            .put("REVISION", "revision", made.revision())
-            .put("compactRevision", made.compactRevision())
-            .put("KEYS", "keys", made.keys())
-            .put("LEASES", "leases", made.leases()),
+            .put("REVISION", "revision", result.revision())
+            .put("compactRevision", result.compactRevision())
+            .put("KEYS", "keys", result.keys())
+            .put("LEASES", "leases", result.leases()),
         "%s is ready: revision %d, keys: %d, leases: %d. It is for member %s (%x) of the new cluster %x."
             .formatted(
                 plan.dataDir(),
-                made.revision(),
-                made.keys(),
-                made.leases(),
+                result.revision(),
+                result.keys(),
+                result.leases(),
                 plan.name(),
                 plan.self().id(),
                 plan.clusterId()));

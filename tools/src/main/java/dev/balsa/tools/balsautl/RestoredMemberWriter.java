@@ -27,9 +27,9 @@ import java.util.List;
  * store covers all of them. So every member of the new cluster has the same log and state, whatever
  * log the state came from.
  *
- * @param aboutRecords estimated number of records to import
+ * @param estimatedRecords estimated number of records to import
  */
-record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long aboutRecords) {
+record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estimatedRecords) {
 
   /** Changes the imported state before the members are written to it. */
   @FunctionalInterface
@@ -73,7 +73,7 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long aboutR
    * Does the same without keeping the result, for callers that only need what {@code finish}
    * observes.
    */
-  void rehearse(Backend state, Finish finish) throws IOException {
+  void dryRun(Backend state, Finish finish) throws IOException {
     try (NewMemberDirectory member = NewMemberDirectory.begin(plan)) {
       makeStore(member, state, 0, finish);
     }
@@ -109,7 +109,7 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long aboutR
 
   private long copy(Backend state, Backend backend, long bumpBy) {
     try (ProgressReporter progress =
-        new ProgressReporter(err, "importing", "revisions", aboutRecords)) {
+        new ProgressReporter(err, "importing", "revisions", estimatedRecords)) {
       StateImport copy = new StateImport(state, backend, progress);
       long records = copy.run();
       if (bumpBy > 0) {

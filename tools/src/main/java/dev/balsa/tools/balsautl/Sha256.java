@@ -28,7 +28,7 @@ final class Sha256 {
       for (long left = bytes; left > 0; progress.accept(bytes - left)) {
         int count = in.read(buffer, 0, (int) Math.min(left, buffer.length));
         if (count < 0) {
-          throw new EOFException("the file became shorter while it was read");
+          throw new EOFException("the file was truncated while it was being read");
         }
         digest.update(buffer, 0, count);
         left -= count;
@@ -41,7 +41,7 @@ final class Sha256 {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
     }
   }
 }

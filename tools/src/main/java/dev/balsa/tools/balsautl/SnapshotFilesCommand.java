@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "snapshot",
-    description = "Looks at backups, and makes data directories from them.",
+    description = "Inspects, verifies and restores backups.",
     subcommands = {
       RestoreCommand.class,
       ListCommand.class,
@@ -23,6 +23,6 @@ final class SnapshotFilesCommand implements Runnable {
   @Override
   public void run() {
     CommandLine commandLine = spec.commandLine();
-    throw new ParameterException(commandLine, "one of restore, list, status, verify is asked for");
+    throw new ParameterException(commandLine, "specify a command: restore, list, status or verify");
   }
 }

@@ -25,7 +25,7 @@ final class StateImport {
   private static final int REVISION_BYTES = 17;
 
   /** The spaces that are copied unchanged. */
-  private static final List<Space> WHOLE =
+  private static final List<Space> COPIED_SPACES =
       List.of(Space.KEY, Space.LEASE, Space.ALARM, Space.AUTH, Space.AUTH_USERS, Space.AUTH_ROLES);
 
   private final Backend from;
@@ -43,7 +43,7 @@ final class StateImport {
 
   /** Copies the state; returns the number of history records. */
   long run() {
-    for (Space space : WHOLE) {
+    for (Space space : COPIED_SPACES) {
       from.scan(space, null, null, (key, value) -> copy(space, key, value));
       if (space == Space.KEY) {
         progress.accept(records);
@@ -93,7 +93,7 @@ final class StateImport {
   private static long mainOf(byte[] revision) {
     if (revision.length < REVISION_BYTES) {
       throw new MvccException(
-          MvccException.Kind.CORRUPT, "a revision of " + revision.length + " bytes is none");
+          MvccException.Kind.CORRUPT, "invalid revision length: " + revision.length + " bytes");
     }
     return ByteBuffer.wrap(revision).getLong();
   }

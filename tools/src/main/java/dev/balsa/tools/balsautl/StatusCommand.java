@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "status",
     description =
-        "Prints what a snapshot holds: its hash as etcdutl computes it, the last revision, how many"
-            + " records, its size and the storage version (empty before 3.6). Checks every page.")
+        "Prints a snapshot's hash (as etcdutl computes it), last revision, record count,"
+            + " size and storage version (empty before 3.6). Checks every page.")
 final class StatusCommand implements Callable<Integer> {
 
   private static final byte[] STORAGE_VERSION =

@@ -196,7 +196,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
                 .toList();
     if (stores.isEmpty()) {
       throw new UtlException(
-          dataDir + " is no data directory of Balsa: there is no store in its member/store");
+          dataDir + " is not a Balsa data directory: it has no store in member/store");
     }
     if (stores.size() == 1) {
       return stores.get(0);
@@ -209,7 +209,8 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
         }
       }
     }
-    throw new UtlException("none of " + stores + " has applied the log up to its mark at " + mark);
+    throw new UtlException(
+        "none of " + stores + " has applied the log up to its snapshot mark at " + mark);
   }
 
   /** Renames a directory, if it exists, to a name that says what it is; returns the new name. */

@@ -13,7 +13,7 @@ final class StoppedMemberFlags {
   @Option(
       names = "--wal-dir",
       paramLabel = "DIR",
-      description = "Where the log is, if the member runs with --wal-dir.")
+      description = "The log directory, if the member runs with --wal-dir.")
   private Path walDir;
 
   @Mixin private EncryptionFlags encryption;

@@ -15,10 +15,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description =
-        "Checks a snapshot as thoroughly as it can be without restoring it: the checksum at its"
-            + " end, every page of the file, and the history: no revision is missing above the"
-            + " compacted one, and every version of a key follows its predecessor. Of what is"
-            + " encrypted it says without the key whether it is as it was written.")
+        "Verifies a snapshot without restoring it: the checksum at its end, every page, and"
+            + " the history (no revision above the compacted one is missing, and the versions of"
+            + " each key are consecutive). For an encrypted backup without the key, only"
+            + " checksums are verified.")
 final class VerifyCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "FILE", arity = "0..1", description = "The snapshot.")
@@ -27,12 +27,12 @@ final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--backup-dir",
       paramLabel = "DIR",
-      description = "In place of FILE: all backups in there, and the log behind them.")
+      description = "Instead of FILE: verify all backups and the archived log in this directory.")
   private Path backupDir;
 
   @Mixin private IdentityFlag identity;
 
-  @Option(names = "--skip-hash-check", description = "Do not ask for the checksum at the end.")
+  @Option(names = "--skip-hash-check", description = "Do not require the checksum at the end.")
   private boolean skipHashCheck;
 
   @Mixin private OutputFlags output;
@@ -40,13 +40,13 @@ final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if ((file == null) == (backupDir == null)) {
-      throw output.wrongUse("either a FILE is asked for or a --backup-dir");
+      throw output.usageError("specify either FILE or --backup-dir");
     }
     PrintWriter err = output.err();
     if (file == null) {
       ArchiveVerify all = new ArchiveVerify(backupDir, identity.identities(), err);
       output.print(List.of("FILE", "FOUND"), all.run());
-      return all.isSound() ? 0 : BalsaUtl.FAILED;
+      return all.isIntact() ? 0 : BalsaUtl.FAILED;
     }
     try (BackupFile backup = BackupFile.open(file, identity.identities())) {
       if (!skipHashCheck) {

@@ -91,7 +91,7 @@ public final class Bench {
       one.getCommandSpec().mixinStandardHelpOptions(true);
     }
     command.getCommandSpec().mixinStandardHelpOptions(true);
-    command.setParameterExceptionHandler((wrong, arguments) -> Program.refuse(wrong));
+    command.setParameterExceptionHandler((wrong, arguments) -> Program.reportUsageError(wrong));
     command.setExecutionExceptionHandler(
         (failure, line, result) -> {
           FailureText.print("bench: ", failure, line.getErr());

@@ -35,7 +35,7 @@ public final class Comparison implements Iterator<Difference> {
   private static final long MAX_BYTES = 8 << 20;
 
   /** A key that was written between the two states. */
-  private record Written(Bytes key, boolean wasThere, boolean isThere) {}
+  private record Written(Bytes key, boolean existed, boolean exists) {}
 
   private final Predicate<Bytes> selected;
   private final State from;
@@ -49,7 +49,7 @@ public final class Comparison implements Iterator<Difference> {
   private final ArrayDeque<Difference> found = new ArrayDeque<>();
 
   /** Limit of values for the next batch; adapts to their size. */
-  private int most = MAX_READS;
+  private int limit = MAX_READS;
 
   /** Number of keys that the last batch covered. */
   private int passed;
@@ -106,7 +106,7 @@ public final class Comparison implements Iterator<Difference> {
     List<Written> written = new ArrayList<>();
     int reads = 0;
     passed = 0;
-    while (mayGoOn(written.size(), reads) && (before.peek() != null || after.peek() != null)) {
+    while (canGrow(written.size(), reads) && (before.peek() != null || after.peek() != null)) {
       passed++;
       KeyValue old = before.peek();
       KeyValue now = after.peek();
@@ -136,8 +136,8 @@ public final class Comparison implements Iterator<Difference> {
    * Whether the batch may grow. Beyond the limit of single reads it may only contain consecutive
    * written keys, because those are read as a range.
    */
-  private boolean mayGoOn(int written, int reads) {
-    return reads < MAX_READS - 1 || (written == passed && reads < most - 1);
+  private boolean canGrow(int written, int reads) {
+    return reads < MAX_READS - 1 || (written == passed && reads < limit - 1);
   }
 
   /** Most keys of this part were written: reads the whole part from both states. */
@@ -154,7 +154,7 @@ public final class Comparison implements Iterator<Difference> {
       bytes += values.values().stream().mapToLong(kv -> kv.value().size()).sum();
     }
     long fitting = MAX_BYTES * (old.size() + now.size()) / bytes;
-    most = (int) Math.max(MAX_READS, Math.min(Math.min(MAX_VALUES, 4L * most), fitting));
+    limit = (int) Math.max(MAX_READS, Math.min(Math.min(MAX_VALUES, 4L * limit), fitting));
   }
 
   private static Map<Bytes, KeyValue> valuesIn(KeyRange part, State state) {
@@ -176,10 +176,10 @@ public final class Comparison implements Iterator<Difference> {
   private void readEach(List<Written> written) {
     List<Op> reads = new ArrayList<>();
     for (Written each : written) {
-      if (each.wasThere()) {
+      if (each.existed()) {
         reads.add(Get.key(each.key()).atRevision(from.revision()));
       }
-      if (each.isThere()) {
+      if (each.exists()) {
         reads.add(Get.key(each.key()).atRevision(to.revision()));
       }
     }
@@ -187,8 +187,8 @@ public final class Comparison implements Iterator<Difference> {
         to.client().kv().commit(Txn.of(reads.toArray(Op[]::new)).idempotent()).await();
     int next = 0;
     for (Written each : written) {
-      KeyValue old = each.wasThere() ? values.get(next++).first().orElseThrow() : null;
-      KeyValue now = each.isThere() ? values.get(next++).first().orElseThrow() : null;
+      KeyValue old = each.existed() ? values.get(next++).first().orElseThrow() : null;
+      KeyValue now = each.exists() ? values.get(next++).first().orElseThrow() : null;
       add(new Difference(each.key(), old, now));
     }
   }

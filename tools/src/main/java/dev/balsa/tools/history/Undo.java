@@ -36,12 +36,12 @@ public final class Undo {
   private static final long MAX_BYTES = 1 << 20;
 
   /** Gives up after this many refusals without any success. */
-  private static final int HOPELESS = 256;
+  private static final int MAX_REFUSALS = 256;
 
   private final BalsaClient client;
   private final int maxTxnOps;
   private final boolean withoutLeases;
-  private final BiConsumer<Bytes, String> notDone;
+  private final BiConsumer<Bytes, String> onSkipped;
   private final Map<Difference.Kind, Long> done = new EnumMap<>(Difference.Kind.class);
   private final List<Difference> piece = new ArrayList<>();
   private long pieceBytes;
@@ -54,14 +54,17 @@ public final class Undo {
   /**
    * @param maxTxnOps the server's limit of operations in a transaction
    * @param withoutLeases whether to restore a key without its lease if that no longer exists
-   * @param notDone receives every key that is not restored, and the reason
+   * @param onSkipped receives every key that is not restored, and the reason
    */
   public Undo(
-      BalsaClient client, int maxTxnOps, boolean withoutLeases, BiConsumer<Bytes, String> notDone) {
+      BalsaClient client,
+      int maxTxnOps,
+      boolean withoutLeases,
+      BiConsumer<Bytes, String> onSkipped) {
     this.client = client;
     this.maxTxnOps = maxTxnOps;
     this.withoutLeases = withoutLeases;
-    this.notDone = notDone;
+    this.onSkipped = onSkipped;
   }
 
   /** Whether a key differs in more than a lease that no longer exists. */
@@ -94,7 +97,7 @@ public final class Undo {
     }
     Optional<String> obstacle = obstacle(difference);
     if (obstacle.isPresent()) {
-      notDone.accept(difference.key(), obstacle.get());
+      onSkipped.accept(difference.key(), obstacle.get());
       return;
     }
     long bytes = difference.key().size() * 3L;
@@ -133,10 +136,10 @@ public final class Undo {
         undo(left.subList(left.size() / 2, left.size()));
         return;
       }
-      if (++refused >= HOPELESS && done.isEmpty()) {
+      if (++refused >= MAX_REFUSALS && done.isEmpty()) {
         throw e;
       }
-      notDone.accept(left.get(0).key(), e.getMessage());
+      onSkipped.accept(left.get(0).key(), e.getMessage());
     }
   }
 
@@ -146,7 +149,7 @@ public final class Undo {
   private List<Difference> commit(List<Difference> some) {
     Txn txn = Txn.when();
     List<Op> changes = new ArrayList<>();
-    List<Op> questions = new ArrayList<>();
+    List<Op> reads = new ArrayList<>();
     for (Difference each : some) {
       KeyValue now = each.after();
       txn =
@@ -155,7 +158,7 @@ public final class Undo {
                   ? Compare.createRevision(KeyRange.key(each.key())).equalTo(0)
                   : Compare.modRevision(KeyRange.key(each.key())).equalTo(now.modRevision()));
       changes.add(back(each));
-      questions.add(Get.key(each.key()));
+      reads.add(Get.key(each.key()));
     }
     // If the transaction is sent twice, the second one finds the keys already restored, which
     // counts as success.
@@ -163,9 +166,7 @@ public final class Undo {
         client
             .kv()
             .commit(
-                txn.then(changes.toArray(Op[]::new))
-                    .orElse(questions.toArray(Op[]::new))
-                    .idempotent())
+                txn.then(changes.toArray(Op[]::new)).orElse(reads.toArray(Op[]::new)).idempotent())
             .await();
     List<Difference> left = new ArrayList<>();
     for (int i = 0; i < some.size(); i++) {
@@ -176,7 +177,7 @@ public final class Undo {
       } else if (modRevision(now) == modRevision(each.after())) {
         left.add(each);
       } else {
-        notDone.accept(each.key(), "another client has changed it meanwhile");
+        onSkipped.accept(each.key(), "another client has changed it meanwhile");
       }
     }
     return left;

@@ -21,20 +21,23 @@ import java.util.stream.IntStream;
  * @param data parent of the members' data directories
  */
 record Layout(int members, int port, Path data) {
-  private static final int BETWEEN_MEMBERS = 10_000;
-  private static final int PORT_MAX = 65_535;
+  private static final int PORT_STRIDE = 10_000;
+  private static final int MAX_PORT = 65_535;
 
   /** The reason why this layout is impossible; null if it is valid. */
   String problem() {
     if (members < 1) {
       return "--members must be at least 1";
     }
-    if (port < 1 || port > PORT_MAX) {
-      return "--port must be a port, 1 to " + PORT_MAX;
+    if (port < 1 || port > MAX_PORT) {
+      return "--port must be between 1 and " + MAX_PORT;
     }
-    int most = (PORT_MAX - 1 - port) / BETWEEN_MEMBERS + 1;
-    return members > most
-        ? "--members must be at most " + most + ": the ports of more would end above " + PORT_MAX
+    int maxMembers = (MAX_PORT - 1 - port) / PORT_STRIDE + 1;
+    return members > maxMembers
+        ? "--members must be at most "
+            + maxMembers
+            + ": more members would need ports above "
+            + MAX_PORT
         : null;
   }
 
@@ -48,7 +51,7 @@ record Layout(int members, int port, Path data) {
   }
 
   int clientPort(int member) {
-    return port + (member - 1) * BETWEEN_MEMBERS;
+    return port + (member - 1) * PORT_STRIDE;
   }
 
   int peerPort(int member) {

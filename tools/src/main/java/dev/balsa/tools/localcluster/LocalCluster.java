@@ -25,32 +25,34 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "local-cluster",
     description =
-        "Starts the members of a cluster on this machine, reachable from this machine only, and"
-            + " shows what they say. Ctrl-C ends them all.",
+        "Starts a cluster on this machine, listening on loopback only, and shows the"
+            + " members' logs. Ctrl-C stops all members.",
     optionListHeading = "%nOptions:%n",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:It was asked to end.",
-      "1:The members could not be started: a port is taken, or the data is another cluster's.",
+      "0:Stopped on request.",
+      "1:The members could not be started: a port is in use, or the data belongs to another"
+          + " cluster.",
       "2:Wrong usage."
     },
     footer = {
       "",
       "Examples:",
       "  local-cluster                       three members; the first at 127.0.0.1:2379",
-      "  local-cluster --fresh               the same, and what they held before is deleted",
+      "  local-cluster --fresh               the same, after deleting existing data",
       "  local-cluster --members 5 --restart five, and restart members that die",
-      "  local-cluster -- --snapshot-count 1000    flags behind -- go to every member",
+      "  local-cluster -- --snapshot-count 1000    pass the flags after -- to every member",
       "",
       "What to try:",
-      "  etcdctl put k v; then type k 1 and Enter: m1 is killed, the others elect a leader and",
-      "  go on; etcdctl --endpoints 127.0.0.1:12379 get k still answers v. Kill a second one and",
-      "  nothing is acknowledged any more: two of three are needed. Type r 1 and Enter: m1 comes",
-      "  back, catches up, and the cluster goes on.",
+      "  etcdctl put k v; then type k 1 and Enter: m1 is killed and the others elect a leader;",
+      "  etcdctl --endpoints 127.0.0.1:12379 get k still returns v. Kill a second member and",
+      "  writes fail, because the quorum is two of three. Type r 1 and Enter: m1 restarts,",
+      "  catches up, and the cluster accepts writes again.",
       "",
-      "Where things are:",
-      "  The members are called m1, m2, ...; clients reach them at 2379, 12379, 22379, ..., other",
-      "  members one port above. The data lies in DIR/m1.etcd, DIR/m2.etcd, ... and stays.",
+      "Names, ports and data:",
+      "  The members are m1, m2, ...; their client ports are 2379, 12379, 22379, ..., and"
+          + " each peer",
+      "  port is one higher. Data is kept between runs in DIR/m1.etcd, DIR/m2.etcd, ...",
     })
 public final class LocalCluster implements Callable<Integer> {
   private static final int CANNOT_START = 1;
@@ -60,38 +62,38 @@ public final class LocalCluster implements Callable<Integer> {
   @Option(
       names = "--members",
       paramLabel = "N",
-      description = "How many members; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Number of members (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       defaultValue = "local-cluster",
-      description = "Where the members keep their data; ./${DEFAULT-VALUE} unless said otherwise.")
+      description = "Directory for the members' data (default: ./${DEFAULT-VALUE}).")
   private Path data;
 
-  @Option(names = "--fresh", description = "Delete what the members kept before.")
+  @Option(names = "--fresh", description = "Delete existing data first.")
   private boolean fresh;
 
-  @Option(names = "--restart", description = "Start a member that died again, after a second.")
+  @Option(names = "--restart", description = "Restart a member one second after it dies.")
   private boolean restart;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Where the first member serves clients, ${DEFAULT-VALUE} unless said otherwise; the"
-              + " second does so 10000 higher, and so on.")
+          "Client port of the first member; each further member adds 10000 (default:"
+              + " ${DEFAULT-VALUE}).")
   private int port = 2_379;
 
   @Option(
       names = "--server",
       paramLabel = "FILE",
       defaultValue = "${env:BALSA_SERVER}",
-      description = "The server's launcher; server/bin/balsa unless said otherwise.")
+      description = "The server's launcher (default: server/bin/balsa).")
   private Path server;
 
-  @Parameters(paramLabel = "FLAGS", description = "Flags for every member, behind --.")
+  @Parameters(paramLabel = "FLAGS", description = "Flags for every member, after --.")
   private List<String> flags = new ArrayList<>();
 
   private final InputStream keyboard;
@@ -122,31 +124,33 @@ public final class LocalCluster implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), layout.problem());
     }
     if (server == null || !Files.isExecutable(server)) {
-      return refuse("there is no server at " + server + ": run mvn -q -DskipTests package first");
+      return fail(
+          "server launcher not found at " + server + ": run mvn -q -DskipTests package first");
     }
     String obstacle = obstacle(layout);
     if (obstacle != null) {
-      return refuse(obstacle);
+      return fail(obstacle);
     }
     run(layout);
     return 0;
   }
 
-  private int refuse(String why) {
-    spec.commandLine().getErr().println("local-cluster: " + why);
+  private int fail(String reason) {
+    spec.commandLine().getErr().println("local-cluster: " + reason);
     return CANNOT_START;
   }
 
   /** The reason why the cluster cannot start; null if there is none. */
   private String obstacle(Layout layout) throws IOException {
     for (int member : layout.numbers()) {
-      for (int wanted : new int[] {layout.clientPort(member), layout.peerPort(member)}) {
-        if (!isFree(wanted)) {
+      for (int requiredPort : new int[] {layout.clientPort(member), layout.peerPort(member)}) {
+        if (!isFree(requiredPort)) {
           return "port "
-              + wanted
+              + requiredPort
               + ", which "
               + layout.name(member)
-              + " needs, is in use: end what listens there, or choose others with --port";
+              + " needs, is in use: stop the process that listens on it, or choose other"
+              + " ports with --port";
         }
       }
     }
@@ -159,10 +163,9 @@ public final class LocalCluster implements Callable<Integer> {
         : data
             + " holds a cluster of "
             + before
-            + ": --members "
+            + ": use --members "
             + before
-            + " goes on with it,"
-            + " --fresh begins anew";
+            + " to start it, or --fresh to delete it";
   }
 
   private static boolean isFree(int port) {
@@ -198,7 +201,7 @@ public final class LocalCluster implements Callable<Integer> {
               try {
                 keys.readAll(keyboard);
               } catch (IOException e) {
-                terminal.alarm("nothing more can be typed: " + e.getMessage());
+                terminal.warn("cannot read keyboard input: " + e.getMessage());
               }
             },
             "keyboard");
@@ -210,7 +213,7 @@ public final class LocalCluster implements Callable<Integer> {
     try {
       cluster.close();
     } catch (IOException e) {
-      terminal.alarm(e.getMessage());
+      terminal.warn(e.getMessage());
     }
   }
 }

@@ -14,7 +14,7 @@ final class MemberRun {
   private static final String READY = "ready to serve client requests";
 
   private static final int LAST_LINES_KEPT = 8;
-  private static final int END_SECONDS_MAX = 5;
+  private static final int STOP_TIMEOUT_SECONDS = 5;
   private static final int KILLED = 128 + 9;
 
   interface Listener {
@@ -23,43 +23,43 @@ final class MemberRun {
     /**
      * The process ended unexpectedly.
      *
-     * @param how a description of the end
+     * @param exitReason a description of the end
      * @param lastLines the end of its log
      */
-    void died(int member, String how, List<String> lastLines);
+    void died(int member, String exitReason, List<String> lastLines);
   }
 
   private final int member;
   private final List<String> command;
   private final MemberTerminal terminal;
-  private final OrphanKiller guardian;
+  private final OrphanKiller orphanKiller;
   private final Listener listener;
   private Process process;
   private Thread reader;
-  private boolean wantedToEnd;
+  private boolean stopRequested;
 
   MemberRun(
       int member,
       List<String> command,
       MemberTerminal terminal,
-      OrphanKiller guardian,
+      OrphanKiller orphanKiller,
       Listener listener) {
     this.member = member;
     this.command = List.copyOf(command);
     this.terminal = terminal;
-    this.guardian = guardian;
+    this.orphanKiller = orphanKiller;
     this.listener = listener;
   }
 
   /** Starts the process, unless it is running or was told to stop. */
   synchronized boolean start() throws IOException {
-    if (wantedToEnd || isAlive()) {
+    if (stopRequested || isAlive()) {
       return false;
     }
     Process started = new ProcessBuilder(command).redirectErrorStream(true).start();
     process = started;
     started.getOutputStream().close();
-    guardian.began(started.pid());
+    orphanKiller.began(started.pid());
     reader = new Thread(() -> follow(started), "m" + member);
     reader.setDaemon(true);
     reader.start();
@@ -81,7 +81,7 @@ final class MemberRun {
 
   /** Asks the process to stop permanently; does not wait. */
   synchronized void end() {
-    wantedToEnd = true;
+    stopRequested = true;
     if (process != null) {
       process.toHandle().destroy(); // Process.destroy would also close its output
     }
@@ -98,11 +98,11 @@ final class MemberRun {
     if (last == null) {
       return;
     }
-    if (!last.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {
+    if (!last.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       last.toHandle().destroyForcibly();
       last.waitFor();
     }
-    lastReader.join(TimeUnit.SECONDS.toMillis(END_SECONDS_MAX));
+    lastReader.join(TimeUnit.SECONDS.toMillis(STOP_TIMEOUT_SECONDS));
   }
 
   private void follow(Process started) {
@@ -120,20 +120,20 @@ final class MemberRun {
         }
       }
       int exit = started.waitFor();
-      guardian.ended(started.pid());
-      if (!isWantedToEnd()) {
-        listener.died(member, how(exit), List.copyOf(lastLines));
+      orphanKiller.ended(started.pid());
+      if (!isStopRequested()) {
+        listener.died(member, exitReason(exit), List.copyOf(lastLines));
       }
     } catch (IOException | InterruptedException e) {
-      terminal.alarm("m" + member + ": its log cannot be read: " + e.getMessage());
+      terminal.warn("m" + member + ": cannot read its log: " + e.getMessage());
     }
   }
 
-  private synchronized boolean isWantedToEnd() {
-    return wantedToEnd;
+  private synchronized boolean isStopRequested() {
+    return stopRequested;
   }
 
-  private static String how(int exit) {
-    return exit == KILLED ? "was killed" : "ended with exit code " + exit;
+  private static String exitReason(int exit) {
+    return exit == KILLED ? "was killed" : "exited with code " + exit;
   }
 }

@@ -25,12 +25,12 @@ record MemberTerminal(PrintWriter out, boolean coloured) {
   }
 
   /** Prints a message about the cluster. */
-  void say(String text) {
+  void info(String text) {
     print(BOLD, "cluster", text);
   }
 
   /** Prints a problem with the cluster. */
-  void alarm(String text) {
+  void warn(String text) {
     print(RED, "cluster", paint(RED, text));
   }
 

@@ -38,20 +38,21 @@ final class OrphanKiller implements AutoCloseable {
 
   /** Registers a member's process. */
   void began(long pid) {
-    tell("+ " + pid);
+    send("+ " + pid);
   }
 
   /** Removes an ended process, because its ID may be reused. */
   void ended(long pid) {
-    tell("- " + pid);
+    send("- " + pid);
   }
 
-  private synchronized void tell(String line) {
+  private synchronized void send(String line) {
     try {
       pipe.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
       pipe.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("the guardian of the members is gone", e);
+      throw new UncheckedIOException(
+          "the watchdog process that stops orphaned members has exited", e);
     }
   }
 

@@ -16,12 +16,12 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
   private final Layout layout;
   private final MemberTerminal terminal;
   private final boolean restarts;
-  private final OrphanKiller guardian;
+  private final OrphanKiller orphanKiller;
   private final List<MemberRun> members = new ArrayList<>();
   private final Set<Integer> ready = new TreeSet<>();
   private final CountDownLatch over = new CountDownLatch(1);
   private final AtomicBoolean closing = new AtomicBoolean();
-  private boolean welcomed;
+  private boolean bannerShown;
 
   RunningCluster(
       Layout layout,
@@ -33,11 +33,11 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
     this.layout = layout;
     this.terminal = terminal;
     this.restarts = restarts;
-    guardian = new OrphanKiller();
+    orphanKiller = new OrphanKiller();
     for (int member : layout.numbers()) {
       List<String> command = new ArrayList<>(server);
       command.addAll(layout.flags(member, flags));
-      members.add(new MemberRun(member, command, terminal, guardian, this));
+      members.add(new MemberRun(member, command, terminal, orphanKiller, this));
     }
     for (MemberRun member : members) {
       member.start();
@@ -51,28 +51,28 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
   @Override
   public synchronized void ready(int member) {
     ready.add(member);
-    if (!welcomed && ready.size() == layout.members()) {
-      welcomed = true;
-      terminal.say("all " + layout.members() + " members serve clients. In another terminal:");
-      terminal.say("");
-      terminal.say("  etcdctl --endpoints " + layout.endpoints() + " endpoint status -w table");
-      terminal.say("");
-      terminal.say(TypedKeys.HELP);
+    if (!bannerShown && ready.size() == layout.members()) {
+      bannerShown = true;
+      terminal.info("all " + layout.members() + " members serve clients. In another terminal:");
+      terminal.info("");
+      terminal.info("  etcdctl --endpoints " + layout.endpoints() + " endpoint status -w table");
+      terminal.info("");
+      terminal.info(TypedKeys.HELP);
     }
   }
 
   @Override
-  public void died(int member, String how, List<String> lastLines) {
+  public void died(int member, String exitReason, List<String> lastLines) {
     synchronized (this) {
       ready.remove(member);
     }
-    terminal.alarm(layout.name(member) + " " + how + "; it said last:");
-    lastLines.forEach(line -> terminal.alarm("  " + line));
-    terminal.alarm(quorum());
+    terminal.warn(layout.name(member) + " " + exitReason + "; its last log lines:");
+    lastLines.forEach(line -> terminal.warn("  " + line));
+    terminal.warn(quorum());
     if (restarts) {
       restart(member);
     } else {
-      terminal.say("r " + member + " and Enter brings it back");
+      terminal.info("type r " + member + " and Enter to restart it");
     }
   }
 
@@ -80,13 +80,13 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
     long alive = members.stream().filter(MemberRun::isAlive).count();
     int needed = layout.members() / 2 + 1;
     return alive >= needed
-        ? alive + " of " + layout.members() + " members are left: a majority, the cluster goes on"
+        ? alive + " of " + layout.members() + " members are left: the cluster still has a quorum"
         : alive
             + " of "
             + layout.members()
-            + " members are left: no majority, nothing is acknowledged until "
+            + " members are left: no quorum, writes fail until "
             + needed
-            + " run";
+            + " are running";
   }
 
   private void restart(int member) {
@@ -95,7 +95,7 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
         start(member);
       }
     } catch (IOException e) {
-      terminal.alarm(layout.name(member) + " does not start: " + e.getMessage());
+      terminal.warn(layout.name(member) + " failed to start: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -103,24 +103,24 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
 
   @Override
   public void kill(int member) {
-    terminal.say(
+    terminal.info(
         run(member).kill()
             ? "kill -9 " + layout.name(member)
-            : layout.name(member) + " does not run");
+            : layout.name(member) + " is not running");
   }
 
   @Override
   public void start(int member) throws IOException {
-    terminal.say(
+    terminal.info(
         run(member).start()
-            ? layout.name(member) + " starts again"
-            : layout.name(member) + " runs already");
+            ? layout.name(member) + ": restarting"
+            : layout.name(member) + " is already running");
   }
 
   @Override
   public void state() {
     for (int member : layout.numbers()) {
-      terminal.say(
+      terminal.info(
           "%s  %-8s 127.0.0.1:%d  %s"
               .formatted(
                   layout.name(member),
@@ -132,7 +132,7 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
 
   @Override
   public void help() {
-    terminal.say(TypedKeys.HELP);
+    terminal.info(TypedKeys.HELP);
   }
 
   @Override
@@ -149,7 +149,7 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
   public void close() throws IOException {
     over.countDown();
     if (!closing.getAndSet(true)) {
-      terminal.say("ending");
+      terminal.info("ending");
     }
     members.forEach(MemberRun::end);
     try {
@@ -160,6 +160,6 @@ final class RunningCluster implements MemberRun.Listener, TypedKeys.Actions, Aut
       members.forEach(MemberRun::kill);
       Thread.currentThread().interrupt();
     }
-    guardian.close();
+    orphanKiller.close();
   }
 }

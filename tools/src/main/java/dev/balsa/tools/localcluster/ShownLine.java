@@ -21,11 +21,11 @@ import java.util.Set;
  *     unchanged
  */
 record ShownLine(String level, String text) {
-  private static final Set<String> SHOWN_APART =
+  private static final Set<String> STANDARD_FIELDS =
       Set.of("level", "ts", "caller", "msg", "stacktrace");
   private static final int TIME_FROM = 11;
   private static final int TIME_TO = 23;
-  private static final int VALUE_CHARS_MAX = 160;
+  private static final int MAX_VALUE_CHARS = 160;
 
   static ShownLine of(String line) {
     JsonObject fields = parse(line);
@@ -41,7 +41,7 @@ record ShownLine(String level, String text) {
     out.append(level).append(" ".repeat(Math.max(1, 6 - level.length())));
     out.append(text(fields.get("msg")));
     for (Map.Entry<String, JsonElement> field : fields.entrySet()) {
-      if (!SHOWN_APART.contains(field.getKey())) {
+      if (!STANDARD_FIELDS.contains(field.getKey())) {
         out.append("  ").append(field.getKey()).append('=').append(text(field.getValue()));
       }
     }
@@ -64,6 +64,6 @@ record ShownLine(String level, String text) {
       return "";
     }
     String text = value.isJsonPrimitive() ? value.getAsString() : value.toString();
-    return text.length() > VALUE_CHARS_MAX ? text.substring(0, VALUE_CHARS_MAX) + "..." : text;
+    return text.length() > MAX_VALUE_CHARS ? text.substring(0, MAX_VALUE_CHARS) + "..." : text;
   }
 }

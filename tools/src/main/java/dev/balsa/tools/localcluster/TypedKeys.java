@@ -14,7 +14,7 @@ record TypedKeys(Actions actions, int members) {
   private static final Pattern COMMAND = Pattern.compile("([a-z?])\\s*m?(\\d*)");
 
   static final String HELP =
-      "type k 2 and Enter to kill m2, r 2 to start it again, s for the state, q or Ctrl-C to stop";
+      "type k 2 and Enter to kill m2, r 2 to restart it, s for status, q or Ctrl-C to stop";
 
   /** Carries out the user's commands. */
   interface Actions {

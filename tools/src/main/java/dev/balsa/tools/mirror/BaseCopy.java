@@ -23,8 +23,8 @@ import java.util.Set;
 record BaseCopy(
     BalsaClient source,
     Destination destination,
-    MirrorPlan plan,
-    RetryPolicy patience,
+    MirrorPlan config,
+    RetryPolicy retry,
     MirrorWatcher watcher) {
 
   /**
@@ -38,25 +38,25 @@ record BaseCopy(
     while (more && !watcher.isStopped()) {
       MirrorPosition at = destination.position();
       Get page =
-          Get.range(plan.sourceBehind(at.copied()))
+          Get.range(config.sourceBehind(at.copied()))
               .atRevision(at.revision())
-              .limit(plan.maxTxnOps() - 1);
-      GetResult found = patience.ask("the source", () -> source.kv().get(page));
+              .limit(config.maxTxnOps() - 1);
+      GetResult found = retry.call("the source", () -> source.kv().get(page));
       more = found.more();
       long left = found.count();
       for (List<KeyValue> chunk : chunks(found.kvs())) {
         copy(chunk);
         left -= chunk.size();
-        tell(left);
+        reportProgress(left);
       }
     }
     if (more) {
       return false;
     }
     MirrorPosition at = destination.position();
-    delete(plan.targetBetween(at.copied(), Bytes.EMPTY), Set.of());
+    delete(config.targetBetween(at.copied(), Bytes.EMPTY), Set.of());
     destination.write(List.of(), MirrorPosition.following(at.clusterId(), at.revision(), 0));
-    tell(0);
+    reportProgress(0);
     return true;
   }
 
@@ -87,18 +87,18 @@ record BaseCopy(
     Set<Bytes> wanted = new HashSet<>();
     List<Op> puts = new ArrayList<>();
     for (KeyValue kv : chunk) {
-      if (plan.concerns(kv.key())) {
-        wanted.add(plan.destination(kv.key()));
-        puts.add(Put.of(plan.destination(kv.key()), kv.value()));
+      if (config.includes(kv.key())) {
+        wanted.add(config.destination(kv.key()));
+        puts.add(Put.of(config.destination(kv.key()), kv.value()));
       }
     }
-    delete(plan.targetBetween(at.copied(), last), wanted);
+    delete(config.targetBetween(at.copied(), last), wanted);
     destination.write(puts, MirrorPosition.copying(at.clusterId(), at.revision(), last));
   }
 
   /** Deletes the keys of a destination range, except the wanted ones. */
   private void delete(KeyRange range, Set<Bytes> wanted) {
-    int step = plan.maxTxnOps() - 1;
+    int step = config.maxTxnOps() - 1;
     Bytes from = range.key();
     boolean more = true;
     while (more) {
@@ -117,7 +117,7 @@ record BaseCopy(
     }
   }
 
-  private void tell(long left) {
+  private void reportProgress(long left) {
     watcher.progress(
         new MirrorWatcher.Progress(
             "copying", destination.changes(), destination.position().revision(), left));

@@ -17,11 +17,11 @@ import java.util.Optional;
 record ChangeReplicator(
     BalsaClient source,
     Destination destination,
-    MirrorPlan plan,
-    RetryPolicy patience,
+    MirrorPlan config,
+    RetryPolicy retry,
     MirrorWatcher watcher) {
 
-  private static final Duration LOOK = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
   /**
    * Resumes at the position and runs until the mirror is stopped.
@@ -29,23 +29,23 @@ record ChangeReplicator(
    * @throws CompactedException if the source has compacted the next changes
    */
   void run() {
-    Watch watch = Watch.range(plan.source()).fromRevision(destination.position().revision() + 1);
+    Watch watch = Watch.range(config.source()).fromRevision(destination.position().revision() + 1);
     try (WatchIterator changes = source.watches().iterate(watch.withProgress())) {
       while (!watcher.isStopped()) {
-        Optional<WatchBatch> batch = changes.poll(LOOK);
+        Optional<WatchBatch> batch = changes.poll(POLL_TIMEOUT);
         if (batch.isPresent()) {
           repeat(batch.get());
-        } else if (plan.untilEqual() && isEqual()) {
+        } else if (config.untilEqual() && isEqual()) {
           return;
         }
         long seen = Math.max(changes.watcher().nextRevision() - 1, 0);
         long known = batch.isPresent() ? 0 : seen;
-        tell(Math.max(destination.position().revision(), known));
+        reportProgress(Math.max(destination.position().revision(), known));
       }
     }
   }
 
-  private void tell(long revision) {
+  private void reportProgress(long revision) {
     watcher.progress(new MirrorWatcher.Progress("following", destination.changes(), revision, 0));
   }
 
@@ -55,9 +55,9 @@ record ChangeReplicator(
         batch.events().stream().filter(event -> event.revision() > at.revision()).toList();
     // The first revision may be partly applied already: its first changes, in the same order.
     int begin = (int) Math.min(at.done(), events.size());
-    for (EventChunk chunk = EventChunk.from(events, begin, plan);
+    for (EventChunk chunk = EventChunk.from(events, begin, config);
         chunk != null;
-        chunk = EventChunk.from(events, chunk.end(), plan)) {
+        chunk = EventChunk.from(events, chunk.end(), config)) {
       MirrorPosition next =
           MirrorPosition.following(
               at.clusterId(), chunk.revision(at.revision()), chunk.doneOfNext());
@@ -71,18 +71,18 @@ record ChangeReplicator(
    */
   private boolean isEqual() {
     long revision = destination.position().revision();
-    Get changed = Get.range(plan.source()).modifiedWithin(revision + 1, 0).keysOnly().limit(1);
-    GetResult now = patience.ask("the source", () -> source.kv().get(changed));
+    Get changed = Get.range(config.source()).modifiedWithin(revision + 1, 0).keysOnly().limit(1);
+    GetResult now = retry.call("the source", () -> source.kv().get(changed));
     return now.kvs().isEmpty() && now.count() - positions() == destination.count();
   }
 
   /** The number of other mirrors' positions among the keys. */
   private long positions() {
     KeyRange positions = KeyRange.prefix(MirrorPlan.POSITIONS);
-    if (!plan.source().contains(positions.key())) {
+    if (!config.source().contains(positions.key())) {
       return 0;
     }
     Get count = Get.range(positions).countOnly();
-    return patience.ask("the source", () -> source.kv().get(count)).count();
+    return retry.call("the source", () -> source.kv().get(count)).count();
   }
 }

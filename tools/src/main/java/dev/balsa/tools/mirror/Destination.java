@@ -22,8 +22,8 @@ import java.util.Optional;
 final class Destination {
 
   private final BalsaClient client;
-  private final MirrorPlan plan;
-  private final RetryPolicy patience;
+  private final MirrorPlan config;
+  private final RetryPolicy retry;
   private final Bytes positionKey;
 
   /** The position that this mirror wrote last, or found; null if there is none yet. */
@@ -31,16 +31,16 @@ final class Destination {
 
   private long changes;
 
-  Destination(BalsaClient client, MirrorPlan plan, RetryPolicy patience) {
+  Destination(BalsaClient client, MirrorPlan config, RetryPolicy retry) {
     this.client = client;
-    this.plan = plan;
-    this.patience = patience;
-    this.positionKey = plan.positionKey();
+    this.config = config;
+    this.retry = retry;
+    this.positionKey = config.positionKey();
   }
 
   /** Reads the position of an earlier mirror. */
   void load() {
-    Optional<KeyValue> found = patience.ask("the destination", () -> client.kv().get(positionKey));
+    Optional<KeyValue> found = retry.call("the destination", () -> client.kv().get(positionKey));
     position = found.map(kv -> MirrorPosition.parse(kv.valueText())).orElse(null);
   }
 
@@ -55,12 +55,12 @@ final class Destination {
 
   /** The number of keys in the destination range, without positions. */
   long count() {
-    return count(plan.target()) - count(KeyRange.prefix(MirrorPlan.POSITIONS), plan.target());
+    return count(config.target()) - count(KeyRange.prefix(MirrorPlan.POSITIONS), config.target());
   }
 
   private long count(KeyRange range) {
-    return patience
-        .ask("the destination", () -> client.kv().get(Get.range(range).countOnly()))
+    return retry
+        .call("the destination", () -> client.kv().get(Get.range(range).countOnly()))
         .count();
   }
 
@@ -72,7 +72,7 @@ final class Destination {
   /** The first keys of a range, without values. */
   GetResult keys(KeyRange range, int limit) {
     Get get = Get.range(range).keysOnly().limit(limit);
-    return patience.ask("the destination", () -> client.kv().get(get));
+    return retry.call("the destination", () -> client.kv().get(get));
   }
 
   /**
@@ -84,18 +84,23 @@ final class Destination {
     List<Op> all = new ArrayList<>(operations);
     all.add(Put.of(positionKey, next.text()));
     KeyRange key = KeyRange.key(positionKey);
-    Compare unmoved =
+    Compare positionUnchanged =
         position == null
             ? Compare.createRevision(key).equalTo(0)
             : Compare.value(positionKey).equalTo(position.text());
     // If the transaction is sent twice, the second one fails its condition; the answer shows that
     // this mirror itself has moved the position.
     Txn txn =
-        Txn.when(unmoved).then(all.toArray(Op[]::new)).orElse(Get.key(positionKey)).idempotent();
-    TxnResult result = patience.ask("the destination", () -> client.kv().commit(txn));
+        Txn.when(positionUnchanged)
+            .then(all.toArray(Op[]::new))
+            .orElse(Get.key(positionKey))
+            .idempotent();
+    TxnResult result = retry.call("the destination", () -> client.kv().commit(txn));
     if (!result.succeeded() && !isAt(next, result)) {
       throw new MirrorException(
-          "another client has changed the position in " + positionKey.utf8() + ": another mirror?");
+          "another client changed the mirror position in "
+              + positionKey.utf8()
+              + ": is another mirror running?");
     }
     position = next;
     changes += operations.size();

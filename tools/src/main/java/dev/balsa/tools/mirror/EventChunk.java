@@ -21,7 +21,7 @@ import java.util.Set;
 record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
 
   /** The chunk that starts at an index; null after the last event. */
-  static EventChunk from(List<WatchEvent> events, int begin, MirrorPlan plan) {
+  static EventChunk from(List<WatchEvent> events, int begin, MirrorPlan config) {
     if (begin >= events.size()) {
       return null;
     }
@@ -34,9 +34,9 @@ record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
       bytes += (long) event.kv().key().size() + event.kv().value().size();
       boolean fits =
           keys.add(event.kv().key())
-              && keys.size() < plan.maxTxnOps()
+              && keys.size() < config.maxTxnOps()
               && (bytes <= MirrorPlan.MAX_TXN_BYTES || end == begin);
-      boolean alone = boundary > begin && !plan.combines();
+      boolean alone = boundary > begin && !config.combines();
       if (!fits || alone) {
         break;
       }
@@ -46,27 +46,27 @@ record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
       }
     }
     int cut = boundary > begin ? boundary : end;
-    return new EventChunk(events, cut, operations(events.subList(begin, cut), plan));
+    return new EventChunk(events, cut, operations(events.subList(begin, cut), config));
   }
 
-  private static List<Op> operations(List<WatchEvent> events, MirrorPlan plan) {
+  private static List<Op> operations(List<WatchEvent> events, MirrorPlan config) {
     List<Op> operations = new ArrayList<>();
     for (WatchEvent event : events) {
-      if (plan.concerns(event.kv().key())) {
-        Bytes key = plan.destination(event.kv().key());
+      if (config.includes(event.kv().key())) {
+        Bytes key = config.destination(event.kv().key());
         operations.add(event.isPut() ? Put.of(key, event.kv().value()) : Delete.key(key));
       }
     }
     return operations;
   }
 
-  private boolean isWhole() {
+  private boolean isComplete() {
     return end == events.size() || events.get(end).revision() != events.get(end - 1).revision();
   }
 
   /** The last revision that is complete after the chunk; {@code before} if none is. */
   long revision(long before) {
-    if (isWhole()) {
+    if (isComplete()) {
       return events.get(end - 1).revision();
     }
     int done = (int) doneOfNext();
@@ -75,7 +75,7 @@ record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
 
   /** The number of applied changes of the next, incomplete revision. */
   long doneOfNext() {
-    if (isWhole()) {
+    if (isComplete()) {
       return 0;
     }
     int count = 0;

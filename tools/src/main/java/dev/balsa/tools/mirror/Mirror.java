@@ -16,9 +16,9 @@ public final class Mirror {
 
   private final BalsaClient source;
   private final Destination destination;
-  private final MirrorPlan plan;
+  private final MirrorPlan config;
   private final MirrorWatcher watcher;
-  private final RetryPolicy patience;
+  private final RetryPolicy retry;
 
   /**
    * Creates a mirror without starting it.
@@ -27,12 +27,12 @@ public final class Mirror {
    * @param destination written to
    */
   public Mirror(
-      BalsaClient source, BalsaClient destination, MirrorPlan plan, MirrorWatcher watcher) {
+      BalsaClient source, BalsaClient destination, MirrorPlan config, MirrorWatcher watcher) {
     this.source = source;
-    this.plan = plan;
+    this.config = config;
     this.watcher = watcher;
-    this.patience = new RetryPolicy(watcher);
-    this.destination = new Destination(destination, plan, patience);
+    this.retry = new RetryPolicy(watcher);
+    this.destination = new Destination(destination, config, retry);
   }
 
   /**
@@ -47,8 +47,8 @@ public final class Mirror {
     while (!watcher.isStopped()) {
       try {
         if (destination.position().phase() == MirrorPosition.Phase.FOLLOW
-            || new BaseCopy(source, destination, plan, patience, watcher).run()) {
-          new ChangeReplicator(source, destination, plan, patience, watcher).run();
+            || new BaseCopy(source, destination, config, retry, watcher).run()) {
+          new ChangeReplicator(source, destination, config, retry, watcher).run();
         }
         return;
       } catch (ClusterRestoredException e) {
@@ -56,14 +56,14 @@ public final class Mirror {
         throw new MirrorException(
             "source: "
                 + e.getMessage()
-                + ". To begin anew delete the key "
-                + plan.positionKey().utf8());
+                + ". To start over, delete the key "
+                + config.positionKey().utf8());
       } catch (CompactedException e) {
-        if (plan.firstRevision() > 0) {
+        if (config.firstRevision() > 0) {
           throw new MirrorException(
               "the source has compacted revision " + (destination.position().revision() + 1));
         }
-        watcher.say("the source has compacted what comes next: copying all keys again");
+        watcher.onMessage("the source has compacted the next revision: copying all keys again");
         copyFrom(now());
       }
     }
@@ -73,8 +73,8 @@ public final class Mirror {
     destination.load();
     Header now = now();
     MirrorPosition found = destination.position();
-    if (found == null && plan.firstRevision() > 0) {
-      long done = Math.min(plan.firstRevision() - 1, now.revision());
+    if (found == null && config.firstRevision() > 0) {
+      long done = Math.min(config.firstRevision() - 1, now.revision());
       destination.write(List.of(), MirrorPosition.following(now.clusterId(), done, 0));
     } else if (found == null) {
       requireRoom();
@@ -85,28 +85,28 @@ public final class Mirror {
               + Long.toHexString(found.clusterId())
               + "; this one is "
               + Long.toHexString(now.clusterId())
-              + ". To begin anew delete the key "
-              + plan.positionKey().utf8());
+              + ". To start over, delete the key "
+              + config.positionKey().utf8());
     } else if (found.revision() > now.revision()) {
       throw new MirrorException(
           "the source is at revision "
               + now.revision()
               + ", but was mirrored up to "
               + found.revision()
-              + ": it was restored from an older backup. To begin anew delete the key "
-              + plan.positionKey().utf8());
+              + ": it was restored from an older backup. To start over, delete the key "
+              + config.positionKey().utf8());
     } else {
-      watcher.say("going on behind revision " + found.revision());
+      watcher.onMessage("resuming after revision " + found.revision());
     }
   }
 
   private void requireRoom() {
-    long count = plan.overwrites() ? 0 : destination.count();
+    long count = config.overwrites() ? 0 : destination.count();
     if (count > 0) {
       throw new MirrorException(
-          "the destination has "
+          "the destination already has "
               + count
-              + " keys there already; with --overwrite they are replaced or removed");
+              + " keys in this range; use --overwrite to replace or delete them");
     }
   }
 
@@ -116,7 +116,7 @@ public final class Mirror {
   }
 
   private Header now() {
-    Get nothing = Get.key(plan.positionKey()).countOnly();
-    return patience.ask("the source", () -> source.kv().get(nothing)).header();
+    Get nothing = Get.key(config.positionKey()).countOnly();
+    return retry.call("the source", () -> source.kv().get(nothing)).header();
   }
 }

@@ -33,7 +33,7 @@ public record MirrorPlan(
   /** Rejects a transaction limit without room for data beside the position. */
   public MirrorPlan {
     if (maxTxnOps < 2) {
-      throw new IllegalArgumentException("a transaction needs room for two operations");
+      throw new IllegalArgumentException("a transaction must allow at least two operations");
     }
   }
 
@@ -47,7 +47,7 @@ public record MirrorPlan(
     return destPrefix.plus(key.from(prefix.size()));
   }
 
-  boolean concerns(Bytes key) {
+  boolean includes(Bytes key) {
     return key.startsWith(prefix) && !key.startsWith(POSITIONS);
   }
 

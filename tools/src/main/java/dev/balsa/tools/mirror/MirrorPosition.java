@@ -61,7 +61,7 @@ record MirrorPosition(Phase phase, long clusterId, long revision, long done, Byt
           Long.parseLong(words.get(3)),
           Bytes.of(HexFormat.of().parseHex(words.get(4))));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new MirrorException("the destination's position is not a mirror's: " + text);
+      throw new MirrorException("invalid mirror position at the destination: " + text);
     }
   }
 }

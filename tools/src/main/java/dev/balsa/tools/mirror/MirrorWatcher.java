@@ -7,7 +7,7 @@ public interface MirrorWatcher {
   boolean isStopped();
 
   /** Receives a message for the operator. */
-  void say(String text);
+  void onMessage(String text);
 
   /** Receives the progress. Called often, so it must be cheap. */
   void progress(Progress progress);

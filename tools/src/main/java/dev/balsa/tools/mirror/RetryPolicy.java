@@ -16,30 +16,30 @@ record RetryPolicy(MirrorWatcher watcher) {
 
   private static final long PAUSE_MILLIS = 500;
 
-  <T> T ask(String whom, Supplier<Reply<T>> question) {
-    boolean told = false;
+  <T> T call(String target, Supplier<Reply<T>> request) {
+    boolean reported = false;
     while (true) {
       try {
-        return question.get().await();
+        return request.get().await();
       } catch (UnavailableException | RetryLaterException | OutcomeUnknownException e) {
-        if (!told) {
-          watcher.say("waiting for " + whom + ": " + e.getMessage());
-          told = true;
+        if (!reported) {
+          watcher.onMessage("waiting for " + target + ": " + e.getMessage());
+          reported = true;
         }
         pause(e);
       }
     }
   }
 
-  private void pause(BalsaException why) {
+  private void pause(BalsaException cause) {
     if (watcher.isStopped()) {
-      throw why;
+      throw cause;
     }
     try {
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw why;
+      throw cause;
     }
   }
 }

@@ -16,7 +16,7 @@ final class AnswerReader {
   private static final int SILENCE_MILLIS = 2_500;
 
   /** etcd closes a connection with more frequent PINGs. */
-  private static final int BETWEEN_PINGS_MILLIS = 10_000;
+  private static final int PING_INTERVAL_MILLIS = 10_000;
 
   private static final int FIRST_BYTES = 8_192;
   private static final int READ_BYTES = 65_536;
@@ -49,13 +49,13 @@ final class AnswerReader {
    * @throws InterruptedIOException on timeout
    */
   byte[] read() throws IOException {
-    byte[] payload = new byte[CallFrames.PAYLOAD_MAX];
+    byte[] payload = new byte[CallFrames.MAX_PAYLOAD_BYTES];
     while (true) {
       int size = number(3);
       int type = number(1);
       int flags = number(1);
       number(4); // the stream ID: there is only one stream
-      if (size > CallFrames.PAYLOAD_MAX) {
+      if (size > CallFrames.MAX_PAYLOAD_BYTES) {
         return NOTHING; // not HTTP/2
       }
       take(payload, size);
@@ -69,7 +69,7 @@ final class AnswerReader {
         }
         case CallFrames.HEADERS -> {
           if (last) {
-            return isGood(payload, flags, size) && isWhole()
+            return isGood(payload, flags, size) && isComplete()
                 ? Arrays.copyOf(message, length)
                 : NOTHING;
           }
@@ -111,7 +111,7 @@ final class AnswerReader {
   }
 
   /** Whether there is exactly one message, without compression. */
-  private boolean isWhole() {
+  private boolean isComplete() {
     return length >= CallFrames.PREFIX_BYTES
         && message[0] == 0
         && ByteBuffer.wrap(message).getInt(1) == length - CallFrames.PREFIX_BYTES;
@@ -120,7 +120,7 @@ final class AnswerReader {
   private static boolean isGood(byte[] payload, int flags, int size) {
     boolean padded = (flags & CallFrames.PADDED) != 0;
     int from = (padded ? 1 : 0) + ((flags & CallFrames.PRIORITY) == 0 ? 0 : 5);
-    return new HeaderBlock(payload, from, padded ? size - (payload[0] & 0xff) : size).saysOk();
+    return new HeaderBlock(payload, from, padded ? size - (payload[0] & 0xff) : size).isStatusOk();
   }
 
   private int number(int bytes) throws IOException {
@@ -151,7 +151,7 @@ final class AnswerReader {
     while (true) {
       long leftMillis = (endNanos - System.nanoTime()) / 1_000_000;
       if (leftMillis <= 0) {
-        throw new InterruptedIOException("the time is up");
+        throw new InterruptedIOException("deadline exceeded");
       }
       socket.setSoTimeout((int) Math.min(leftMillis, silenceMillis));
       try {
@@ -177,7 +177,7 @@ final class AnswerReader {
       throw new EOFException();
     }
     pinged = true;
-    silenceMillis = BETWEEN_PINGS_MILLIS;
+    silenceMillis = PING_INTERVAL_MILLIS;
     write(CallFrames.frame(CallFrames.PING, 0, new byte[Long.BYTES]));
   }
 }

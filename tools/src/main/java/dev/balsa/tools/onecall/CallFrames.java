@@ -13,7 +13,7 @@ final class CallFrames {
   static final int PREFIX_BYTES = 5;
 
   /** The maximum payload of a frame unless the peer allows more. */
-  static final int PAYLOAD_MAX = 16_384;
+  static final int MAX_PAYLOAD_BYTES = 16_384;
 
   static final int DATA = 0;
   static final int HEADERS = 1;
@@ -38,30 +38,32 @@ final class CallFrames {
   private static final int INITIAL_WINDOW_SIZE = 4;
   private static final int SETTINGS_BYTES = 18;
   private static final int WINDOW_BYTES = Integer.MAX_VALUE;
-  private static final int WINDOW_AT_FIRST_BYTES = 65_535;
+  private static final int INITIAL_WINDOW_BYTES = 65_535;
   private static final byte[] PREFACE = octets("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 
   /** Strings up to this length have a length field of one byte. */
-  private static final int TEXT_MAX = 126;
+  private static final int MAX_TEXT_LENGTH = 126;
 
-  private static final int OTHERS_BYTES = 512;
+  private static final int OVERHEAD_BYTES = 512;
 
   private CallFrames() {}
 
   /** All bytes to send for a call; empty if headers or message do not fit into a single frame. */
   static byte[] request(String authority, String method, byte[] message) {
     int length = PREFIX_BYTES + message.length;
-    if (length > PAYLOAD_MAX || authority.length() > TEXT_MAX || method.length() >= TEXT_MAX) {
+    if (length > MAX_PAYLOAD_BYTES
+        || authority.length() > MAX_TEXT_LENGTH
+        || method.length() >= MAX_TEXT_LENGTH) {
       return new byte[0];
     }
-    ByteBuffer out = ByteBuffer.allocate(length + OTHERS_BYTES).put(PREFACE);
+    ByteBuffer out = ByteBuffer.allocate(length + OVERHEAD_BYTES).put(PREFACE);
     header(out, SETTINGS_BYTES, SETTINGS, 0, 0);
     // No header table: each block can be decoded without the earlier ones.
     out.putShort((short) HEADER_TABLE_SIZE).putInt(0);
     out.putShort((short) ENABLE_PUSH).putInt(0);
     out.putShort((short) INITIAL_WINDOW_SIZE).putInt(WINDOW_BYTES);
     header(out, Integer.BYTES, WINDOW_UPDATE, 0, 0);
-    out.putInt(WINDOW_BYTES - WINDOW_AT_FIRST_BYTES);
+    out.putInt(WINDOW_BYTES - INITIAL_WINDOW_BYTES);
     int start = out.position();
     header(out, 0, HEADERS, END_HEADERS, CALL);
     // HPACK's static table contains POST and http with their values, and the names of the next

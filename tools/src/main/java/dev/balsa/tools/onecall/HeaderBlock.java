@@ -29,7 +29,7 @@ final class HeaderBlock {
   }
 
   /** Whether there is a gRPC status and it is 0. */
-  boolean saysOk() {
+  boolean isStatusOk() {
     boolean ok = false;
     while (at < end) {
       int first = block[at] & 0xff;
@@ -51,8 +51,8 @@ final class HeaderBlock {
     int length = number(0x7f);
     int from = at;
     at += length;
-    byte[] wanted = coded ? code : plain;
-    return Arrays.equals(block, from, at, wanted, 0, wanted.length);
+    byte[] expected = coded ? code : plain;
+    return Arrays.equals(block, from, at, expected, 0, expected.length);
   }
 
   private int number(int mask) {

@@ -57,13 +57,13 @@ public final class OneCall implements AutoCloseable {
   /**
    * Sends the request and waits for the answer. May be called only once.
    *
-   * @param patience the timeout
+   * @param timeout the timeout
    * @return empty if the server answers with an error, or the connection is lost
    * @throws LateException if the server is available but does not answer in time
    */
-  public <Q, A> Optional<A> ask(MethodDescriptor<Q, A> method, Q request, Duration patience)
+  public <Q, A> Optional<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout)
       throws LateException {
-    long endNanos = System.nanoTime() + patience.toNanos();
+    long endNanos = System.nanoTime() + timeout.toNanos();
     try (InputStream message = method.streamRequest(request)) {
       byte[] sent =
           CallFrames.request(endpoint, method.getFullMethodName(), message.readAllBytes());
@@ -71,13 +71,15 @@ public final class OneCall implements AutoCloseable {
         return Optional.empty();
       }
       socket.getOutputStream().write(sent);
-      byte[] answer = new AnswerReader(socket, endNanos).read();
-      return answer.length < CallFrames.PREFIX_BYTES
+      byte[] response = new AnswerReader(socket, endNanos).read();
+      return response.length < CallFrames.PREFIX_BYTES
           ? Optional.empty()
           : Optional.of(
               method.parseResponse(
                   new ByteArrayInputStream(
-                      answer, CallFrames.PREFIX_BYTES, answer.length - CallFrames.PREFIX_BYTES)));
+                      response,
+                      CallFrames.PREFIX_BYTES,
+                      response.length - CallFrames.PREFIX_BYTES)));
     } catch (InterruptedIOException e) {
       throw new LateException(endpoint);
     } catch (IOException | RuntimeException e) {

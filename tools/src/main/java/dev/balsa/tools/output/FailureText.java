@@ -48,7 +48,7 @@ public final class FailureText {
       return of(cause);
     }
     if (message == null || isBug(failure)) {
-      return "an error of this program; BALSA_TOOLS_JAVA_OPTS=-Dbalsa.debug=true shows where";
+      return "internal error; set BALSA_TOOLS_JAVA_OPTS=-Dbalsa.debug=true for a stack trace";
     }
     return plain(message);
   }

@@ -27,22 +27,22 @@ public final class Program {
         OptionSpec.builder("-h", "--help")
             .usageHelp(true)
             .scopeType(ScopeType.INHERIT)
-            .description("This text.")
+            .description("Show this help.")
             .build();
     command.getCommandSpec().addOption(help);
-    layOut(command);
+    configureHelp(command);
     // Disabled because users of etcd's tools would not expect @file to be replaced by the file's
     // content.
     command.setExpandAtFiles(false);
-    return command.setParameterExceptionHandler((wrong, arguments) -> refuse(wrong));
+    return command.setParameterExceptionHandler((error, arguments) -> reportUsageError(error));
   }
 
   /** Prints what is wrong with the arguments; returns the exit code. */
-  public static int refuse(ParameterException wrong) {
-    CommandLine command = wrong.getCommandLine();
+  public static int reportUsageError(ParameterException error) {
+    CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println(FailureText.plain(wrong.getMessage()));
-    if (wrong instanceof UnmatchedArgumentException unknown
+    err.println(FailureText.plain(error.getMessage()));
+    if (error instanceof UnmatchedArgumentException unknown
         && !unknown.getSuggestions().isEmpty()) {
       err.println("Did you mean " + String.join(" or ", unknown.getSuggestions()) + "?");
     }
@@ -51,7 +51,7 @@ public final class Program {
     return command.getCommandSpec().exitCodeOnInvalidInput();
   }
 
-  private static void layOut(CommandLine command) {
+  private static void configureHelp(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
     if (!(spec.userObject() instanceof Method)) {
       String[] description = spec.usageMessage().description();
@@ -61,7 +61,7 @@ public final class Program {
           .description(Stream.concat(Stream.of(description), Stream.of("")).toArray(String[]::new));
     }
     // A command may have aliases.
-    new HashSet<>(command.getSubcommands().values()).forEach(Program::layOut);
+    new HashSet<>(command.getSubcommands().values()).forEach(Program::configureHelp);
   }
 
   /** Runs a command with UTF-8 output; returns its exit code. */
@@ -81,7 +81,8 @@ public final class Program {
     String[] typed = RawArguments.of(arguments);
     for (int i = 0; i < typed.length; i++) {
       if (!RawArguments.isText(typed[i])) {
-        return refuse(new ParameterException(command, "argument " + (i + 1) + " is not UTF-8"));
+        return reportUsageError(
+            new ParameterException(command, "argument " + (i + 1) + " is not UTF-8"));
       }
     }
     return command.execute(typed);

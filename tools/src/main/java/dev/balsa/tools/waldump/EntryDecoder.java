@@ -54,7 +54,7 @@ public final class EntryDecoder {
     } catch (IOException e) {
       Map<String, Object> content = new LinkedHashMap<>();
       content.put("data", ByteString.copyFrom(entry.data()));
-      content.put("problem", "no request that is known: " + e.getMessage());
+      content.put("problem", "cannot decode the request: " + e.getMessage());
       return new Decoded("unknown", content);
     }
   }

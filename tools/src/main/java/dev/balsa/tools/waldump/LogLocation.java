@@ -23,7 +23,7 @@ final class LogLocation {
         directory.toString(),
         null,
         disk.exists(directory)
-            ? "no log in there, nor in its wal or member/wal"
+            ? "no log found in this directory, its wal or its member/wal"
             : "no such directory");
   }
 }

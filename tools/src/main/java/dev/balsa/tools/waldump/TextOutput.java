@@ -37,13 +37,15 @@ final class TextOutput implements DumpOutput {
   @Override
   public void torn(Path file, long offset, String reason) {
     out.printf("%nTORN TAIL: %s at byte %d: %s.%n", file, offset, reason);
-    out.println("The log ends there; a server cuts the rest off when it starts and goes on.");
+    out.println("The log ends there; the server truncates the rest at startup.");
   }
 
   @Override
   public void damage(Path file, long offset, String reason) {
     out.printf("%nDAMAGED: %s at byte %d: %s.%n", file, offset, reason);
-    out.println("A server refuses this log. Restore the member from its peers or from a backup.");
+    out.println(
+        "The server will not start with this log. Restore the member from its peers or from"
+            + " a backup.");
   }
 
   @Override

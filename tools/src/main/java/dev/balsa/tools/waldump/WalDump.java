@@ -29,36 +29,38 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "wal-dump",
     description =
-        "Prints a log: its cluster and member, the entries with their requests, hard states and"
-            + " snapshot marks. Reads Balsa's log and etcd's, and never changes a file.",
+        "Prints a Balsa or etcd write-ahead log: cluster and member IDs, entries with their"
+            + " requests, hard states and snapshot marks. Never modifies a file.",
     optionListHeading = "%nOptions:%n",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:The whole log could be read. A torn tail, which a crash may leave, is named.",
-      "1:The log is damaged: file and offset are named.",
-      "2:Wrong usage, or there is no log."
+      "0:The whole log was read. A torn tail, which a crash may leave, is reported.",
+      "1:The log is damaged; the file and offset are reported.",
+      "2:Invalid usage, or no log found."
     },
     footer = {
       "",
       "Examples:",
-      "  wal-dump default.etcd                     everything, one line a record",
-      "  wal-dump default.etcd --type put,txn      only what these clients' requests wrote",
-      "  wal-dump default.etcd --from 100 --to 120 what happened around entry 110",
-      "  wal-dump default.etcd --type conf-change  how the members changed",
+      "  wal-dump default.etcd                     everything, one line per record",
+      "  wal-dump default.etcd --type put,txn      only puts and transactions",
+      "  wal-dump default.etcd --from 100 --to 120 the entries around index 110",
+      "  wal-dump default.etcd --type conf-change  membership changes",
       "  wal-dump default.etcd --json | jq -r 'select(.kind == \"put\").content.key | @base64d'",
       "",
       "How to read it:",
-      "  An entry is one change, at an index, made by the leader of a term. Up to the commit index",
-      "  of the last state it is decided; after it, a later entry of the same index replaces it",
-      "  and all that follow. The type of an entry is the request it carries (put, txn,",
-      "  lease-grant, ...), conf-change for a change of members, or empty: how a new leader"
-          + " begins.",
-      "  A snapshot says that the data on disk stands for the log up to its index.",
+      "  An entry is one change, with its index and its leader's term. Entries up to the"
+          + " commit index",
+      "  of the last state are committed; beyond it, a later entry with the same index"
+          + " replaces an entry",
+      "  and all that follow. An entry's type is the request it carries (put, txn,"
+          + " lease-grant, ...),",
+      "  conf-change for a membership change, or empty for a new leader's first entry.",
+      "  A snapshot record means that the store on disk covers the log up to its index.",
     })
 public final class WalDump implements Callable<Integer> {
 
   private static final int DAMAGED = 1;
-  private static final int WRONG_USE = 2;
+  private static final int USAGE_ERROR = 2;
   private static final int SHORT_TEXT_CHARS = 120;
 
   private final Disk disk;
@@ -87,18 +89,18 @@ public final class WalDump implements Callable<Integer> {
       paramLabel = "TYPE",
       split = ",",
       description = {
-        "Only these types: metadata, entry, state, snapshot, crc (checksums, else left out); of"
-            + " entries: normal, conf-change, conf-change-v2, empty; of requests: put,"
-            + " delete-range, txn, compaction, lease-grant, ... Several with commas."
+        "Only these types, separated by commas. Records: metadata, entry, state, snapshot,"
+            + " crc (checksums, hidden by default). Entries: normal, conf-change, conf-change-v2,"
+            + " empty. Requests: put, delete-range, txn, compaction, lease-grant, ..."
       })
   private List<String> types = new ArrayList<>();
 
   @Option(
       names = "--json",
-      description = "One JSON object a line; bytes in base64, 64-bit numbers as texts.")
+      description = "One JSON object per line; bytes in base64, 64-bit numbers as strings.")
   private boolean json;
 
-  @Option(names = "--full", description = "Do not shorten long keys and values.")
+  @Option(names = "--full", description = "Do not truncate long keys and values.")
   private boolean full;
 
   @Mixin private EncryptionFlags encryption;
@@ -124,7 +126,7 @@ public final class WalDump implements Callable<Integer> {
         .setExecutionExceptionHandler(
             (failure, commandLine, parsed) -> {
               FailureText.print("wal-dump: ", failure, commandLine.getErr());
-              return WRONG_USE;
+              return USAGE_ERROR;
             });
   }
 
@@ -200,7 +202,7 @@ public final class WalDump implements Callable<Integer> {
       if (!known.contains(type)) {
         throw new ParameterException(
             spec.commandLine(),
-            "no type is called " + type + "; there are: " + String.join(", ", known));
+            "unknown type " + type + "; valid types: " + String.join(", ", known));
       }
     }
   }

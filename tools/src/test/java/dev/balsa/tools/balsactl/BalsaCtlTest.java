@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands that run until they are stopped, and output that has no counterpart in etcdctl. */
 class BalsaCtlTest {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private static Path directory;
   @AutoClose private static CommandedServer server;
@@ -45,7 +45,7 @@ class BalsaCtlTest {
   }
 
   private static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() - end < 0, "waited in vain for " + what);
       Thread.onSpinWait();
@@ -106,7 +106,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void anInteractiveWatchTakesItsOrdersLineByLine() {
+  void anInteractiveWatchReadsCommandsLineByLine() {
     ok("put", "lines", "v");
     Output output =
         ctl.balsactl("watch lines --rev=1\nwatch \"no such\"\nprogress\nnonsense\n", "watch", "-i");
@@ -127,7 +127,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aWatchEndsWhereItsCommandCannotBeRun() {
+  void aWatchEndsIfItsCommandCannotBeRun() {
     ok("put", "run/no", "v");
     Output output =
         ctl.start(Map.of(), "", "watch", "run/no", "--rev=1", "--", "./no-such-command").end();
@@ -153,11 +153,11 @@ class BalsaCtlTest {
             false,
             null,
             () -> ZonedDateTime.now(ctl.clock()));
-    return assertTimeoutPreemptively(PATIENCE, () -> BalsaCtl.run(terminal, words));
+    return assertTimeoutPreemptively(TIMEOUT, () -> BalsaCtl.run(terminal, words));
   }
 
   @Test
-  void whatGoesOnUntilItIsStoppedEndsWhenNobodyReadsIt() {
+  void longRunningCommandsExitWhenTheirOutputIsClosed() {
     ok("put", "unread/1", "v");
     assertEquals(UserError.OUTPUT_CLOSED, unread("watch", "unread/1", "--rev=1"));
     assertEquals(UserError.OUTPUT_CLOSED, unread("elect", "unread", "--listen"));
@@ -172,7 +172,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aLockIsHeldWhileACommandRunsAndItsExitCodeIsHandedOn() {
+  void aLockIsHeldWhileACommandRunsAndItsExitCodeIsPropagated() {
     Running holder = ctl.start(Map.of(), "", "lock", "door");
     awaitPrinted(holder, "door/");
     Running next = ctl.start(Map.of(), "", "lock", "door", "--", "sh", "-c", "exit 7");
@@ -199,7 +199,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void anElectionIsWonAndLookedAt() {
+  void anElectionCanBeWonAndObserved() {
     Running leader = ctl.start(Map.of(), "", "elect", "chair", "me");
     awaitPrinted(leader, "me\n");
     Running observer = ctl.start(Map.of(), "", "elect", "-l", "chair");
@@ -223,7 +223,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aSnapshotIsSavedWholeAndForItsOwnerAlone() throws IOException {
+  void aSnapshotIsSavedCompletelyAndReadableOnlyByItsOwner() throws IOException {
     Path file = directory.resolve("backup.db");
     assertEquals("Snapshot saved at " + file + "\n", ok("snapshot", "save", file.toString()));
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -231,7 +231,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void flagsComeFromVariablesWhereTheyAreNotGiven() {
+  void missingFlagsAreReadFromEnvironmentVariables() {
     ok("put", "from", "variable");
     Map<String, String> variables = Map.of("ETCDCTL_WRITE_OUT", "fields");
     assertTrue(
@@ -246,7 +246,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aServerThatIsNotThereIsSaidInOneLine() {
+  void reportsAnUnreachableServerInOneLine() {
     Output output = new Ctl("127.0.0.1:1").balsactl("", "get", "a", "--command-timeout", "300ms");
     assertEquals(1, output.exit());
     assertTrue(output.err().startsWith("Error: no answer in time; "), output.err());
@@ -254,7 +254,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void whatIsNotUtf8ComesBackAsItWas() {
+  void binaryKeysAndValuesRoundTrip() {
     ok("put", "octets", "\u00ff");
     assertEquals("octets\n\u00ff\n", ok("get", "octets"));
     assertEquals("\\x6f\\x63\\x74\\x65\\x74\\x73\n\\xc3\\xbf\n", ok("get", "octets", "--hex"));
@@ -265,7 +265,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aValueThatNamesAFileOfArgumentsIsAValue() throws IOException {
+  void aValueIsNeverExpandedAsAnArgumentFile() throws IOException {
     Path file = Files.writeString(directory.resolve("secret"), "content");
     for (String word : List.of("@" + file, "@@" + file, "@")) {
       ok("put", "at", word, "--lease=0");
@@ -279,8 +279,7 @@ class BalsaCtlTest {
     for (String user : List.of("j\udcfcrgen", "j\udcfcrgen:secret")) {
       Output output = ctl.balsactl("", "user", "add", user);
       assertEquals(
-          "Error: the arguments are not UTF-8, which only keys and values need not be\n",
-          output.err());
+          "Error: the arguments are not UTF-8; only keys and values may be binary\n", output.err());
       assertEquals(128, output.exit());
     }
     Map<String, String> variables = Map.of("ETCDCTL_PASSWORD", "p\ufffd");
@@ -295,7 +294,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aServerThatCannotBeReachedIsNotWaitedForAsLongAsADefragmentationTakes() {
+  void defragFailsFastOnAnUnreachableServer() {
     String closed = "127.0.0.1:" + Ports.free();
     Output output = ctl.balsactl("", "defrag", "--endpoints=" + closed, "--command-timeout=200ms");
     assertTrue(
@@ -305,7 +304,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aLevelOfTheKeysIsPrintedWithHowManyAreBelow() {
+  void treePrintsOneLevelWithKeyCounts() {
     ok("put", "tree/a/1", "x");
     ok("put", "tree/a/2", "x");
     ok("put", "tree/b", "x");
@@ -313,7 +312,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void whatHappenedToAKeyIsPrintedNewestFirst() {
+  void historyPrintsChangesNewestFirst() {
     ok("put", "past", "1\n2");
     ok("put", "past", "3");
     ok("del", "past");
@@ -341,14 +340,14 @@ class BalsaCtlTest {
   }
 
   @Test
-  void everyCommandExplainsItself() {
+  void everyCommandHasHelp() {
     for (String command : Commands.names()) {
       assertTrue(ok(command, "--help").startsWith("Usage: balsactl " + command), command);
     }
   }
 
   @Test
-  void aFlagThatDoesNotExistIsWrongUsage() {
+  void anUnknownFlagIsAUsageError() {
     Output output = ctl.balsactl("", "get", "--foo", "a");
     assertEquals(128, output.exit());
     assertTrue(output.err().contains("--foo"), output.err());
@@ -366,7 +365,7 @@ class BalsaCtlTest {
   }
 
   @Test
-  void aCommandThatIsNearlyOneGetsASuggestion() {
+  void aMisspelledCommandGetsASuggestion() {
     for (String[] each : new String[][] {{"gett", "get"}, {"memer", "member"}, {"wach", "watch"}}) {
       Output output = ctl.balsactl("", each[0]);
       assertEquals(128, output.exit());

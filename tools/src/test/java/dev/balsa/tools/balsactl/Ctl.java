@@ -57,7 +57,7 @@ record Ctl(String endpoint, Clock clock) {
       ByteArrayOutputStream err,
       CompletableFuture<Integer> exit) {
 
-    private static final int SECONDS_MAX = 60;
+    private static final int MAX_SECONDS = 60;
 
     String printed() {
       return out.toString(StandardCharsets.UTF_8);
@@ -69,7 +69,7 @@ record Ctl(String endpoint, Clock clock) {
     }
 
     Output end() {
-      int code = exit.orTimeout(SECONDS_MAX, TimeUnit.SECONDS).join();
+      int code = exit.orTimeout(MAX_SECONDS, TimeUnit.SECONDS).join();
       return new Output(code, printed(), err.toString(StandardCharsets.UTF_8));
     }
   }

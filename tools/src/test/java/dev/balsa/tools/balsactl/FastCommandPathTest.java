@@ -24,7 +24,7 @@ class FastCommandPathTest {
   }
 
   @Test
-  void onlyPlainLinesAreShort() {
+  void onlySimpleCommandLinesTakeTheFastPath() {
     Map<String, String> usual = Map.of("ETCDCTL_API", "3", "ETCDCTL_ENDPOINTS", "a:1,b:2");
     for (String each :
         List.of(
@@ -64,7 +64,7 @@ class FastCommandPathTest {
   }
 
   @Test
-  void theySayWhatPicocliWouldHaveThemSay(@TempDir Path directory) throws IOException {
+  void theFastPathPrintsTheSameAsPicocli(@TempDir Path directory) throws IOException {
     try (EmbeddedBalsa server = EmbeddedBalsa.builder().listen().start()) {
       Ctl ctl = new Ctl(server.endpoints().get(0).replace("http://", ""));
       for (int i = 0; i < 3; i++) {

@@ -88,7 +88,7 @@ class IncidentTest {
   }
 
   @Test
-  void whoDeletedThisKey() throws Exception {
+  void findsTheUserThatDeletedAKey() throws Exception {
     try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build()) {
       bob.kv().delete(Delete.prefix("app/")).await();
     }
@@ -108,7 +108,7 @@ class IncidentTest {
   }
 
   @Test
-  void aLeaseThatRanOutIsNamedAsWhatDeletedItsKey() throws Exception {
+  void attributesADeletionToAnExpiredLease() throws Exception {
     String lease = ok("--user=root:r lease grant 5").split(" ", -1)[1];
     ok("--user=root:r put app/session x --lease=" + lease);
     balsa.faults().advanceClock(Duration.ofMinutes(1));
@@ -124,7 +124,7 @@ class IncidentTest {
   }
 
   @Test
-  void whichClientReadsTheSameKeyAllTheTime() {
+  void findsTheClientThatPollsAKey() {
     try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build()) {
       for (int i = 0; i < 300; i++) {
         bob.kv().get("app/limit").await();
@@ -147,7 +147,7 @@ class IncidentTest {
   }
 
   @Test
-  void whoReadsThisKeyAndNotAnother() {
+  void findsTheReadersOfOneKey() {
     try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build();
         BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
       for (int i = 0; i < 20; i++) {
@@ -166,15 +166,15 @@ class IncidentTest {
 
   /** One field of each row of a list in the JSON output of a command. */
   private List<String> column(String command, String list, String field) {
-    JsonObject answer =
+    JsonObject response =
         JsonParser.parseString(ok("--user=root:r -w json " + command)).getAsJsonObject();
-    return answer.getAsJsonArray(list).asList().stream()
+    return response.getAsJsonArray(list).asList().stream()
         .map(row -> row.getAsJsonObject().get(field).getAsString())
         .toList();
   }
 
   @Test
-  void whoWatchesThisPrefix() {
+  void findsTheWatchersOfAPrefix() {
     try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
       for (String prefix : List.of("app/", "app/", "app/", "jobs/")) {
         root.watches().listen(Watch.prefix(prefix), batch -> {}).started().await();
@@ -188,7 +188,7 @@ class IncidentTest {
   }
 
   @Test
-  void whichWatcherDoesNotKeepUp() {
+  void findsASlowWatcher() {
     ok("--user=root:r auth disable");
     ManagedChannel channel = balsa.member(0).channelBuilder().build();
     try {
@@ -215,7 +215,7 @@ class IncidentTest {
   }
 
   @Test
-  void whichLeasesAreAboutToRunOutTogether() {
+  void findsLeasesThatAreAboutToExpireTogether() {
     try (BalsaClient root = balsa.clientBuilder().user("root", "r").build()) {
       for (int i = 0; i < 30; i++) {
         root.leases().grantUnattended(Duration.ofMinutes(10)).await();
@@ -230,7 +230,7 @@ class IncidentTest {
   }
 
   @Test
-  void aFollowerSaysWhereToAskAboutLeases() {
+  void aFollowerPointsToTheLeaderForLeases() {
     try (EmbeddedBalsa three = EmbeddedBalsa.builder().members(3).listen().start()) {
       three.client().kv().put("a", "1").await();
       EmbeddedMember follower =
@@ -244,7 +244,7 @@ class IncidentTest {
   }
 
   @Test
-  void whoFloodsTheServerWhileOthersAreStillServed() {
+  void findsTheClientThatFloodsTheServerWhileOthersAreServed() {
     String lease = ok("--user=root:r lease grant 600").split(" ", -1)[1];
     AtomicBoolean stop = new AtomicBoolean();
     try (BalsaClient bob = balsa.clientBuilder().user("bob", "b").build()) {

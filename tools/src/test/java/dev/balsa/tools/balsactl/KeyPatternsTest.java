@@ -129,7 +129,7 @@ class KeyPatternsTest {
   }
 
   @Test
-  void theHistoryOfSeveralPlacesIsMergedNewestFirstWithoutRepeats() {
+  void theHistoryOfSeveralRangesIsMergedNewestFirstWithoutDuplicates() {
     List.of("a/1", "b/1", "c/1", "a/2", "c/2", "b/2").forEach(key -> put(key, "v"));
     assertEquals(List.of("6", "5", "4", "2"), revisions("history --prefix c/ a/ a/1"));
     assertEquals(List.of("6", "5"), revisions("history --prefix c/ a/ --limit 2"));
@@ -139,7 +139,7 @@ class KeyPatternsTest {
   }
 
   @Test
-  void withoutTheFlagAStarIsPartOfTheKeyAndTheUserIsTold() {
+  void withoutThePatternFlagAStarIsLiteralAndAHintIsPrinted() {
     put("a*b", "star");
     put("axb", "other");
     assertEquals(List.of("2"), revisions("history --prefix a*"));

@@ -74,7 +74,7 @@ class MomentResolverTest {
   }
 
   @Test
-  void everyMomentCanBeReadComparedAndMadePresentAgain() {
+  void everyPointInTimeCanBeReadComparedAndRestored() {
     for (long seed : new long[] {1}) { // run more of them after changes to this code
       Random random = new Random(seed);
       try (World world = new World()) {
@@ -120,7 +120,7 @@ class MomentResolverTest {
   }
 
   @Test
-  void whoNamesTheMistakeItselfIsToldTheRevisionBeforeIt() {
+  void undoToTheMistakeItselfSuggestsThePreviousRevision() {
     try (World world = new World()) {
       world.ok("put", "app/limit", "5");
       world.ok("put", "app/name", "shop");
@@ -142,20 +142,22 @@ class MomentResolverTest {
   }
 
   @Test
-  void aMomentBeforeTheFirstChangeIsSaidToBeOne() {
+  void reportsAPointInTimeBeforeTheFirstChange() {
     try (World world = new World()) {
       world.passes(Duration.ofMinutes(1));
       world.ok("put", "k", "v");
       Output output = world.run("", "get", "k", "--at", "2d");
       assertEquals("", output.out());
       assertTrue(
-          output.err().startsWith("then the store was empty: its first change is revision 2 ("),
+          output
+              .err()
+              .startsWith("the store was empty at that time: its first change is revision 2 ("),
           output.toString());
     }
   }
 
   @Test
-  void whereUsersHaveNamesTheHistorySaysWhoItWas() {
+  void historyShowsTheUserWhenAuthenticationIsEnabled() {
     try (World world = new World()) {
       world.ok("put", "app/limit", "5");
       for (String user : List.of("root", "ann")) {
@@ -189,15 +191,15 @@ class MomentResolverTest {
   }
 
   @Test
-  void aDifferenceIsShownWhereNobodyMayBeNamedAndSaysWhy() throws IOException {
+  void diffWorksAndExplainsWhyWhenUsersCannotBeDetermined() throws IOException {
     HttpServer refusing =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     refusing.createContext(
         "/balsa/",
         call -> {
-          byte[] answer = "{\"code\":7,\"message\":\"no names today\"}".getBytes(UTF_8);
-          call.sendResponseHeaders(403, answer.length);
-          call.getResponseBody().write(answer);
+          byte[] response = "{\"code\":7,\"message\":\"no names today\"}".getBytes(UTF_8);
+          call.sendResponseHeaders(403, response.length);
+          call.getResponseBody().write(response);
           call.close();
         });
     refusing.start();
@@ -206,14 +208,14 @@ class MomentResolverTest {
       String both = "127.0.0.1:" + refusing.getAddress().getPort() + "," + world.endpoint();
       Output diff = new Ctl(both).balsactl("", "diff", "--from", "1");
       assertTrue(diff.out().startsWith("created app/limit 5\n"), diff.toString());
-      assertEquals("who changed what is not known: no names today\n", diff.err());
+      assertEquals("cannot determine who made the changes: no names today\n", diff.err());
     } finally {
       refusing.stop(0);
     }
   }
 
   @Test
-  void whatTheHistoryHasForgottenComesBackFromAServerThatWasRestored() {
+  void undoRecoversCompactedValuesFromARestoredServer() {
     try (World world = new World();
         World restored = new World()) {
       for (World each : List.of(world, restored)) {
@@ -227,13 +229,13 @@ class MomentResolverTest {
       world.ok("compaction", "7");
       restored.ok("del", "app/old");
       restored.ok("put", "app/last", "1");
-      String asked = "undo --prefix app/ --from-server " + restored.endpoint();
+      String requested = "undo --prefix app/ --from-server " + restored.endpoint();
       assertTrue(
-          world.run("", asked.split(" ", -1)).out().contains("2 to restore, 1 to change back"));
-      world.ok((asked + " --yes").split(" ", -1));
+          world.run("", requested.split(" ", -1)).out().contains("2 to restore, 1 to change back"));
+      world.ok((requested + " --yes").split(" ", -1));
       assertEquals(
           "app/last\n1\napp/limit\n5\napp/name\nshop\n", world.ok("get", "--prefix", "app/"));
-      world.ok((asked + " --to 4 --yes").split(" ", -1));
+      world.ok((requested + " --to 4 --yes").split(" ", -1));
       assertEquals(
           "app/limit\n5\napp/name\nshop\napp/old\n1\n", world.ok("get", "--prefix", "app/"));
       for (String forgetful : List.of("undo app/ --to 7", "history app/", "diff app/ --from 7")) {
@@ -244,7 +246,7 @@ class MomentResolverTest {
   }
 
   @Test
-  void withAnEtcdMomentsAreRevisions(@TempDir Path directory)
+  void againstEtcdPointsInTimeMustBeRevisions(@TempDir Path directory)
       throws IOException, InterruptedException {
     try (CommandedServer etcd = CommandedServer.etcd(directory.resolve("etcd"))) {
       Ctl ctl = new Ctl(etcd.endpoint());
@@ -261,12 +263,12 @@ class MomentResolverTest {
       assertEquals(0, ctl.balsactl("yes\n", "undo", "key", "--to", "2").exit());
       assertEquals("key\n1\n", ctl.balsactl("", "get", "key").out());
       String unknown = ctl.balsactl("", "get", "key", "--at", "1s").err();
-      assertTrue(unknown.contains("name a revision"), unknown);
+      assertTrue(unknown.contains("specify a revision"), unknown);
     }
   }
 
   @Test
-  void whatIsCompactedIsRefusedWithHowFarTheHistoryReaches() {
+  void rejectsACompactedRevisionAndReportsTheOldestAvailable() {
     try (World world = new World()) {
       world.ok("put", "a", "1");
       world.passes(Duration.ofHours(1));
@@ -281,18 +283,18 @@ class MomentResolverTest {
             {"diff", "--from", "2"},
             {"undo", "a", "--to", "2", "--yes"}
           }) {
-        String complaint = world.run("", words).err();
+        String error = world.run("", words).err();
         assertTrue(
-            complaint.matches(
+            error.matches(
                 "(?s).*has been compacted.*reaches back to (revision )?3\\b.*20\\d\\d-.*"),
-            complaint);
-        assertTrue(complaint.contains("snapshot restore"), complaint);
+            error);
+        assertTrue(error.contains("snapshot restore"), error);
       }
     }
   }
 
   @Test
-  void aKeyWhoseHistoryWasCompactedIsNotSaidToHaveNoChanges() {
+  void aCompactedHistoryIsNotReportedAsEmpty() {
     try (World world = new World()) {
       world.ok("put", "app/limit", "5");
       world.ok("del", "app/limit");
@@ -313,7 +315,7 @@ class MomentResolverTest {
   }
 
   @Test
-  void aDifferenceFromLaterToEarlierIsRefusedWithBothRevisions() {
+  void rejectsAReversedDiffAndReportsBothRevisions() {
     try (World world = new World()) {
       world.ok("put", "a", "1");
       world.ok("put", "a", "2");

@@ -165,7 +165,7 @@ class ObserverCommandsTest {
   }
 
   @Test
-  void observersAreNoneOfTheClustersWorriesAndReplaceLostVoters() {
+  void observersDoNotAffectClusterHealthAndCanReplaceLostVoters() {
     startVoters();
     String first = addObserver("o1");
     String second = addObserver("o2");
@@ -198,7 +198,7 @@ class ObserverCommandsTest {
   }
 
   @Test
-  void withoutAMajorityTheMemberThatIsLeftStillNamesTheOthers() {
+  void withoutAQuorumTheRemainingMemberStillListsTheOthers() {
     startVoters();
     lose("m0");
     lose("m1");

@@ -30,7 +30,7 @@ class PrintedValuesTest {
   }
 
   @Test
-  void ofAValueWithLinesOnlyThoseAreShownThatChanged() {
+  void showsOnlyTheChangedLinesOfAMultilineValue() {
     assertEquals(
         List.of("changed key", "  - b", "  + B", "  + new"),
         changes("a\nb\nc\nd\n", "a\nB\nc\nnew\nd\n"));
@@ -46,7 +46,7 @@ class PrintedValuesTest {
   }
 
   @Test
-  void linesKeepTheirTabsAndGiveTerminalsNoOrders() {
+  void linesKeepTabsAndEscapeControlSequences() {
     assertEquals(
         List.of("changed key", "  - \t\"a\": 1", "  + \t\"a\": " + RawBytes.of("\ufffd[2J")),
         changes("{\n\t\"a\": 1\n}", "{\n\t\"a\": \u001b[2J\n}"));

@@ -74,7 +74,7 @@ class RebuildTest {
 
   @Test
   @Order(1)
-  void aMemberThatRunsIsRefused() {
+  void rejectsARunningMember() {
     assertTrue(refused().contains("a server is running on"));
     // Even if the directory is lost or another one is given, the running member answers.
     Output elsewhere =
@@ -86,33 +86,33 @@ class RebuildTest {
             directory.resolve("none").toString(),
             "--name",
             damaged.name());
-    assertTrue(elsewhere.err().contains("is running and answers"), elsewhere.toString());
-    assertTrue(refused("--name", other.name()).contains("leave out --data-dir"));
+    assertTrue(elsewhere.err().contains("is still running"), elsewhere.toString());
+    assertTrue(refused("--name", other.name()).contains("omit --data-dir"));
   }
 
   @Test
   @Order(2)
-  void aDirectoryThatDoesNotTellWhoseItIsIsRefusedWithoutAName() {
+  void anUnidentifiedDirectoryRequiresAName() {
     Output output =
         ctl.balsactl("", "member", "rebuild", "--data-dir", directory.resolve("none").toString());
-    assertTrue(output.err().contains("give --name"), output.toString());
+    assertTrue(output.err().contains("specify --name"), output.toString());
   }
 
   @Test
   @Order(3)
-  void aClusterThatWouldStandStillIsLeftAsItIs() {
+  void changesNothingIfTheClusterWouldLoseItsQuorum() {
     damaged.stop();
     other.stop();
     Output output = rebuild("--command-timeout=1s");
     other.start();
-    assertTrue(output.err().contains("no majority of the cluster answers"), output.toString());
+    assertTrue(output.err().contains("cannot reach a quorum"), output.toString());
     assertFalse(Files.exists(RebuildPlan.file(data)), "nothing has begun");
     assertTrue(members().contains(id));
   }
 
   @Test
   @Order(4)
-  void aRebuildThatIsInterruptedGoesOnAndHappensOnce() throws IOException {
+  void anInterruptedRebuildResumesAndAddsTheMemberOnce() throws IOException {
     String row = members().lines().filter(line -> line.contains(id)).findFirst().orElseThrow();
     String urls = row.split(", ", -1)[3];
     RebuildPlan plan = new RebuildPlan(damaged.id(), damaged.name(), urls, false);

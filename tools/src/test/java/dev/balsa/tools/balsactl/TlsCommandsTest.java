@@ -56,8 +56,8 @@ class TlsCommandsTest {
     List<String> command = new ArrayList<>(List.of(keytool.split(" ")));
     command.add(store.toString());
     Process made = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(made.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, made.waitFor(), said);
+    String output = new String(made.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, made.waitFor(), output);
     KeyStore keys = KeyStore.getInstance(store.toFile(), password.toCharArray());
     write("CERTIFICATE", keys.getCertificate("own").getEncoded());
     write("PRIVATE KEY", keys.getKey("own", password.toCharArray()).getEncoded());

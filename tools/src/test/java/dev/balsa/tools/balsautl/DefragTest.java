@@ -24,7 +24,7 @@ class DefragTest extends OwnDirectory {
   private final Path data = directory.resolve("data");
 
   @Test
-  void theSpaceOfRemovedRevisionsComesBackAndTheRestStays() throws Exception {
+  void reclaimsTheSpaceOfCompactedRevisionsAndKeepsTheRest() throws Exception {
     try (BalsaServer balsa = Balsa.start(data);
         HeldState state = new HeldState(balsa.clientPort())) {
       state.put("greeting", "hello", 0);
@@ -33,13 +33,13 @@ class DefragTest extends OwnDirectory {
     }
     removeRevisions();
     String hash = UtlRun.ok("hashkv", data);
-    String answer = UtlRun.ok("defrag --data-dir", data, "-w", "json");
-    JsonObject json = JsonParser.parseString(answer).getAsJsonObject();
+    String response = UtlRun.ok("defrag --data-dir", data, "-w", "json");
+    JsonObject json = JsonParser.parseString(response).getAsJsonObject();
     long before = json.get("sizeBefore").getAsLong();
     long after = json.get("sizeAfter").getAsLong();
     // The engine may have started compacting when the store was closed or opened.
-    assertTrue(before >= after, answer);
-    assertTrue(after < VERSIONS * VALUE_BYTES / 10, answer);
+    assertTrue(before >= after, response);
+    assertTrue(after < VERSIONS * VALUE_BYTES / 10, response);
     assertEquals(hash, UtlRun.ok("hashkv", data));
     UtlRun.ok("check", data);
     assertTrue(UtlRun.ok("defrag --data-dir", data, "-w", "table").contains("| SIZE AFTER |"));

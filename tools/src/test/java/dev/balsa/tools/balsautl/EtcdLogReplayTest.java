@@ -38,7 +38,7 @@ class EtcdLogReplayTest {
   }
 
   @Test
-  void entriesThatTheLogDoesNotCallCommittedAreKept() throws IOException {
+  void keepsEntriesThatAreNotMarkedCommitted() throws IOException {
     EtcdLogReplay tail = log("a", 3, 9, 5);
     assertEquals(7, tail.size());
     assertEquals(4, tail.undecided());

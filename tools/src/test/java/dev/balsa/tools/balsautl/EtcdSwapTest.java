@@ -42,7 +42,7 @@ class EtcdSwapTest extends OwnDirectory {
   }
 
   @Test
-  void aBalsaGoesOnWhereAnEtcdHasEndedAndAnEtcdWhereTheBalsaHas() throws Exception {
+  void balsaResumesFromEtcdsDirectoryAndEtcdFromBalsas() throws Exception {
     OnPath.assume("etcd", "etcdctl");
     long first = firstSeed();
     for (long seed = first; seed < first + HISTORIES; seed++) {
@@ -52,7 +52,7 @@ class EtcdSwapTest extends OwnDirectory {
   }
 
   @Test
-  void theWayBackIsOpenAfterAnEtcdWasStartedByMistake() throws Exception {
+  void rollbackStillWorksAfterEtcdWasStartedByMistake() throws Exception {
     OnPath.assume("etcd");
     Path data = directory.resolve("mistake");
     try (ServerProcess etcd = start(data, "--snapshot-count=10");
@@ -72,9 +72,9 @@ class EtcdSwapTest extends OwnDirectory {
     assertTrue(Files.exists(store));
     String refused =
         UtlRun.refused("migrate --data-dir", directory.resolve("new"), "--from-data-dir", data);
-    assertTrue(refused.contains("by mistake; its data are all there: start Balsa on it"), refused);
-    String told = UtlRun.ok("convert-to-etcd --data-dir", data);
-    assertTrue(told.contains(data.toString()), told);
+    assertTrue(refused.contains("by mistake; no data was lost: start Balsa on it"), refused);
+    String output = UtlRun.ok("convert-to-etcd --data-dir", data);
+    assertTrue(output.contains(data.toString()), output);
     try (ServerProcess etcd = start(data)) {
       assertEquals("a\nbalsa", Etcdctl.said(etcd.clientPort(), "get", "a").strip());
     }
@@ -120,11 +120,11 @@ class EtcdSwapTest extends OwnDirectory {
     }
     String refused =
         UtlRun.refused("migrate --from-data-dir", data, "--data-dir", data.resolveSibling("new"));
-    assertTrue(refused.contains("is Balsa's now"), refused);
+    assertTrue(refused.contains("was already taken over by Balsa"), refused);
     // Balsa's store contains all changes, so etcd must serve the same.
     copy(data, data.resolveSibling("again"));
-    String told = UtlRun.ok("convert-to-etcd --data-dir", data);
-    assertTrue(told.contains(data.toString()), told);
+    String output = UtlRun.ok("convert-to-etcd --data-dir", data);
+    assertTrue(output.contains(data.toString()), output);
     try (ServerProcess etcd = start(data);
         HeldState state = new HeldState(etcd.clientPort(), KEYS);
         BalsaServer balsa = Balsa.start(data.resolveSibling("again"));

@@ -15,7 +15,7 @@ class GuideTest extends OwnDirectory {
   private static final Path GUIDE = Path.of("../server/operations.md");
 
   private static final Path ENCRYPTION = Path.of("../server/encryption.md");
-  private static final long PATIENCE_SECONDS = 480;
+  private static final long TIMEOUT_SECONDS = 480;
 
   /** How often the output contains the value of the first key. */
   private static final int HELLOS = 7;
@@ -23,7 +23,7 @@ class GuideTest extends OwnDirectory {
   @Test
   void everyCommandOfTheGuideWorks() throws Exception {
     OnPath.assume("etcd", "etcdctl");
-    String printed = new GuideScript(directory, PATIENCE_SECONDS).run(script());
+    String printed = new GuideScript(directory, TIMEOUT_SECONDS).run(script());
     assertEquals(HELLOS, count(printed, "greeting\nhello\n"), printed);
     assertEquals(1, count(printed, "app/limit\n5\napp/name\nshop\n"), printed);
     assertEquals(3, count(printed, "greeting\nhello from etcd\n"), printed);
@@ -72,7 +72,7 @@ class GuideTest extends OwnDirectory {
             .formatted(all);
     String stopAll = "trap 'kill $(jobs -p); wait' EXIT\n";
     String script = "set -e\n" + stopAll + commands.replace(greeting, greeting + client) + end;
-    String printed = new GuideScript(directory, PATIENCE_SECONDS).run(script);
+    String printed = new GuideScript(directory, TIMEOUT_SECONDS).run(script);
     assertEquals(2, count(printed, "greeting\nhello\n"), printed);
     assertEquals(1, count(printed, "\nall "), printed);
     assertEquals(3, count(printed, ", ok, "), printed);

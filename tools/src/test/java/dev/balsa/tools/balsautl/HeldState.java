@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 final class HeldState implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int PAGE = 5_000;
-  private static final int PUTS_A_TXN = 100;
+  private static final int PUTS_PER_TXN = 100;
   private static final int DEFAULT_KEYS = 5_000;
 
   private final String endpoint;
@@ -53,8 +53,8 @@ final class HeldState implements AutoCloseable {
 
   /** Puts every key once. */
   void fill(Random random) {
-    for (int first = 0; first < keys; first += PUTS_A_TXN) {
-      put(random, IntStream.range(first, Math.min(keys, first + PUTS_A_TXN)));
+    for (int first = 0; first < keys; first += PUTS_PER_TXN) {
+      put(random, IntStream.range(first, Math.min(keys, first + PUTS_PER_TXN)));
     }
   }
 

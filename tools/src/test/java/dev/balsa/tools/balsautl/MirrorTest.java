@@ -37,10 +37,10 @@ class MirrorTest extends OwnDirectory {
   /**
    * Each write has sixty changes, so that a mirror never completes its work before it is killed.
    */
-  private static final int WRITES_A_LIFE = 12;
+  private static final int WRITES_PER_RUN = 12;
 
-  private static final int CHANGES_A_LIFE = 400;
-  private static final long PATIENCE_SECONDS = 120;
+  private static final int CHANGES_PER_RUN = 400;
+  private static final long TIMEOUT_SECONDS = 120;
 
   private final long seed = Long.getLong("mirror.seed", System.nanoTime());
   private final Random random = new Random(seed);
@@ -51,11 +51,11 @@ class MirrorTest extends OwnDirectory {
     private final BalsaClient to;
     private final CompletableFuture<Void> ended;
     private final CompletableFuture<Void> enough = new CompletableFuture<>();
-    private final long changesMax;
-    private final List<String> said = new ArrayList<>();
+    private final long maxChanges;
+    private final List<String> messages = new ArrayList<>();
 
-    Run(int fromPort, int toPort, MirrorPlan plan, long changesMax) {
-      this.changesMax = changesMax;
+    Run(int fromPort, int toPort, MirrorPlan plan, long maxChanges) {
+      this.maxChanges = maxChanges;
       from = BalsaClient.connect("http://127.0.0.1:" + fromPort);
       to = BalsaClient.connect("http://127.0.0.1:" + toPort);
       ended =
@@ -69,36 +69,35 @@ class MirrorTest extends OwnDirectory {
     }
 
     @Override
-    public synchronized void say(String text) {
-      said.add(text);
+    public synchronized void onMessage(String text) {
+      messages.add(text);
     }
 
-    synchronized String said() {
-      return String.join("\n", said);
+    synchronized String messages() {
+      return String.join("\n", messages);
     }
 
     @Override
     public void progress(Progress progress) {
-      if (progress.changes() >= changesMax) {
+      if (progress.changes() >= maxChanges) {
         enough.complete(null);
       }
     }
 
     /** Simulates kill -9: the connections end, while pending requests may still be executed. */
     void die() throws Exception {
-      CompletableFuture.anyOf(enough, ended).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      CompletableFuture.anyOf(enough, ended).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       from.close();
       to.close();
       Throwable why =
-          assertThrows(
-                  ExecutionException.class, () -> ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+          assertThrows(ExecutionException.class, () -> ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
               .getCause();
-      assertTrue(why instanceof ClientClosedException, () -> said() + why);
+      assertTrue(why instanceof ClientClosedException, () -> messages() + why);
     }
 
     void awaitEnd() throws Exception {
       try {
-        ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       } finally {
         from.close();
         to.close();
@@ -111,7 +110,7 @@ class MirrorTest extends OwnDirectory {
   }
 
   @Test
-  void aMirrorThatDiesAgainAndAgainRepeatsEveryChangeOfAnEtcdOnceAndInOrder() throws Exception {
+  void aRepeatedlyKilledMirrorReplicatesEveryEtcdChangeOnceAndInOrder() throws Exception {
     OnPath.assume("etcd", "etcdctl");
     System.out.println("mirror: -Dmirror.seed=" + seed);
     try (ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd"));
@@ -122,11 +121,11 @@ class MirrorTest extends OwnDirectory {
       Random writes = new Random(random.nextLong());
       for (int death = 0; death < DEATHS; death++) {
         CompletableFuture<Void> writer =
-            CompletableFuture.runAsync(() -> source.change(writes, WRITES_A_LIFE));
+            CompletableFuture.runAsync(() -> source.change(writes, WRITES_PER_RUN));
         MirrorPlan endless = plan("", "", TXN_OPS, false);
-        long life = 1L + random.nextInt(CHANGES_A_LIFE);
+        long life = 1L + random.nextInt(CHANGES_PER_RUN);
         new Run(etcd.clientPort(), balsa.clientPort(), endless, life).die();
-        writer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        writer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
       MirrorPlan last = plan("", "", TXN_OPS, true);
       new Run(etcd.clientPort(), balsa.clientPort(), last, Long.MAX_VALUE).awaitEnd();
@@ -174,7 +173,7 @@ class MirrorTest extends OwnDirectory {
   }
 
   @Test
-  void whatWasCompactedUnseenIsMadeUpForByAnotherCopyIntoAnEtcd() throws Exception {
+  void copiesAgainIntoEtcdAfterMissedChangesWereCompacted() throws Exception {
     OnPath.assume("etcd", "etcdctl");
     System.out.println("mirror: -Dmirror.seed=" + seed);
     try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
@@ -193,7 +192,7 @@ class MirrorTest extends OwnDirectory {
       source.compact(source.revision() - 1);
       Run again = new Run(balsa.clientPort(), etcd.clientPort(), small, Long.MAX_VALUE);
       again.awaitEnd();
-      assertTrue(again.said().contains("compacted"), again.said());
+      assertTrue(again.messages().contains("compacted"), again.messages());
       assertEquals(contents(source, "/key/"), contents(target, "/copy/"));
       assertEquals("stays", value(target, "own"));
       assertEquals("has a lease", value(target, "/copy/leased"));
@@ -216,7 +215,7 @@ class MirrorTest extends OwnDirectory {
     Run intoFull = new Run(from, to, plan("", "", TXN_OPS, true), Long.MAX_VALUE);
     Throwable full = assertThrows(ExecutionException.class, intoFull::awaitEnd);
     assertTrue(full.getCause() instanceof MirrorException, full.toString());
-    assertTrue(full.getMessage().contains("keys there already"), full.getMessage());
+    assertTrue(full.getMessage().contains("keys in this range"), full.getMessage());
     Run another = new Run(stranger, to, plan("/key/", "/copy/", 16, true), Long.MAX_VALUE);
     Throwable other = assertThrows(ExecutionException.class, another::awaitEnd);
     assertTrue(other.getMessage().contains("from another cluster"), other.getMessage());

@@ -73,7 +73,7 @@ class ProgressReporterTest {
   }
 
   @Test
-  void whereNobodyKnowsTheEndThePaceIsTold() {
+  void showsTheRateIfTheTotalIsUnknown() {
     try (ProgressReporter progress = of(false, "revisions", 0)) {
       now = 2 * SECOND;
       progress.accept(3_000);
@@ -88,7 +88,7 @@ class ProgressReporterTest {
   }
 
   @Test
-  void secondsHaveNoPace() {
+  void showsNoRateForSeconds() {
     try (ProgressReporter progress = of(true, ProgressReporter.SECONDS, 0)) {
       now = 7 * SECOND;
       progress.accept(7);

@@ -62,7 +62,7 @@ class ReleasedDataTest extends OwnDirectory {
 
   @ParameterizedTest
   @MethodSource("everything")
-  void whatAReleaseWroteOpensCompletely(Path release, String part) throws IOException {
+  void dataOfEveryReleaseOpensCompletely(Path release, String part) throws IOException {
     unpack(release, part);
     Path written = directory.resolve(part);
     Path restored = directory.resolve("restored");
@@ -109,20 +109,20 @@ class ReleasedDataTest extends OwnDirectory {
     try (BalsaServer balsa = BalsaServer.start(config.build())) {
       String endpoint = "127.0.0.1:" + balsa.clientPort();
       String recorded = Files.readString(directory.resolve("answers.txt"));
-      for (String answer : COMMAND.splitAsStream(recorded).toList()) {
-        String command = answer.lines().findFirst().orElse("");
+      for (String response : COMMAND.splitAsStream(recorded).toList()) {
+        String command = response.lines().findFirst().orElse("");
         if (command.isEmpty() || (restored && command.startsWith("member "))) {
           continue;
         }
-        String actual = command + "\n" + ask(endpoint, command);
+        String actual = command + "\n" + send(endpoint, command);
         comparisons.add(
-            () -> assertEquals(comparable(answer, restored), comparable(actual, restored)));
+            () -> assertEquals(comparable(response, restored), comparable(actual, restored)));
       }
     }
     assertAll(comparisons);
   }
 
-  private static String ask(String endpoint, String command) {
+  private static String send(String endpoint, String command) {
     List<String> words = new ArrayList<>(List.of("--endpoints", endpoint, "--user", "root:root"));
     words.addAll(List.of(command.split(" ")));
     Output output = BalsaCtlRun.run(new byte[0], words.toArray(String[]::new));
@@ -130,8 +130,8 @@ class ReleasedDataTest extends OwnDirectory {
   }
 
   /** In any order: that of leases is not a promise. */
-  private static List<String> comparable(String answer, boolean restored) {
-    String same = CHANGING.matcher(answer).replaceAll("");
+  private static List<String> comparable(String response, boolean restored) {
+    String same = CHANGING.matcher(response).replaceAll("");
     String text = restored ? IDENTITY.matcher(same).replaceAll("") : same;
     return text.lines().sorted().toList();
   }

@@ -69,7 +69,7 @@ class RestoreTest extends OwnDirectory {
   }
 
   @Test
-  void threeMembersStartFromOneSnapshotAndGoOnTogether() throws Exception {
+  void threeMembersRestoredFromOneSnapshotFormACluster() throws Exception {
     Path file = snapshot(3_000);
     List<String> names = List.of("m1", "m2", "m3");
     List<String> peers = new ArrayList<>();
@@ -159,7 +159,7 @@ class RestoreTest extends OwnDirectory {
   }
 
   @Test
-  void whatIsDamagedOrContradictsItselfIsRefused() throws Exception {
+  void rejectsDamagedSnapshotsAndConflictingFlags() throws Exception {
     Path file = snapshot(200);
     byte[] good = Files.readAllBytes(file);
     Path bad = directory.resolve("bad.db");
@@ -186,7 +186,7 @@ class RestoreTest extends OwnDirectory {
     assertFalse(Files.exists(data));
     UtlRun.ok("snapshot restore", bad, "--skip-hash-check", "--data-dir", data);
     String again = UtlRun.refused("snapshot restore", file, "--data-dir", data);
-    assertTrue(again.contains("exists already"), again);
+    assertTrue(again.contains("already exists"), again);
     assertEquals(2, UtlRun.of("snapshot restore", file, "--bump-revision=5").exit());
     assertEquals(List.of("bad.db", "data", "snapshot200.db"), names());
   }
@@ -196,7 +196,7 @@ class RestoreTest extends OwnDirectory {
   }
 
   @Test
-  void checkNamesWhatIsDamaged() throws Exception {
+  void checkReportsTheDamagedPart() throws Exception {
     Path data = directory.resolve("data");
     UtlRun.ok("snapshot restore", snapshot(500), "--data-dir", data);
     assertTrue(UtlRun.ok("check", data, "-w", "json").contains("\"state\":\"ok\""));
@@ -266,7 +266,7 @@ class RestoreTest extends OwnDirectory {
   }
 
   @Test
-  void aCopyThatWaitsForTheNextStartIsTheStoreWhenTheLogHasItsMark() throws Exception {
+  void aPendingCopyCountsAsTheStoreOnceTheLogHasItsMark() throws Exception {
     Path data = directory.resolve("data");
     Path other = directory.resolve("other");
     UtlRun.ok("snapshot restore", snapshot(100), "--data-dir", data);
@@ -281,7 +281,7 @@ class RestoreTest extends OwnDirectory {
   }
 
   @Test
-  void aRestoreThatIsKilledLeavesNothingOrAll() throws Exception {
+  void aKilledRestoreIsAtomic() throws Exception {
     Path file = snapshot(30_000);
     Path data = directory.resolve("killed");
     Path unfinished = data.resolve("member.unfinished");
@@ -312,7 +312,7 @@ class RestoreTest extends OwnDirectory {
 
   /** For example a mounted disk, or a link to a faster one. */
   @Test
-  void theDirectoriesMayBeThereAndHoldWhatOthersPutThere() throws Exception {
+  void restoresIntoExistingDirectoriesWithUnrelatedFiles() throws Exception {
     Path data = Files.createDirectories(directory.resolve("disk"));
     Files.createDirectory(data.resolve("lost+found"));
     Path quick = Files.createDirectories(directory.resolve("quick"));
@@ -327,12 +327,12 @@ class RestoreTest extends OwnDirectory {
     String again =
         UtlRun.refused(
             "snapshot restore", file, "--data-dir", directory.resolve("new"), "--wal-dir", wal);
-    assertTrue(again.contains("a log exists already"), again);
+    assertTrue(again.contains("a log already exists"), again);
   }
 
   /** As an administrator does on a server that runs as a service. */
   @Test
-  void rootRestoresForTheUserWhoseDirectoryItIs() throws Exception {
+  void aRestoreAsRootKeepsTheDirectoryOwner() throws Exception {
     Path data = Files.createDirectories(directory.resolve("service"));
     assumeTrue(Files.getAttribute(data, "unix:uid").equals(0), "only root can give files away");
     Files.setAttribute(data, "unix:uid", 12_345);

@@ -33,7 +33,7 @@ class RestoredMirrorSourceTest {
             }
 
             @Override
-            public void say(String text) {}
+            public void onMessage(String text) {}
 
             @Override
             public void progress(Progress progress) {

@@ -30,8 +30,8 @@ class RoundTripTest extends OwnDirectory {
 
   private static final int KEYS = Integer.getInteger("roundtrip.keys", 3_000);
 
-  private static final int KEYS_A_CHANGE = 60;
-  private static final int KEYS_A_LEASE = 100;
+  private static final int KEYS_PER_CHANGE = 60;
+  private static final int KEYS_PER_LEASE = 100;
 
   private final long begunNanos = System.nanoTime();
 
@@ -45,21 +45,21 @@ class RoundTripTest extends OwnDirectory {
     try (ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd1"));
         HeldState state = new HeldState(etcd.clientPort(), KEYS)) {
       fill(state, random);
-      tell("etcd is filled");
+      log("etcd is filled");
       Etcdctl.said(etcd.clientPort(), "user", "add", "ann:secret");
       Etcdctl.said(etcd.clientPort(), "role", "add", "reader");
       Etcdctl.said(
           etcd.clientPort(), "role", "grant-permission", "reader", "read", "/key/", "/key0");
       Etcdctl.said(etcd.clientPort(), "user", "grant-role", "ann", "reader");
       Etcdctl.said(etcd.clientPort(), "snapshot", "save", first.toString());
-      tell("a snapshot is taken");
+      log("a snapshot is taken");
       statusIsEtcdctls(first);
       UtlRun.ok("snapshot verify", first);
       UtlRun.ok("snapshot restore", first, "--data-dir", directory.resolve("balsa"));
       try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
           HeldState moved = new HeldState(balsa.clientPort(), KEYS)) {
-        tell("Balsa runs");
-        tell(HeldState.same(state, moved, state.hashKv(0).compactRevision()));
+        log("Balsa runs");
+        log(HeldState.same(state, moved, state.hashKv(0).compactRevision()));
         moved.change(random, 30);
         moved.compact(moved.revision() - 20);
         moved.change(random, 30);
@@ -69,30 +69,30 @@ class RoundTripTest extends OwnDirectory {
         Etcdctl.said(balsa.clientPort(), "get", "/key/1", "--user=ann:secret");
         Etcdctl.said(balsa.clientPort(), "snapshot", "save", second.toString(), ROOT);
         Etcdctl.said(balsa.clientPort(), "auth", "disable", ROOT);
-        tell("Balsa has changed, and a snapshot is taken");
+        log("Balsa has changed, and a snapshot is taken");
         statusIsEtcdctls(second);
         backToEtcd(second, moved);
       }
     }
   }
 
-  private void tell(String step) {
+  private void log(String step) {
     System.out.printf("round trip: %6.2f s  %s%n", (System.nanoTime() - begunNanos) / 1e9, step);
   }
 
   /** Creates keys with history, deletions and leases, with a compaction in between. */
   private void fill(HeldState state, Random random) {
     state.fill(random);
-    state.change(random, KEYS / KEYS_A_CHANGE / 2);
-    tell("keys are put");
-    for (int i = 1; i <= KEYS / KEYS_A_LEASE; i++) {
+    state.change(random, KEYS / KEYS_PER_CHANGE / 2);
+    log("keys are put");
+    for (int i = 1; i <= KEYS / KEYS_PER_LEASE; i++) {
       state.lease(1_000 + i, 10_000 + i);
       state.put("/leased/" + i, "x", 1_000 + i);
       state.put("/leased/too/" + random.nextInt(30), "y", 1_000 + i);
     }
-    tell("leases are granted");
-    state.compact(state.revision() - KEYS_A_LEASE / 2);
-    state.change(random, KEYS / KEYS_A_CHANGE / 2);
+    log("leases are granted");
+    state.compact(state.revision() - KEYS_PER_LEASE / 2);
+    state.change(random, KEYS / KEYS_PER_CHANGE / 2);
   }
 
   private static void statusIsEtcdctls(Path file) throws Exception {
@@ -112,8 +112,8 @@ class RoundTripTest extends OwnDirectory {
           assertThrows(BalsaException.class, () -> state.put("/key/1", "x", 0)).getMessage();
       assertTrue(refused.contains("user name is empty"), refused);
       Etcdctl.said(etcd.clientPort(), "auth", "disable", ROOT);
-      tell("etcd runs");
-      tell(HeldState.same(balsa, state, balsa.hashKv(0).compactRevision()));
+      log("etcd runs");
+      log(HeldState.same(balsa, state, balsa.hashKv(0).compactRevision()));
       assertTrue(Etcdctl.said(etcd.clientPort(), "user", "get", "ann").contains("reader"));
       assertTrue(
           Etcdctl.said(etcd.clientPort(), "role", "get", "reader").contains("[/key/, /key0)"));
@@ -142,18 +142,18 @@ class RoundTripTest extends OwnDirectory {
     UtlRun run =
         UtlRun.of("migrate --from-data-dir", data, "--data-dir", directory.resolve("balsa"));
     assertEquals(0, run.exit(), run.toString());
-    assertTrue(run.err().matches("(?s).*\\b[1-9]\\d+ entries of the log .*"), run.err());
+    assertTrue(run.err().matches("(?s).*\\b[1-9]\\d+ log entries are newer .*"), run.err());
     UtlRun.ok("check", directory.resolve("balsa"));
     try (ServerProcess etcd = ServerProcess.etcd(data);
         HeldState state = new HeldState(etcd.clientPort(), KEYS);
         BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
         HeldState moved = new HeldState(balsa.clientPort(), KEYS)) {
-      tell(HeldState.same(state, moved, state.hashKv(0).compactRevision()));
+      log(HeldState.same(state, moved, state.hashKv(0).compactRevision()));
     }
   }
 
   @Test
-  void theEndOfTheLogIsTakenOverWithWhatUsersDidToo() throws Exception {
+  void migratingTheLogTailIncludesAuthenticatedRequests() throws Exception {
     OnPath.assume("etcd", "etcdctl");
     Path data = directory.resolve("etcd");
     try (ServerProcess etcd =

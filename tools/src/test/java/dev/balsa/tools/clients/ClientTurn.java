@@ -19,7 +19,7 @@ final class ClientTurn {
   static final int KEYS = 1_000;
   private static final String VALUE = "x".repeat(64);
   private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
-  private static final long DRAIN_SECONDS_MAX = 120;
+  private static final long MAX_DRAIN_SECONDS = 120;
 
   private final Driver driver;
   private final ClientWork load;
@@ -56,7 +56,7 @@ final class ClientTurn {
     for (int i = 0; i < lanes; i++) {
       step();
     }
-    over.get(lastsNanos / 1_000_000_000L + DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+    over.get(lastsNanos / 1_000_000_000L + MAX_DRAIN_SECONDS, TimeUnit.SECONDS);
     double seconds = (System.nanoTime() - start) / 1e9;
     double count = nanos.getTotalCount();
     ClientFigures figures =

@@ -13,7 +13,7 @@ import java.util.function.IntConsumer;
 
 /** jetcd, the client that Java users of etcd have today. */
 final class JetcdDriver implements Driver {
-  private static final int CREATION_SECONDS_MAX = 60;
+  private static final int MAX_CREATION_SECONDS = 60;
 
   private final Client client;
 
@@ -51,7 +51,7 @@ final class JetcdDriver implements Driver {
                     onEvents.accept(response.getEvents().size());
                   }
                 });
-    if (!created.await(CREATION_SECONDS_MAX, TimeUnit.SECONDS)) {
+    if (!created.await(MAX_CREATION_SECONDS, TimeUnit.SECONDS)) {
       throw new TimeoutException("jetcd's watch did not begin");
     }
     return watcher;

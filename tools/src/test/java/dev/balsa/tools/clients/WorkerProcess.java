@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Controls a {@link ClientProcess} from the benchmark's process. */
 final class WorkerProcess implements AutoCloseable {
-  private static final int END_SECONDS_MAX = 20;
+  private static final int MAX_END_SECONDS = 20;
 
   private final Process process;
-  private final PrintWriter tell;
+  private final PrintWriter commands;
   private final BufferedReader hear;
 
   /**
@@ -41,13 +41,13 @@ final class WorkerProcess implements AutoCloseable {
     command.addAll(
         List.of("-cp", classPath, ClientProcess.class.getName(), subject.name(), endpoint));
     process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
-    tell = new PrintWriter(new OutputStreamWriter(process.getOutputStream(), UTF_8), true);
+    commands = new PrintWriter(new OutputStreamWriter(process.getOutputStream(), UTF_8), true);
     hear = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
   }
 
   /** Runs one turn; the other clients are idle meanwhile. */
   ClientFigures turn(ClientWork load, double seconds) throws IOException {
-    tell.printf(Locale.ROOT, "%s %d %.3f%n", load.kind(), load.inFlight(), seconds);
+    commands.printf(Locale.ROOT, "%s %d %.3f%n", load.kind(), load.inFlight(), seconds);
     for (String line = hear.readLine(); line != null; line = hear.readLine()) {
       if (line.startsWith(ClientProcess.FIGURES)) {
         return ClientFigures.parse(line.substring(ClientProcess.FIGURES.length()));
@@ -61,9 +61,9 @@ final class WorkerProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    tell.close();
+    commands.close();
     try {
-      if (!process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!process.waitFor(MAX_END_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
     } catch (InterruptedException e) {

@@ -42,7 +42,7 @@ class DeployFilesTest {
   private final List<Map<String, Object>> objects = documents("kubernetes/balsa.yaml");
 
   @Test
-  void everyObjectHasWhatKubernetesAsksOfIt() {
+  void everyObjectHasTheFieldsThatKubernetesRequires() {
     assertEquals(5, objects.size());
     for (Map<String, Object> object : objects) {
       assertTrue(Set.of("v1", "apps/v1", "policy/v1").contains(object.get("apiVersion")));
@@ -52,7 +52,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void everyObjectKeepsToTheSchemaOfKubernetes() {
+  void everyObjectMatchesTheKubernetesSchema() {
     for (Map<String, Object> object : objects) {
       assertEquals("", KubernetesSchema.mistakeOf(object));
     }
@@ -72,7 +72,8 @@ class DeployFilesTest {
         "drop: [ALL] | drop: ALL | StatefulSet: Expected the field `drop` to be an array",
         "apps/v1 | apps/v2 | no such kind: apps/v2 StatefulSet",
       })
-  void aSlipWouldBeNoticed(String right, String wrong, String mistake) throws IOException {
+  void schemaValidationDetectsAMistake(String right, String wrong, String mistake)
+      throws IOException {
     String manifest = Files.readString(FILES.resolve("kubernetes/balsa.yaml"));
     assertTrue(manifest.contains(right), right);
     List<String> mistakes = new ArrayList<>();
@@ -108,7 +109,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void membersHaveNamesBeforeTheyAreReadyAndClientsReachReadyOnesAlone() {
+  void membersResolveBeforeTheyAreReadyAndClientsReachOnlyReadyOnes() {
     Map<String, Object> headless = object("Service", "balsa-peers");
     assertEquals("None", text(headless, "spec.clusterIP"));
     assertEquals(true, value(headless, "spec.publishNotReadyAddresses"));
@@ -122,7 +123,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void probesAskForLifeAndReadinessAtAPortThatIsThere() {
+  void livenessAndReadinessProbesUseAnExistingPort() {
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
       String path = text(container(), probe + ".httpGet.path");
       assertEquals(probe.startsWith("readiness") ? "/readyz" : "/livez", path);
@@ -134,7 +135,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void oneMemberAtATimeMayGoAndNoTwoShareAMachine() {
+  void atMostOneMemberIsDisruptedAndNoTwoShareANode() {
     assertEquals(1, value(object("PodDisruptionBudget"), "spec.maxUnavailable"));
     Map<?, ?> rule =
         (Map<?, ?>)
@@ -148,7 +149,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void theContainerIsNobodyAndHasTimeToHandOver() {
+  void theContainerIsUnprivilegedAndHasTimeToTransferLeadership() {
     assertEquals(true, value(set(), "spec.template.spec.securityContext.runAsNonRoot"));
     assertEquals(false, value(container(), "securityContext.allowPrivilegeEscalation"));
     assertEquals(true, value(container(), "securityContext.readOnlyRootFilesystem"));
@@ -218,7 +219,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void theServiceReadsAFileThatIsSound() throws IOException {
+  void theServiceReadsAValidConfigFile() throws IOException {
     String unit = Files.readString(FILES.resolve("balsa.service"));
     assertTrue(
         unit.contains("ExecStart=/usr/local/bin/balsa --config-file=/etc/balsa/balsa.yaml\n"));
@@ -232,7 +233,7 @@ class DeployFilesTest {
 
   /** The server notifies systemd when it is ready, so the unit must declare that. */
   @Test
-  void systemdFindsNothingWrongWithTheUnit() throws IOException, InterruptedException {
+  void systemdAcceptsTheUnit() throws IOException, InterruptedException {
     Path systemd = Path.of("/usr/bin/systemd-analyze");
     assumeTrue(Files.isExecutable(systemd), "no systemd-analyze here (Debian: systemd)");
     String program = Path.of("bin/bench").toAbsolutePath().toString(); // exists and is executable
@@ -250,8 +251,8 @@ class DeployFilesTest {
         new ProcessBuilder(systemd.toString(), "verify", file.toString())
             .redirectErrorStream(true)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return process.waitFor() + " " + said;
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return process.waitFor() + " " + output;
   }
 
   private Map<String, Object> set() {
@@ -299,7 +300,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void theServiceCanWriteTheAuditLogWhereThePagesSay() throws IOException {
+  void theServiceCanWriteTheAuditLogAtTheDocumentedPath() throws IOException {
     assertTrue(
         Files.readString(FILES.resolve("balsa.service")).contains("\nLogsDirectory=balsa\n"));
   }
@@ -313,7 +314,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void everyInstallationCanKeepBackupsWhereThePagesSay() throws IOException {
+  void everyInstallationCanKeepBackupsAtTheDocumentedPath() throws IOException {
     String unit = Files.readString(FILES.resolve("balsa.service"));
     assertTrue(unit.contains("ReadWritePaths=-/backups\n"), unit);
     Path settings = data.resolve("balsa.yaml");

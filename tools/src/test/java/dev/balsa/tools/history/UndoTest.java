@@ -39,15 +39,15 @@ class UndoTest {
     return client.kv().get(Get.key("any").countOnly()).await().header().revision();
   }
 
-  private static List<Difference> since(BalsaClient who, String prefix, long revision) {
+  private static List<Difference> since(BalsaClient caller, String prefix, long revision) {
     List<Difference> all = new ArrayList<>();
-    new Comparison(who, KeyRange.prefix(prefix), revision, now()).forEachRemaining(all::add);
+    new Comparison(caller, KeyRange.prefix(prefix), revision, now()).forEachRemaining(all::add);
     return all;
   }
 
-  private Undo undo(BalsaClient who, List<Difference> differences, boolean withoutLeases) {
+  private Undo undo(BalsaClient caller, List<Difference> differences, boolean withoutLeases) {
     left.clear();
-    Undo undo = new Undo(who, 128, withoutLeases, (key, why) -> left.put(key.utf8(), why));
+    Undo undo = new Undo(caller, 128, withoutLeases, (key, why) -> left.put(key.utf8(), why));
     differences.forEach(undo::add);
     undo.flush();
     return undo;
@@ -62,7 +62,7 @@ class UndoTest {
   }
 
   @Test
-  void whatSomebodyWritesMeanwhileStaysAndTheRestIsUndone() {
+  void keepsConcurrentWritesAndUndoesTheRest() {
     for (int i = 0; i < 300; i++) {
       client.kv().put("busy/" + i, "old").await();
     }
@@ -82,7 +82,7 @@ class UndoTest {
   }
 
   @Test
-  void whatIsUndoneAlreadyCountsAsDone() {
+  void anAlreadyRevertedKeyCountsAsDone() {
     client.kv().put("twice", "old").await();
     final long then = now();
     client.kv().put("twice", "new").await();
@@ -93,7 +93,7 @@ class UndoTest {
   }
 
   @Test
-  void keysKeepTheirLeasesOrSayThatTheyAreGone() {
+  void keysKeepTheirLeasesOrReportThatTheLeaseIsGone() {
     long alive = client.leases().grantUnattended(Duration.ofHours(1)).await();
     long gone = client.leases().grantUnattended(Duration.ofHours(1)).await();
     client.kv().put(Put.of("lease/alive", "a").withLease(alive)).await();
@@ -113,7 +113,7 @@ class UndoTest {
   }
 
   @Test
-  void aKeyThatStaysIsNamedOnceThoughTheRestIsTriedAgainAndAgain() {
+  void aSkippedKeyIsReportedOnceDespiteRetries() {
     long ending = client.leases().grantUnattended(Duration.ofHours(1)).await();
     client.kv().put("once/written", "old").await();
     client.kv().put(Put.of("once/leased", "old").withLease(ending)).await();
@@ -130,7 +130,7 @@ class UndoTest {
   }
 
   @Test
-  void largeValuesGoInPiecesThatServersTake() {
+  void largeValuesAreSplitIntoTransactionsWithinTheSizeLimit() {
     String large = "x".repeat(700_000);
     for (int i = 0; i < 5; i++) {
       client.kv().put("large/" + i, large + i).await();
@@ -143,7 +143,7 @@ class UndoTest {
   }
 
   @Test
-  void usersUndoWhatTheyMayWriteAndAreToldOfTheRest() {
+  void undoesPermittedKeysAndReportsTheRest() {
     try (EmbeddedBalsa secured = EmbeddedBalsa.start()) {
       BalsaClient root = secured.client();
       Op[] puts = new Op[20];

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the command as a separate process with a fake server, and collects its output. */
 final class ClusterProcess implements AutoCloseable {
-  private static final int SECONDS_MAX = 60;
+  private static final int MAX_SECONDS = 60;
   private static final int BETWEEN_MEMBERS = 10_000;
-  private static final int PORT_MAX = 30_000;
+  private static final int MAX_PORT = 30_000;
 
   private final Path data;
   private final List<String> command = new ArrayList<>();
@@ -58,7 +58,7 @@ final class ClusterProcess implements AutoCloseable {
   private static int freePort() throws IOException {
     while (true) {
       try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        int candidate = 10_000 + socket.getLocalPort() % (PORT_MAX - 10_000);
+        int candidate = 10_000 + socket.getLocalPort() % (MAX_PORT - 10_000);
         if (areFree(candidate)) {
           return candidate;
         }
@@ -101,7 +101,7 @@ final class ClusterProcess implements AutoCloseable {
   }
 
   void awaitLines(String part, int count) throws InterruptedException {
-    if (!output.await(part, count, SECONDS_MAX)) {
+    if (!output.await(part, count, MAX_SECONDS)) {
       throw new AssertionError("not " + count + " times: " + part + "\n" + lines());
     }
   }
@@ -123,16 +123,16 @@ final class ClusterProcess implements AutoCloseable {
 
   /** Waits for its end and all its output. */
   int awaitExit() throws InterruptedException {
-    if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+    if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
       throw new AssertionError("it did not end: " + lines());
     }
-    reader.join(TimeUnit.SECONDS.toMillis(SECONDS_MAX));
+    reader.join(TimeUnit.SECONDS.toMillis(MAX_SECONDS));
     return process.exitValue();
   }
 
   @Override
   public void close() {
     process.toHandle().destroy();
-    process.onExit().orTimeout(SECONDS_MAX, TimeUnit.SECONDS).join();
+    process.onExit().orTimeout(MAX_SECONDS, TimeUnit.SECONDS).join();
   }
 }

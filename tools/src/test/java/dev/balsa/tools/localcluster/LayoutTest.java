@@ -12,7 +12,7 @@ class LayoutTest {
   private static final Path DATA = Path.of("d");
 
   @Test
-  void theFirstMemberIsWhereClientsLookByThemselves() {
+  void theFirstMemberUsesTheDefaultClientPort() {
     Layout layout = new Layout(3, 2379, DATA);
     assertEquals("127.0.0.1:2379,127.0.0.1:12379,127.0.0.1:22379", layout.endpoints());
     List<String> flags = layout.flags(2, List.of("--snapshot-count=7"));
@@ -27,13 +27,13 @@ class LayoutTest {
   }
 
   @Test
-  void refusesWhatHasNoPorts() {
+  void rejectsLayoutsOutsideThePortRange() {
     assertNull(new Layout(7, 2379, DATA).problem());
     assertEquals(
-        "--members must be at most 7: the ports of more would end above 65535",
+        "--members must be at most 7: more members would need ports above 65535",
         new Layout(8, 2379, DATA).problem());
     assertEquals("--members must be at least 1", new Layout(0, 2379, DATA).problem());
     assertNull(new Layout(1, 65_534, DATA).problem());
-    assertEquals("--port must be a port, 1 to 65535", new Layout(1, 70_000, DATA).problem());
+    assertEquals("--port must be between 1 and 65535", new Layout(1, 70_000, DATA).problem());
   }
 }

@@ -24,7 +24,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void startsAllMembersTellsHowToReachThemAndEndsThemWhenAsked() throws Exception {
+  void startsAllMembersPrintsTheirEndpointsAndStopsThemOnRequest() throws Exception {
     try (ClusterProcess cluster = start()) {
       cluster.awaitLine("cluster | all 3 members serve clients. In another terminal:");
       cluster.awaitLine("etcdctl --endpoints " + cluster.endpoints());
@@ -40,32 +40,31 @@ class LocalClusterTest {
   }
 
   @Test
-  void tellsWhoDiedWithItsLastLinesAndBringsItBackWhenAsked() throws Exception {
+  void reportsADeadMemberWithItsLastLinesAndRestartsItOnRequest() throws Exception {
     try (ClusterProcess cluster = start()) {
       cluster.awaitLine("all 3 members serve clients");
       cluster.type("k 2");
-      cluster.awaitLine("cluster | m2 was killed; it said last:");
+      cluster.awaitLine("cluster | m2 was killed; its last log lines:");
       cluster.awaitLine("cluster |   12:31:02.389 info  ready to serve client requests  name=m2");
-      cluster.awaitLine("2 of 3 members are left: a majority, the cluster goes on");
+      cluster.awaitLine("2 of 3 members are left: the cluster still has a quorum");
       cluster.type("k 1");
-      cluster.awaitLine(
-          "1 of 3 members are left: no majority, nothing is acknowledged until 2 run");
+      cluster.awaitLine("1 of 3 members are left: no quorum, writes fail until 2 are running");
       cluster.type("r m2");
-      cluster.awaitLine("m2 starts again");
+      cluster.awaitLine("m2: restarting");
       cluster.awaitLines("ready to serve client requests  name=m2", 3);
       cluster.type("r 2");
-      cluster.awaitLine("m2 runs already");
+      cluster.awaitLine("m2 is already running");
       cluster.type("k 9");
       cluster.awaitLines(TypedKeys.HELP, 2);
     }
   }
 
   @Test
-  void restartsWhoDiedByItselfIfTold() throws Exception {
+  void restartsDeadMembersWithTheRestartFlag() throws Exception {
     try (ClusterProcess cluster = start("--restart", "--members", "1")) {
       cluster.awaitLine("all 1 members serve clients");
       cluster.type("k 1");
-      cluster.awaitLine("m1 starts again");
+      cluster.awaitLine("m1: restarting");
     }
   }
 
@@ -83,7 +82,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void saysWhichPortIsTakenAndStartsNothing() throws Exception {
+  void reportsAPortInUseAndStartsNothing() throws Exception {
     try (ClusterProcess cluster = start();
         ServerSocket taken =
             new ServerSocket(cluster.peerPort(1), 1, InetAddress.getLoopbackAddress())) {
@@ -94,14 +93,15 @@ class LocalClusterTest {
   }
 
   @Test
-  void keepsTheDataUnlessToldToBeginAnewAndRefusesThatOfAnotherCluster() throws Exception {
+  void keepsDataUnlessFreshAndRejectsDataOfAnotherCluster() throws Exception {
     Path data = directory.resolve("data");
     Path kept = Files.createDirectories(data.resolve("m1.etcd")).resolve("kept");
     Files.writeString(kept, "x");
     Path foreign = Files.writeString(data.resolve("notes.txt"), "mine");
     try (ClusterProcess cluster = start()) {
       assertEquals(1, cluster.awaitExit());
-      cluster.awaitLine("holds a cluster of 1: --members 1 goes on with it, --fresh begins anew");
+      cluster.awaitLine(
+          "holds a cluster of 1: use --members 1 to start it, or --fresh to delete it");
     }
     try (ClusterProcess cluster = start("--members", "1")) {
       cluster.awaitLine("all 1 members serve clients");
@@ -115,7 +115,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void refusesWrongUseWithAWordWhy() throws Exception {
+  void explainsUsageErrors() throws Exception {
     try (ClusterProcess cluster = start("--members", "0")) {
       assertEquals(2, cluster.awaitExit());
       cluster.awaitLine("--members must be at least 1");

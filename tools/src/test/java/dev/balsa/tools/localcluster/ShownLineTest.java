@@ -16,7 +16,7 @@ class ShownLineTest {
   }
 
   @Test
-  void leavesAsItIsWhatIsNoLogLine() {
+  void passesOtherLinesThroughUnchanged() {
     for (String text : new String[] {"", "plain", "{not json", "{\"a\":1}", "[1]"}) {
       assertEquals(new ShownLine("", text), ShownLine.of(text));
     }

@@ -103,7 +103,7 @@ class MonitoringTest {
   }
 
   @Test
-  void ourAlertRulesFindEverySeriesAndSayWhatIsWrong() throws IOException {
+  void ourAlertRulesFindEverySeriesAndDescribeTheProblem() throws IOException {
     List<String> queries = new ArrayList<>();
     Set<String> names = new TreeSet<>();
     for (Object group : list(yaml("alerts.yml"), "groups")) {
@@ -124,13 +124,13 @@ class MonitoringTest {
   }
 
   @Test
-  void prometheusIsToldOfTheRules() throws IOException {
+  void thePrometheusConfigLoadsTheRules() throws IOException {
     assertEquals(List.of("alerts.yml"), list(yaml("prometheus.yml"), "rule_files"));
     assertEquals(1, list(yaml("prometheus.yml"), "scrape_configs").size());
   }
 
   @Test
-  void theReaderOfQueriesFindsNamesAndLabels() {
+  void theQueryParserFindsNamesAndLabels() {
     assertEquals(
         "{a_total=[x], b=[], c_bucket=[le]}",
         PromQl.series(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Only a complete answer counts; everything else is left to the regular client. */
 class OneCallTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Trailers with status 0, plain and Huffman-coded. */
   private static final String GOOD = "000b" + hex("grpc-status") + "0130";
@@ -60,7 +60,7 @@ class OneCallTest {
   }
 
   /** A server's bytes before and during an answer. */
-  private static byte[] answer(String trailers) throws IOException {
+  private static byte[] response(String trailers) throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     all.write(frame(CallFrames.SETTINGS, 0, 0, new byte[0]));
     all.write(frame(CallFrames.SETTINGS, CallFrames.ACK, 0, new byte[0]));
@@ -75,8 +75,8 @@ class OneCallTest {
             .putInt(message.length)
             .put(message)
             .array();
-    for (int at = 0; at < data.length; at += CallFrames.PAYLOAD_MAX) {
-      int end = Math.min(data.length, at + CallFrames.PAYLOAD_MAX);
+    for (int at = 0; at < data.length; at += CallFrames.MAX_PAYLOAD_BYTES) {
+      int end = Math.min(data.length, at + CallFrames.MAX_PAYLOAD_BYTES);
       all.write(frame(CallFrames.DATA, 0, CallFrames.CALL, Arrays.copyOfRange(data, at, end)));
     }
     all.write(trailers(trailers));
@@ -84,7 +84,7 @@ class OneCallTest {
   }
 
   /** Sends a request to a server that answers with these bytes and then nothing more. */
-  private static Optional<RangeResponse> ask(byte[] said, Duration patience) throws IOException {
+  private static Optional<RangeResponse> send(byte[] output, Duration timeout) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<Void> served =
           CompletableFuture.runAsync(
@@ -92,8 +92,8 @@ class OneCallTest {
                 try (Socket socket = server.accept()) {
                   OutputStream out = socket.getOutputStream();
                   // In chunks that do not match frames.
-                  for (int at = 0; at < said.length; at += 10_007) {
-                    out.write(said, at, Math.min(10_007, said.length - at));
+                  for (int at = 0; at < output.length; at += 10_007) {
+                    out.write(output, at, Math.min(10_007, output.length - at));
                     out.flush();
                   }
                   socket.getInputStream().transferTo(OutputStream.nullOutputStream());
@@ -102,7 +102,7 @@ class OneCallTest {
                 }
               });
       try (OneCall call = OneCall.to(List.of("127.0.0.1:" + server.getLocalPort())).orElseThrow()) {
-        return call.ask(KVGrpc.getRangeMethod(), RangeRequest.getDefaultInstance(), patience);
+        return call.call(KVGrpc.getRangeMethod(), RangeRequest.getDefaultInstance(), timeout);
       } finally {
         served.join();
       }
@@ -110,38 +110,38 @@ class OneCallTest {
   }
 
   @Test
-  void aLongAnswerComesWhole() throws IOException {
-    assertEquals(Optional.of(ANSWER), ask(answer(GOOD), PATIENCE));
+  void readsALongResponseCompletely() throws IOException {
+    assertEquals(Optional.of(ANSWER), send(response(GOOD), TIMEOUT));
   }
 
   @Test
-  void aStatusMayBeWrittenInHuffmansCode() throws IOException {
-    assertEquals(Optional.of(ANSWER), ask(answer(GOOD_SHORT), PATIENCE));
+  void acceptsAHuffmanCodedStatus() throws IOException {
+    assertEquals(Optional.of(ANSWER), send(response(GOOD_SHORT), TIMEOUT));
   }
 
   @Test
-  void anErrorIsNoAnswer() throws IOException {
-    assertEquals(Optional.empty(), ask(answer(REFUSED), PATIENCE));
-    assertEquals(Optional.empty(), ask(trailers(REFUSED), PATIENCE));
-    assertEquals(Optional.empty(), ask(trailers(GOOD), PATIENCE));
+  void anErrorStatusYieldsNoResponse() throws IOException {
+    assertEquals(Optional.empty(), send(response(REFUSED), TIMEOUT));
+    assertEquals(Optional.empty(), send(trailers(REFUSED), TIMEOUT));
+    assertEquals(Optional.empty(), send(trailers(GOOD), TIMEOUT));
   }
 
   @Test
-  void aServerThatSpeaksSomethingElseGivesNoAnswer() throws IOException {
+  void aNonGrpcServerYieldsNoResponse() throws IOException {
     byte[] other = "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-    assertEquals(Optional.empty(), ask(other, PATIENCE));
+    assertEquals(Optional.empty(), send(other, TIMEOUT));
   }
 
   @Test
-  void aServerThatIsThereButSilentIsLate() {
+  void anUnresponsiveServerTimesOut() {
     byte[] greeting = frame(CallFrames.SETTINGS, 0, 0, new byte[0]);
     LateException late =
-        assertThrows(LateException.class, () -> ask(greeting, Duration.ofMillis(50)));
+        assertThrows(LateException.class, () -> send(greeting, Duration.ofMillis(50)));
     assertEquals("DEADLINE_EXCEEDED: no answer in time", late.getMessage().split(": ", 2)[1]);
   }
 
   @Test
-  void whoIsNotThereIsPassedOver() throws IOException {
+  void skipsUnreachableEndpoints() throws IOException {
     int closed;
     try (ServerSocket gone = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       closed = gone.getLocalPort();

@@ -10,7 +10,7 @@ final class BannedCalls implements Rule {
 
   private record Ban(Pattern pattern, String message) {
     static Ban of(String regex, String replacement) {
-      return new Ban(Pattern.compile(regex), "banned: write " + replacement);
+      return new Ban(Pattern.compile(regex), "banned call: use " + replacement);
     }
   }
 

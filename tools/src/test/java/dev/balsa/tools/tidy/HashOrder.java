@@ -50,7 +50,8 @@ final class HashOrder implements Rule {
           violations.add(
               file.violation(
                   matcher.start(),
-                  "the order of a hash: take a TreeMap, TreeSet, LinkedHashMap or say in a comment why no order shows"));
+                  "iteration in hash order: use a TreeMap, TreeSet or LinkedHashMap, or"
+                      + " explain in a comment why the order does not show"));
         }
       }
     }

@@ -120,7 +120,7 @@ final class ModuleArrows implements Rule {
           if (!mayUse(file.module(), name) && !isForPrograms(file.packageName(), name)) {
             violations.add(
                 file.violation(
-                    matcher.start(), "module " + file.module() + " must not know " + name));
+                    matcher.start(), "module " + file.module() + " must not depend on " + name));
           }
         }
       }

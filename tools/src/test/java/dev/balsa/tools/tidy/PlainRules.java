@@ -45,18 +45,16 @@ final class PlainRules {
   private PlainRules() {}
 
   static List<Violation> nothingPutOff(SourceFile file) {
-    return file.violations(file.text(), LATER, "do it, or say in words what is missing and why");
+    return file.violations(file.text(), LATER, "resolve this, or describe what is missing and why");
   }
 
   static List<Violation> noEmptyDocs(SourceFile file) {
-    return file.violations(file.text(), EMPTY_DOC, "an empty comment: write it or delete it");
+    return file.violations(file.text(), EMPTY_DOC, "empty comment: fill it in or delete it");
   }
 
   static List<Violation> noWorkplace(SourceFile file) {
     return file.violations(
-        file.text(),
-        WORKPLACE,
-        "a path of one machine or the name of a registry has no place here");
+        file.text(), WORKPLACE, "machine-specific path or registry name: remove it");
   }
 
   static List<Violation> noMutableStatics(SourceFile file) {
@@ -66,10 +64,11 @@ final class PlainRules {
     List<Violation> found =
         new java.util.ArrayList<>(
             file.violations(
-                MUTABLE_STATIC, "a static that changes: make it a field of who owns it"));
+                MUTABLE_STATIC, "mutable static field: make it an instance field of its owner"));
     found.addAll(
         file.violations(
-            MUTABLE_CONSTANT, "a static whose contents change: make it a field of who owns it"));
+            MUTABLE_CONSTANT,
+            "static field with mutable contents: make it an instance field of its owner"));
     return found;
   }
 
@@ -79,7 +78,8 @@ final class PlainRules {
         || MAY_END_THE_PROCESS.contains(file.className())) {
       return List.of();
     }
-    return file.violations(EXIT, "only a main method ends the process: throw, or return a code");
+    return file.violations(
+        EXIT, "only a main method may exit the process: throw, or return an exit code");
   }
 
   static List<Violation> notTooLong(SourceFile file) {
@@ -93,6 +93,6 @@ final class PlainRules {
             file.lineCount()
                 + " lines, more than "
                 + MAX_FILE_LINES
-                + ": something in it has a name that has not been found yet"));
+                + ": split the file by responsibility"));
   }
 }

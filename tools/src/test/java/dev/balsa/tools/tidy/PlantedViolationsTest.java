@@ -32,7 +32,7 @@ class PlantedViolationsTest {
         "Executors.newFixedThreadPool(2);",
         "new Thread(task).start();",
       })
-  void bannedCallsAreNoticedEvenInTheServer(String statement) {
+  void detectsBannedCallsEvenInTheServer(String statement) {
     assertEquals(
         1,
         new BannedCalls().check(inMethod("server", "dev.balsa.server.member", statement)).size(),
@@ -59,12 +59,12 @@ class PlantedViolationsTest {
         "CompletableFuture.runAsync(task, executor);",
         "long t = clock.nanoTime();",
       })
-  void whatOnlyLooksLikeABannedCallIsLeftAlone(String statement) {
+  void ignoresLookalikesOfBannedCalls(String statement) {
     assertEquals(List.of(), new BannedCalls().check(inMethod("raft", "dev.balsa.raft", statement)));
   }
 
   @Test
-  void arrowsBetweenModulesAreKept() {
+  void detectsForbiddenModuleDependencies() {
     Rule rule = new ModuleArrows();
     assertCount(1, rule, "raft", "package dev.balsa.raft;\nimport dev.balsa.wal.Wal;\n");
     assertCount(1, rule, "raft", "package dev.balsa.raft;\nimport java.nio.file.Path;\n");
@@ -76,7 +76,7 @@ class PlantedViolationsTest {
   }
 
   @Test
-  void arrowsInsideTheServerAreKept() {
+  void detectsForbiddenDependenciesInsideTheServer() {
     assertArrow(1, "server.member", "server.api.services.KvService");
     assertArrow(1, "server.platform.logging", "server.config.BalsaConfig");
     assertArrow(1, "server.state.apply", "server.member.Member");
@@ -92,7 +92,7 @@ class PlantedViolationsTest {
   }
 
   @Test
-  void goingThroughAHashIsNoticedUnlessExplained() {
+  void detectsHashOrderIterationUnlessExplained() {
     Rule rule = new HashOrder();
     String map = "Map<String, String> m = new HashMap<>();\n";
     assertEquals(
@@ -113,7 +113,7 @@ class PlantedViolationsTest {
   }
 
   @Test
-  void staticsThatChangeAreNoticed() {
+  void detectsMutableStatics() {
     Rule rule = PlainRules::noMutableStatics;
     assertCount(1, rule, "raft", inClass("private static int counter;"));
     assertCount(1, rule, "raft", inClass("static volatile A instance = null;"));
@@ -127,7 +127,7 @@ class PlantedViolationsTest {
   }
 
   @Test
-  void endingTheProcessIsNoticedOutsideOfMains() {
+  void detectsProcessExitOutsideMainMethods() {
     Rule rule = PlainRules::noExit;
     String exits = " {\n    System.exit(1);\n  }";
     assertCount(1, rule, "server", inClass("void f()" + exits));
@@ -135,7 +135,7 @@ class PlantedViolationsTest {
   }
 
   @Test
-  void wordsThatPutOffAreNoticed() {
+  void detectsMarkersOfDeferredWork() {
     assertCount(1, PlainRules::nothingPutOff, "raft", "// TO" + "DO: later\n");
     assertCount(1, PlainRules::nothingPutOff, "raft", "// good enough for n" + "ow\n");
     assertCount(0, PlainRules::nothingPutOff, "raft", "// known for nowhere else\n");
@@ -149,7 +149,7 @@ class PlantedViolationsTest {
   }
 
   @Test
-  void pathsAndHostsOfAWorkplaceAreNoticed() {
+  void detectsMachineSpecificPathsAndHosts() {
     assertCount(1, PlainRules::noWorkplace, "raft", "// see /wo" + "rk/notes\n");
     assertCount(1, PlainRules::noWorkplace, "raft", "String image = \"qu" + "ay.io/x\";\n");
     assertCount(0, PlainRules::noWorkplace, "raft", "// see https://example.org/homework/notes\n");

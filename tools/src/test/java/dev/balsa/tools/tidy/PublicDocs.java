@@ -30,7 +30,7 @@ final class PublicDocs implements Rule {
         String before = file.text().substring(0, type.start());
         String since = before.substring(Math.max(0, before.lastIndexOf("*/")));
         if (!DOCUMENTED.matcher(since).find()) {
-          found.add(file.violation(type.start(), type.group(1) + " is public: say what it is"));
+          found.add(file.violation(type.start(), type.group(1) + " is public: add Javadoc"));
         }
       }
     }

@@ -65,7 +65,7 @@ class RecordEqualityTest {
     assertEquals(create(type, -1), create(type, -1));
     assertEquals(create(type, -1).hashCode(), create(type, -1).hashCode());
     for (int i = 0; i < components.length; i++) {
-      assertNotEquals(create(type, -1), create(type, i), components[i] + " does not count");
+      assertNotEquals(create(type, -1), create(type, i), components[i] + " is ignored by equals");
     }
   }
 

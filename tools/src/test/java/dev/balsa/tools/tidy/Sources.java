@@ -24,7 +24,7 @@ final class Sources {
     while (!Files.isDirectory(here.resolve("raft")) || !Files.exists(here.resolve("pom.xml"))) {
       here = here.getParent();
       if (here == null) {
-        throw new IllegalStateException("not inside of the project");
+        throw new IllegalStateException("not inside the project");
       }
     }
     return here;

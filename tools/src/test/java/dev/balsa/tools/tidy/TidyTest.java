@@ -26,7 +26,7 @@ class TidyTest {
   }
 
   @Test
-  void modulesKnowOnlyWhomTheyMay() {
+  void modulesUseOnlyAllowedDependencies() {
     check(new ModuleArrows());
   }
 
@@ -46,17 +46,17 @@ class TidyTest {
   }
 
   @Test
-  void timeChanceAndThreadsComeInThroughOneDoor() {
+  void timeRandomnessAndThreadsComeFromTheEnvironment() {
     check(new BannedCalls());
   }
 
   @Test
-  void noHashOrderReachesAnything() {
+  void nothingDependsOnHashOrder() {
     check(new HashOrder());
   }
 
   @Test
-  void noStaticChanges() {
+  void noStaticIsMutable() {
     check(PlainRules::noMutableStatics);
   }
 
@@ -66,7 +66,7 @@ class TidyTest {
   }
 
   @Test
-  void nothingIsPutOff() {
+  void noWorkIsDeferred() {
     check(PlainRules::nothingPutOff);
   }
 
@@ -76,22 +76,22 @@ class TidyTest {
   }
 
   @Test
-  void noFileKnowsTheMachineItWasWrittenOn() {
+  void noFileContainsMachineSpecificPaths() {
     check(PlainRules::noWorkplace);
   }
 
   @Test
-  void noFileIsLongerThanItMayBe() {
+  void noFileExceedsTheLineLimit() {
     check(PlainRules::notTooLong);
   }
 
   @Test
-  void everyPackageSaysWhatItIs() {
+  void everyPackageIsDocumented() {
     assertEquals(List.of(), List.copyOf(packagesWithoutInfo(sources)));
   }
 
   @Test
-  void everyTypeThatProgramsSeeSaysWhatItIs() {
+  void everyPublicApiTypeIsDocumented() {
     check(new PublicDocs());
   }
 

@@ -19,7 +19,7 @@ class RealEtcdLogTest {
   @TempDir private Path temp;
 
   @Test
-  void theLogOfARealEtcdShowsWhatEtcdctlAsked() throws Exception {
+  void dumpsTheRequestsInARealEtcdLog() throws Exception {
     OnPath.assume("etcd", "etcdctl");
     Path data = temp.resolve("etcd.data");
     runEtcdWith(data);

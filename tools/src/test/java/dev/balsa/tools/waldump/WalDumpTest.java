@@ -124,7 +124,7 @@ class WalDumpTest {
   }
 
   @Test
-  void jsonIsOneObjectALine() throws IOException {
+  void jsonHasOneObjectPerLine() throws IOException {
     DumpRun run = DumpRun.of(data, "--json", "--from=3", "--to=3", "--type=put");
     String file = walDir.resolve(FIRST).toString();
     String line = run.lines().get(0);
@@ -139,7 +139,7 @@ class WalDumpTest {
   }
 
   @Test
-  void aTornTailIsNamedAndIsNoFailure() throws IOException {
+  void reportsATornTailWithoutFailing() throws IOException {
     long put = offsetOf("put 2 5");
     // The end of the batch never reached the disk, nor did the mark of the clean close.
     overwrite(put + 600, new byte[3000]);
@@ -151,7 +151,7 @@ class WalDumpTest {
   }
 
   @Test
-  void damageIsNamedAndFails() throws IOException {
+  void reportsDamageAndFails() throws IOException {
     long put = offsetOf("put 2 3");
     overwrite(put + 40, new byte[] {'X'});
     DumpRun run = DumpRun.of(data);
@@ -164,10 +164,10 @@ class WalDumpTest {
   }
 
   @Test
-  void wrongUseIsExplained() throws IOException {
+  void explainsUsageErrors() throws IOException {
     DumpRun unknown = DumpRun.of(data, "--type", "puts");
     assertEquals(2, unknown.exitCode());
-    assertTrue(unknown.err().contains("no type is called puts; there are: "), unknown.err());
+    assertTrue(unknown.err().contains("unknown type puts; valid types: "), unknown.err());
     DumpRun nothing = DumpRun.of(data.resolve("elsewhere"));
     assertEquals(2, nothing.exitCode());
     assertTrue(nothing.err().contains("no such directory"), nothing.err());

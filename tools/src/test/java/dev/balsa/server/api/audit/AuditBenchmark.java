@@ -82,9 +82,9 @@ public class AuditBenchmark {
 
   @Benchmark
   public void log() {
-    AuditedRequest.Answer answer = line -> line.revision(57, true);
+    AuditedRequest.Answer response = line -> line.revision(57, true);
     puts.request(request, puts.caller(Credentials.NONE), named)
-        .ended("OK", null, answer, System.nanoTime(), 1_234_567);
+        .ended("OK", null, response, System.nanoTime(), 1_234_567);
     if (++logged % LINES_PER_TURN == 0) {
       endOfTurn.forEach(Runnable::run);
       endOfTurn.clear();

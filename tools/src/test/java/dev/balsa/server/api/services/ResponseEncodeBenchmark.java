@@ -48,8 +48,8 @@ public class ResponseEncodeBenchmark {
 
   @Benchmark
   public int encode() throws IOException {
-    WireMessage answer =
+    WireMessage response =
         KvResponses.of(new ResponseHeaderBytes(IDENTITY, result.revision(), 2), result);
-    return ((Drainable) MessageMarshallers.response().stream(answer)).drainTo(target);
+    return ((Drainable) MessageMarshallers.response().stream(response)).drainTo(target);
   }
 }
