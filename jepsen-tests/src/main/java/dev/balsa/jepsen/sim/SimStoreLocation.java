@@ -48,7 +48,7 @@ final class SimStoreLocation extends MemoryStoreLocation {
 
   @Override
   public synchronized SimStoreLocation crashed() {
-    return leave(new SimStoreLocation(machine, seams().survivor(backend(), orderly)));
+    return closeInto(new SimStoreLocation(machine, seams().survivor(backend(), orderly)));
   }
 
   @Override
@@ -112,7 +112,7 @@ final class SimStoreLocation extends MemoryStoreLocation {
    * @return the difference; null if there is none, or if a snapshot is replacing the store
    */
   String difference() throws IOException {
-    if (isOver()) {
+    if (isDone()) {
       return null;
     }
     try (Store again = Store.open(readable(read(storedBytes())), StoreConfig.DEFAULT)) {

@@ -180,12 +180,12 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       String flag = name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
       Setting<?> setting = reader.find(flag);
       if (!reader.isKnown(flag) || !Setting.variableOf(flag).equals(name)) {
-        String meant =
+        String suggestion =
             reader
                 .similar(flag)
                 .map(known -> "; did you mean " + Setting.variableOf(known) + "?")
                 .orElse("");
-        reader.warn("unrecognized environment variable " + name + meant);
+        reader.warn("unrecognized environment variable " + name + suggestion);
       } else if (setting != null && flagged.contains(setting)) {
         throw new ConfigException(
             "conflicting environment variable "

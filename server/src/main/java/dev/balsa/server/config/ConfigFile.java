@@ -109,7 +109,7 @@ final class ConfigFile {
       String reason = e.getMessage().strip().replaceAll("\\s*\n\\s*", " ");
       throw new ConfigException("error parsing --config-file: " + reason);
     }
-    if (root == null || isNothing(root)) {
+    if (root == null || isNull(root)) {
       return Map.of();
     }
     if (root instanceof MappingNode map) {
@@ -150,7 +150,7 @@ final class ConfigFile {
   }
 
   private void addMap(String key, Node value) {
-    if (isNothing(value)) {
+    if (isNull(value)) {
       return;
     }
     if (!(value instanceof MappingNode map)) {
@@ -170,7 +170,7 @@ final class ConfigFile {
   }
 
   private void add(String flag, String path, Node value) {
-    if (!isNothing(value)) {
+    if (!isNull(value)) {
       // An unknown key only causes a warning, whatever it holds: files keep their anchors there.
       String text = settings.isKnown(flag) ? text(path, value) : "";
       entries.put(flag, new Entry(text, lineOf(value)));
@@ -190,7 +190,7 @@ final class ConfigFile {
         "error parsing --config-file: " + path + " must not be a map" + at(lineOf(value)));
   }
 
-  private static boolean isNothing(Node value) {
+  private static boolean isNull(Node value) {
     return value instanceof ScalarNode scalar
         && scalar.getScalarStyle() == ScalarStyle.PLAIN
         && List.of("", "~", "null", "Null", "NULL").contains(scalar.getValue());
@@ -216,7 +216,7 @@ final class ConfigFile {
     private static final char MARK = '\ufeff';
 
     /** The no-break space in text copied from web pages; no setting needs it. */
-    private static final char UNBROKEN_SPACE = '\u00a0';
+    private static final char NO_BREAK_SPACE = '\u00a0';
 
     private ConfigText() {}
 
@@ -233,7 +233,7 @@ final class ConfigFile {
       ByteBuffer content = ByteBuffer.wrap(bytes);
       try {
         String text =
-            encoding(bytes).newDecoder().decode(content).toString().replace(UNBROKEN_SPACE, ' ');
+            encoding(bytes).newDecoder().decode(content).toString().replace(NO_BREAK_SPACE, ' ');
         return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
       } catch (CharacterCodingException e) {
         int line = 1;

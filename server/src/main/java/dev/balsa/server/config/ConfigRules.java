@@ -12,11 +12,11 @@ final class ConfigRules {
   private static final long MAX_ELECTION_MILLIS = 50_000;
   private static final int LARGE_REQUEST_BYTES = 10 << 20;
   private static final long LARGE_QUOTA_BYTES = 8L << 30;
-  private static final long MOST_SAMPLES = 1_000_000;
+  private static final long MAX_SAMPLING_RATE = 1_000_000;
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,5}\\.[0-9]{1,5}\\.[0-9]{1,5}");
 
   private final BalsaConfig config;
-  private final List<String> notices = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   private ConfigRules(BalsaConfig config) {
     this.config = config;
@@ -34,14 +34,14 @@ final class ConfigRules {
     DiscoverySettings.check(config);
     rules.checkElection();
     rules.checkApiVersion();
-    rules.noticeUnusualSizes();
+    rules.warnAboutUnusualSizes();
     rules.checkIntervals();
     rules.checkTracing();
     LogRules.check(config);
     AuditSettings.check(config);
     EncryptionSettings.check(config);
-    rules.notices.addAll(TlsRules.check(config));
-    return List.copyOf(rules.notices);
+    rules.warnings.addAll(TlsRules.check(config));
+    return List.copyOf(rules.warnings);
   }
 
   private void checkUrls() {
@@ -100,34 +100,35 @@ final class ConfigRules {
 
   private void checkTracing() {
     if (config.get(TracingSettings.ENABLE_DISTRIBUTED_TRACING)
-        && config.get(TracingSettings.DISTRIBUTED_TRACING_SAMPLING_RATE) > MOST_SAMPLES) {
-      throw new ConfigException("tracing sampling rate must be less than " + MOST_SAMPLES);
+        && config.get(TracingSettings.DISTRIBUTED_TRACING_SAMPLING_RATE) > MAX_SAMPLING_RATE) {
+      throw new ConfigException("tracing sampling rate must be less than " + MAX_SAMPLING_RATE);
     }
   }
 
-  private void noticeUnusualSizes() {
+  private void warnAboutUnusualSizes() {
     if (config.get(LimitSettings.MAX_REQUEST_BYTES) > LARGE_REQUEST_BYTES) {
-      notices.add("--max-request-bytes is above the recommended limit of " + LARGE_REQUEST_BYTES);
+      warnings.add("--max-request-bytes is above the recommended limit of " + LARGE_REQUEST_BYTES);
     }
     if (config.quotaBytes() != Long.MAX_VALUE && config.quotaBytes() > LARGE_QUOTA_BYTES) {
-      notices.add("--quota-backend-bytes is above the recommended limit of " + LARGE_QUOTA_BYTES);
+      warnings.add("--quota-backend-bytes is above the recommended limit of " + LARGE_QUOTA_BYTES);
     }
-    Duration asked = config.get(HistorySettings.WATCH_PROGRESS_NOTIFY_INTERVAL);
-    if (!asked.isZero() && asked.compareTo(config.watchProgressNotifyInterval()) < 0) {
-      notices.add(
+    Duration requested = config.get(HistorySettings.WATCH_PROGRESS_NOTIFY_INTERVAL);
+    if (!requested.isZero() && requested.compareTo(config.watchProgressNotifyInterval()) < 0) {
+      warnings.add(
           "--watch-progress-notify-interval was raised to "
               + config.watchProgressNotifyInterval().toMillis()
               + "ms");
     }
     if (config.get(AuthSettings.BCRYPT_COST) != config.bcryptCost()) {
-      notices.add(
+      warnings.add(
           "--bcrypt-cost must be from 4 to 31; " + config.bcryptCost() + " is used instead");
     }
     for (String gate : config.featureGates().withoutEffect()) {
-      notices.add("--feature-gates: " + gate + " has no effect in Balsa");
+      warnings.add("--feature-gates: " + gate + " has no effect in Balsa");
     }
     if (config.get(UnsafeSettings.UNSAFE_NO_FSYNC)) {
-      notices.add("--unsafe-no-fsync is set: a crash of the machine will lose acknowledged writes");
+      warnings.add(
+          "--unsafe-no-fsync is set: a crash of the machine will lose acknowledged writes");
     }
   }
 }

@@ -18,9 +18,9 @@ final class DeprecatedFlagNames {
           "experimental-txn-mode-write-with-shared-buffer", "TxnModeWriteWithSharedBuffer");
 
   /** Flags that etcd accepts and ignores, or did in earlier versions. */
-  private static final Set<String> FORGOTTEN_SWITCHES = Set.of("debug", "enable-v2");
+  private static final Set<String> REMOVED_SWITCHES = Set.of("debug", "enable-v2");
 
-  private static final Set<String> FORGOTTEN =
+  private static final Set<String> REMOVED =
       Set.of(
           "cluster-active-size",
           "cluster-remove-delay",
@@ -52,12 +52,12 @@ final class DeprecatedFlagNames {
 
   /** Whether a flag is accepted without effect. */
   static boolean isIgnored(String flag) {
-    return FORGOTTEN.contains(flag) || FORGOTTEN_SWITCHES.contains(flag);
+    return REMOVED.contains(flag) || REMOVED_SWITCHES.contains(flag);
   }
 
   /** Whether an old flag is boolean. */
   static boolean isSwitch(String flag) {
-    return GATES.containsKey(flag) || FORGOTTEN_SWITCHES.contains(flag);
+    return GATES.containsKey(flag) || REMOVED_SWITCHES.contains(flag);
   }
 
   /** Returns today's name of a flag that only lost its prefix {@code experimental-}. */

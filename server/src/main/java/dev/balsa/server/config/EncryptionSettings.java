@@ -38,11 +38,12 @@ public final class EncryptionSettings {
   }
 
   static void check(BalsaConfig config) {
-    refuseBoth(config, KEY_FILE, COMMAND);
-    refuseBoth(config, PREVIOUS_KEY_FILE, PREVIOUS_COMMAND);
+    requireExclusive(config, KEY_FILE, COMMAND);
+    requireExclusive(config, PREVIOUS_KEY_FILE, PREVIOUS_COMMAND);
   }
 
-  private static void refuseBoth(BalsaConfig config, Setting<String> one, Setting<String> other) {
+  private static void requireExclusive(
+      BalsaConfig config, Setting<String> one, Setting<String> other) {
     if (!config.get(one).isEmpty() && !config.get(other).isEmpty()) {
       throw new ConfigException(one + " and " + other + " are mutually exclusive");
     }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  */
 final class GoInteger {
 
-  private static final Pattern SHAPE =
+  private static final Pattern PATTERN =
       Pattern.compile(
           "[+-]?(0[xX]_?[0-9a-fA-F]+(_[0-9a-fA-F]+)*|0[oO]_?[0-7]+(_[0-7]+)*|0[bB]_?[01]+(_[01]+)*|[0-9]+(_[0-9]+)*)");
 
@@ -21,7 +21,7 @@ final class GoInteger {
    * @throws IllegalArgumentException if the text is not an integer or out of bounds
    */
   static long parse(String text, long min, long max) {
-    if (SHAPE.matcher(text).matches()) {
+    if (PATTERN.matcher(text).matches()) {
       String digits = text.replace("_", "").toLowerCase(java.util.Locale.ROOT);
       boolean negative = digits.startsWith("-");
       digits = digits.startsWith("-") || digits.startsWith("+") ? digits.substring(1) : digits;

@@ -54,10 +54,13 @@ public final class HelpText {
       text.append("[=").append(setting.defaultText().equals("true") ? "false" : "true").append(']');
     } else {
       text.append(' ').append(setting.placeholder());
-      String usual = setting.defaultText();
-      if (!usual.isEmpty()) {
-        boolean fits = setting.name().length() + usual.length() < WIDTH / 2 + INDENT.length();
-        text.append(fits ? "  " : "\n" + INDENT).append("(default ").append(usual).append(')');
+      String defaultText = setting.defaultText();
+      if (!defaultText.isEmpty()) {
+        boolean fits = setting.name().length() + defaultText.length() < WIDTH / 2 + INDENT.length();
+        text.append(fits ? "  " : "\n" + INDENT)
+            .append("(default ")
+            .append(defaultText)
+            .append(')');
       }
     }
     text.append('\n');

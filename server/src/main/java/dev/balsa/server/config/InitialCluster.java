@@ -69,9 +69,9 @@ public record InitialCluster(SortedMap<String, List<URI>> peerUrls) {
       throw malformed(this);
     }
     List<String> listed = texts(peerUrls.get(name));
-    List<String> told = texts(advertised);
-    if (!listed.equals(told) && !same.test(listed, told)) {
-      throw mismatch(name, listed, told);
+    List<String> advertisedUrls = texts(advertised);
+    if (!listed.equals(advertisedUrls) && !same.test(listed, advertisedUrls)) {
+      throw mismatch(name, listed, advertisedUrls);
     }
     requireUnique();
   }
@@ -106,18 +106,20 @@ public record InitialCluster(SortedMap<String, List<URI>> peerUrls) {
     return peerUrls.values().stream().flatMap(List::stream).anyMatch(url -> !seen.add(url));
   }
 
-  private static ConfigException mismatch(String name, List<String> listed, List<String> told) {
-    String missing = missing(name, listed, told);
+  private static ConfigException mismatch(
+      String name, List<String> listed, List<String> advertisedUrls) {
+    String missing = missing(name, listed, advertisedUrls);
     if (!missing.isEmpty()) {
       return new ConfigException(
           "--initial-cluster has "
               + missing
               + " but missing from --initial-advertise-peer-urls="
-              + String.join(",", told));
+              + String.join(",", advertisedUrls));
     }
     return new ConfigException(
         "--initial-advertise-peer-urls has "
-            + String.join(",", told.stream().filter(url -> !listed.contains(url)).toList())
+            + String.join(
+                ",", advertisedUrls.stream().filter(url -> !listed.contains(url)).toList())
             + " but missing from --initial-cluster="
             + missing(name, listed, List.of()));
   }

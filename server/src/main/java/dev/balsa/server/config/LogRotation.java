@@ -13,5 +13,5 @@ public record LogRotation(
     int maxSizeMegabytes, int maxAgeDays, int maxBackups, boolean localTime, boolean compress) {
 
   /** The default, as in etcd. */
-  static final int USUAL_MEGABYTES = 100;
+  static final int DEFAULT_MEGABYTES = 100;
 }

@@ -57,7 +57,7 @@ final class LogRules {
     given.forEach((name, value) -> members.put(String.valueOf(name), value));
     int megabytes = count(members, "maxsize");
     return new LogRotation(
-        megabytes == 0 ? LogRotation.USUAL_MEGABYTES : megabytes,
+        megabytes == 0 ? LogRotation.DEFAULT_MEGABYTES : megabytes,
         count(members, "maxage"),
         count(members, "maxbackups"),
         flag(members, "localtime"),

@@ -34,7 +34,7 @@ final class SettingsReader {
   private final List<String> warnings = new ArrayList<>();
 
   /** Settings without effect about which a warning was given. */
-  private final Set<String> told = new TreeSet<>();
+  private final Set<String> warned = new TreeSet<>();
 
   /** Feature gates that were set through deprecated flags. */
   private final StringJoiner gates = new StringJoiner(",");
@@ -87,7 +87,7 @@ final class SettingsReader {
       if (!name.equals(setting.name())) {
         warnings.add(source + " is now " + setting);
       }
-      if (!setting.hasEffect() && told.add(setting.name())) {
+      if (!setting.hasEffect() && warned.add(setting.name())) {
         warnings.add(IgnoredSettings.warning(setting));
       }
       set(setting, value, source);

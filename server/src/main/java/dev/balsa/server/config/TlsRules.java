@@ -11,7 +11,7 @@ final class TlsRules {
   private static final List<String> VERSIONS = List.of("TLS1.2", "TLS1.3");
 
   private final BalsaConfig config;
-  private final List<String> notices = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   private TlsRules(BalsaConfig config) {
     this.config = config;
@@ -30,7 +30,7 @@ final class TlsRules {
     rules.checkAllowed();
     rules.checkClientUrls();
     rules.checkPeerUrls();
-    return rules.notices;
+    return rules.warnings;
   }
 
   private void checkVersions() {
@@ -115,7 +115,7 @@ final class TlsRules {
                 + url
                 + " with HTTPS scheme");
       }
-      noticePlain(url, "http or unix", given, auth ? "--client-cert-auth" : "");
+      warnAboutPlaintext(url, "http or unix", given, auth ? "--client-cert-auth" : "");
     }
     for (URI url : config.get(MonitoringSettings.LISTEN_METRICS_URLS)) {
       if (UrlList.isSecure(url) && !given) {
@@ -136,20 +136,21 @@ final class TlsRules {
                 + url.getRawAuthority().replaceFirst("^localhost:", "127.0.0.1:")
                 + ": KeyFile and CertFile are not presented");
       }
-      noticePlain(url, "HTTP", given, auth ? "--peer-client-cert-auth" : "");
+      warnAboutPlaintext(url, "HTTP", given, auth ? "--peer-client-cert-auth" : "");
     }
   }
 
-  private void noticePlain(URI url, String schemes, boolean certificateGiven, String authFlag) {
+  private void warnAboutPlaintext(
+      URI url, String schemes, boolean certificateGiven, String authFlag) {
     if (UrlList.isSecure(url)) {
       return;
     }
     String scheme = "scheme is " + schemes + " while ";
     if (certificateGiven) {
-      notices.add(scheme + "key and cert files are present; ignoring key and cert files: " + url);
+      warnings.add(scheme + "key and cert files are present; ignoring key and cert files: " + url);
     }
     if (!authFlag.isEmpty()) {
-      notices.add(
+      warnings.add(
           scheme + authFlag + " is enabled; ignoring client cert auth for this URL: " + url);
     }
   }

@@ -27,10 +27,10 @@ class RawArgumentsTest {
     byte[] line = new byte[all.length + "java\0main\0\0".length() + 1];
     System.arraycopy("java\0main\0\0".getBytes(StandardCharsets.US_ASCII), 0, line, 0, 11);
     System.arraycopy(all, 0, line, 11, all.length);
-    String[] typed = RawArguments.of(Files.write(directory.resolve("line"), line), "", REPLACED);
-    assertEquals("", typed[0]);
-    assertFalse(RawArguments.isText(typed[1]));
-    assertArrayEquals(all, RawArguments.bytes(typed[1]));
+    String[] input = RawArguments.of(Files.write(directory.resolve("line"), line), "", REPLACED);
+    assertEquals("", input[0]);
+    assertFalse(RawArguments.isText(input[1]));
+    assertArrayEquals(all, RawArguments.bytes(input[1]));
   }
 
   @Test

@@ -95,9 +95,9 @@ final class LineWriter {
   /** Logs a request, with the others that end in this turn. */
   void add(Ended request) {
     ended.add(request);
-    boolean planned =
+    boolean scheduled =
         ended.size() > 1 || (!strict && request.request().client().atEndOfTurn().test(writeEnded));
-    if (!planned || ended.size() == MAX_GATHERED_LINES) {
+    if (!scheduled || ended.size() == MAX_GATHERED_LINES) {
       writeEnded();
     }
   }
@@ -279,9 +279,9 @@ final class LineWriter {
 
   /** Formats an address like {@code ss} and {@code netstat}. */
   static String textOf(SocketAddress address) {
-    if (address instanceof InetSocketAddress internet) {
-      String host = internet.getAddress().getHostAddress();
-      return (host.contains(":") ? "[" + host + "]" : host) + ":" + internet.getPort();
+    if (address instanceof InetSocketAddress inet) {
+      String host = inet.getAddress().getHostAddress();
+      return (host.contains(":") ? "[" + host + "]" : host) + ":" + inet.getPort();
     }
     return address != null && address.getClass().getSimpleName().contains("DomainSocket")
         ? "unix-socket"

@@ -45,7 +45,7 @@ public final class UsageMeter {
     this.threads = ThreadLocal.withInitial(() -> new SampledThread(nanoTime.getAsLong()));
     this.before = new Window(nanoTime.getAsLong());
     this.current = before;
-    this.recent = new RecentCalls(before.beganNanos);
+    this.recent = new RecentCalls(before.startNanos);
   }
 
   /** The cost of the requests in one period of a few seconds. */
@@ -55,7 +55,7 @@ public final class UsageMeter {
     private static final int PREFIXES = 512;
     private static final int CALLERS = 256;
 
-    final long beganNanos;
+    final long startNanos;
     final HeavyHitters.Usage total = new HeavyHitters.Usage();
     final HeavyHitters keys = new HeavyHitters(KEYS);
     final HeavyHitters prefixes = new HeavyHitters(PREFIXES);
@@ -63,8 +63,8 @@ public final class UsageMeter {
     final HeavyHitters clients = new HeavyHitters(CALLERS);
     final HeavyHitters methods = new HeavyHitters(CALLERS);
 
-    private Window(long beganNanos) {
-      this.beganNanos = beganNanos;
+    private Window(long startNanos) {
+      this.startNanos = startNanos;
     }
 
     private void add(MeasuredCall call) {
@@ -165,8 +165,8 @@ public final class UsageMeter {
   /** The current window; removes expired ones. */
   private Window window() {
     long now = now();
-    if (now - current.beganNanos >= WINDOW_NANOS) {
-      boolean isRecent = now - current.beganNanos < 2 * WINDOW_NANOS;
+    if (now - current.startNanos >= WINDOW_NANOS) {
+      boolean isRecent = now - current.startNanos < 2 * WINDOW_NANOS;
       before = isRecent ? current : new Window(now - WINDOW_NANOS);
       current = new Window(now);
     }
@@ -192,7 +192,7 @@ public final class UsageMeter {
       calls = recent.toList();
     }
     for (MeasuredCall call : calls) {
-      if (call.endedNanos() - window.beganNanos >= 0 && filter.accepts(call)) {
+      if (call.endedNanos() - window.startNanos >= 0 && filter.accepts(call)) {
         window.add(call);
       }
     }
@@ -213,8 +213,8 @@ public final class UsageMeter {
 
   /** The client's address without the port, which differs for each connection. */
   private static Object clientOf(SocketAddress address) {
-    return address instanceof InetSocketAddress internet
-        ? internet.getAddress()
+    return address instanceof InetSocketAddress inet
+        ? inet.getAddress()
         : LineWriter.textOf(address);
   }
 }

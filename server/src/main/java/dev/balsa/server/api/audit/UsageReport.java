@@ -53,7 +53,7 @@ public record UsageReport(
   }
 
   static UsageReport of(List<Window> windows, long nowNanos) {
-    double seconds = Math.max(0.001, (nowNanos - windows.get(0).beganNanos) / NANOS_PER_SECOND);
+    double seconds = Math.max(0.001, (nowNanos - windows.get(0).startNanos) / NANOS_PER_SECOND);
     Usage total = new Usage();
     windows.forEach(window -> total.add(window.total));
     return new UsageReport(
@@ -100,8 +100,8 @@ public record UsageReport(
   }
 
   private static <T> Comparator<Row<T>> descending(Order order) {
-    Comparator<Row<T>> byFigure = Comparator.comparingDouble(order::of);
-    return byFigure.reversed().thenComparing(row -> row.name().toString());
+    Comparator<Row<T>> byValue = Comparator.comparingDouble(order::of);
+    return byValue.reversed().thenComparing(row -> row.name().toString());
   }
 
   /** The same for prefixes, without those that are omitted because of a longer one. */

@@ -40,7 +40,7 @@ public final class UsageSample {
   public synchronized void stopWork(long since) {
     working--;
     nanos += meter.now() - since;
-    tellIfOver();
+    reportIfDone();
   }
 
   /** Adds time that a thread spent on the call. */
@@ -58,10 +58,10 @@ public final class UsageSample {
     ended = true;
     credentials = caller;
     address = from;
-    tellIfOver();
+    reportIfDone();
   }
 
-  private void tellIfOver() {
+  private void reportIfDone() {
     if (ended && working == 0) {
       ended = false;
       meter.add(method, credentials, address, keys, weight, bytes, nanos);

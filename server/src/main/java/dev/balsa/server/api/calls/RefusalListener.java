@@ -8,5 +8,5 @@ import io.grpc.Status;
 public interface RefusalListener {
 
   /** A call was refused, for example because its request is too large. */
-  void refused(Metadata headers, Attributes connection, Status why);
+  void refused(Metadata headers, Attributes connection, Status status);
 }

@@ -108,7 +108,7 @@ public final class ReplyLoop {
       SocketAddress address = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
       Object key = loop == NONE && address != null ? address : loop;
       String user = connection.get(PeerCertificate.COMMON_NAME);
-      Object host = address instanceof InetSocketAddress internet ? internet.getAddress() : key;
+      Object host = address instanceof InetSocketAddress inet ? inet.getAddress() : key;
       known = new RequestSource(key, user == null || user.isEmpty() ? host : user);
       if (loop != NONE) { // which several connections share
         loop.source = known;

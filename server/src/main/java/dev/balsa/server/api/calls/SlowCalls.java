@@ -84,14 +84,14 @@ final class SlowCalls {
         "");
     int content = fields.size() - 1;
     fields.addAll(parts);
-    boolean spelled =
+    boolean formatted =
         request != null
             && background.test(
                 () -> {
                   fields.set(content, contentOf(request));
                   LOG.warn("request stats", fields.toArray());
                 });
-    if (!spelled) {
+    if (!formatted) {
       LOG.warn("request stats", fields.toArray());
     }
   }

@@ -26,9 +26,9 @@ public final class StoreFreshness {
   }
 
   /** Notes that a linearizable read which began at this time has its view. */
-  public void confirmed(long beganNanos) {
+  public void confirmed(long startNanos) {
     var unused =
         currentAt.accumulateAndGet(
-            beganNanos, (last, now) -> last == NEVER || now - last > 0 ? now : last);
+            startNanos, (last, now) -> last == NEVER || now - last > 0 ? now : last);
   }
 }

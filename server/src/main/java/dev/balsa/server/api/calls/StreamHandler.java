@@ -46,10 +46,10 @@ public record StreamHandler(
     }
     LateListener late = new LateListener();
     gate.afterCatchUp(
-        () -> late.becomes(open(stream)),
+        () -> late.setDelegate(open(stream)),
         error -> {
           stream.fail(error);
-          late.becomes(new ServerCall.Listener<>() {});
+          late.setDelegate(new ServerCall.Listener<>() {});
         });
     return late;
   }
@@ -71,10 +71,10 @@ public record StreamHandler(
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private ServerCall.Listener<byte[]> listener;
-    private boolean readyTold;
+    private boolean readySignalled;
 
     /** Forwards the queued events and all later ones to the listener. */
-    synchronized void becomes(ServerCall.Listener<byte[]> made) {
+    synchronized void setDelegate(ServerCall.Listener<byte[]> made) {
       listener = made;
       waiting.forEach(Runnable::run);
       waiting.clear();
@@ -112,8 +112,8 @@ public record StreamHandler(
     public synchronized void onReady() {
       if (listener != null) {
         listener.onReady();
-      } else if (!readyTold) {
-        readyTold = true;
+      } else if (!readySignalled) {
+        readySignalled = true;
         waiting.add(() -> listener.onReady());
       }
     }

@@ -49,9 +49,9 @@ record UnaryHandler(
   }
 
   @Override
-  public void refused(Metadata headers, Attributes connection, Status why) {
+  public void refused(Metadata headers, Attributes connection, Status status) {
     if (meter.audit() != null) {
-      String result = StatusNames.of(why.getCode());
+      String result = StatusNames.of(status.getCode());
       meter
           .audit()
           .refused(

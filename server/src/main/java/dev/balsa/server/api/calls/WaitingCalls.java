@@ -20,16 +20,16 @@ public final class WaitingCalls {
   /**
    * Registers a waiting call.
    *
-   * @param contest given up if the call ends in any other way than by {@link #done}
+   * @param acquisition given up if the call ends in any other way than by {@link #done}
    * @return false if the call was refused, and has failed
    */
-  public boolean add(UnaryCall call, QueueAcquisition contest) {
+  public boolean add(UnaryCall call, QueueAcquisition acquisition) {
     if (calls.size() >= MAX_WAITING) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       return false;
     }
-    calls.put(call, contest);
-    call.onAbandoned(() -> giveUp(call));
+    calls.put(call, acquisition);
+    call.onAbandoned(() -> abandon(call));
     if (stopped) {
       stop(call);
       return false;
@@ -45,17 +45,17 @@ public final class WaitingCalls {
     return calls.remove(call) != null;
   }
 
-  private void giveUp(UnaryCall call) {
-    QueueAcquisition contest = calls.remove(call);
-    if (contest != null) {
-      contest.leave();
+  private void abandon(UnaryCall call) {
+    QueueAcquisition acquisition = calls.remove(call);
+    if (acquisition != null) {
+      acquisition.leave();
     }
   }
 
   /** Renews the leases of the waiting calls; one thread. */
   public void tick(long nowNanos) {
     // The order of renewals does not matter.
-    calls.values().forEach(contest -> contest.tick(nowNanos));
+    calls.values().forEach(acquisition -> acquisition.tick(nowNanos));
   }
 
   /** Fails all waiting calls and all later ones. */

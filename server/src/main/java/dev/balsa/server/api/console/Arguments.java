@@ -20,10 +20,10 @@ record Arguments(JsonObject json) {
     }
   }
 
-  String text(String name, String otherwise) {
+  String text(String name, String defaultValue) {
     JsonElement found = json.get(name);
     if (found == null || found.isJsonNull()) {
-      return otherwise;
+      return defaultValue;
     }
     if (!found.isJsonPrimitive()) {
       throw new IllegalArgumentException(name + " must be a string or a number");
@@ -31,23 +31,23 @@ record Arguments(JsonObject json) {
     return found.getAsString();
   }
 
-  byte[] bytes(String name, String otherwise) {
+  byte[] bytes(String name, String defaultValue) {
     try {
-      return Base64.getDecoder().decode(text(name, otherwise));
+      return Base64.getDecoder().decode(text(name, defaultValue));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(name + ": illegal base64 data", e);
     }
   }
 
   long revision(String name) {
-    return whole(name, "a revision");
+    return integer(name, "a revision");
   }
 
   long millis(String name) {
-    return whole(name, "a time in milliseconds");
+    return integer(name, "a time in milliseconds");
   }
 
-  private long whole(String name, String what) {
+  private long integer(String name, String what) {
     try {
       return Long.parseLong(text(name, "0"));
     } catch (NumberFormatException e) {
@@ -74,8 +74,8 @@ record Arguments(JsonObject json) {
     }
   }
 
-  int number(String name, int otherwise, int most) {
-    long asked = whole(name, "a count");
-    return asked <= 0 ? otherwise : (int) Math.min(asked, most);
+  int number(String name, int defaultValue, int max) {
+    long requested = integer(name, "a count");
+    return requested <= 0 ? defaultValue : (int) Math.min(requested, max);
   }
 }

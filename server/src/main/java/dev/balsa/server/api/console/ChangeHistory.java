@@ -20,7 +20,7 @@ final class ChangeHistory {
   private static final int MAX_BYTES = 4 << 20;
 
   /** Limits the work for ranges that change only once in millions of revisions. */
-  private static final int MAX_LOOKS = 64;
+  private static final int MAX_SCANS = 64;
 
   private static final int WIDER = 8;
   private static final int NARROWER = 4;
@@ -55,7 +55,7 @@ final class ChangeHistory {
     List<Change> found = new ArrayList<>();
     long to = before > 0 ? Math.min(before - 1, view.revision()) : view.revision();
     long width = limit;
-    for (int look = 0; look < MAX_LOOKS && found.size() < limit && to >= oldest; look++) {
+    for (int scan = 0; scan < MAX_SCANS && found.size() < limit && to >= oldest; scan++) {
       long from = Math.max(oldest, to - width + 1);
       HistoryPage page = view.history(range, from, to, limit, MAX_BYTES);
       if (page.nextRevision() <= to) {

@@ -83,11 +83,11 @@ record ConsoleAudit(Map<String, MethodAudit> methods, Clock clock) {
       reply.accept(ConsoleAnswer.error(503, 14, "the audit log cannot be written"));
       return;
     }
-    long began = clock.nanoTime();
+    long startNanos = clock.nanoTime();
     call.accept(
         answer -> {
           long now = clock.nanoTime();
-          logged.ended(StatusNames.of(answer.result()), null, null, now, now - began);
+          logged.ended(StatusNames.of(answer.result()), null, null, now, now - startNanos);
           reply.accept(answer);
         });
   }

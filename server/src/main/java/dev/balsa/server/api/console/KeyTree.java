@@ -118,7 +118,7 @@ final class KeyTree {
     int page = MIN_SCAN_PAGE;
     for (int scanned = 0; at != null && entries.size() < limit && scanned < MAX_SCANNED; ) {
       List<KeyValue> keys =
-          view.range(ask(new KeyRange(at, whole.end()), page, SortOrder.NONE, false)).kvs();
+          view.range(rangeOp(new KeyRange(at, whole.end()), page, SortOrder.NONE, false)).kvs();
       at = keys.size() < page ? null : successor(keys.get(keys.size() - 1).key());
       page = Math.min(page * 2, MAX_SCAN_PAGE);
       for (KeyValue each : keys) {
@@ -149,10 +149,11 @@ final class KeyTree {
 
   private Branch branch(KeyRange range, byte[] first) {
     byte[] last = end(range, SortOrder.DESCEND).key();
-    int alike = Arrays.mismatch(first, last);
+    int commonLength = Arrays.mismatch(first, last);
     int end = range.key().length;
     int next = indexOf(separator, first, end);
-    while (next >= 0 && next + separator.length <= (alike < 0 ? first.length : alike)) {
+    while (next >= 0
+        && next + separator.length <= (commonLength < 0 ? first.length : commonLength)) {
       end = next + separator.length;
       next = indexOf(separator, first, end);
     }
@@ -161,15 +162,15 @@ final class KeyTree {
 
   /** The first key of a range, or the last one; null if there is none. */
   private KeyValue end(KeyRange range, SortOrder order) {
-    List<KeyValue> found = view.range(ask(range, 1, order, false)).kvs();
+    List<KeyValue> found = view.range(rangeOp(range, 1, order, false)).kvs();
     return found.isEmpty() ? null : found.get(0);
   }
 
   private long count(KeyRange range) {
-    return view.range(ask(range, 0, SortOrder.NONE, true)).count();
+    return view.range(rangeOp(range, 0, SortOrder.NONE, true)).count();
   }
 
-  private Op.Range ask(KeyRange range, long limit, SortOrder order, boolean countOnly) {
+  private Op.Range rangeOp(KeyRange range, long limit, SortOrder order, boolean countOnly) {
     return new Op.Range(range, limit, revision, order, SortTarget.KEY, true, countOnly, 0, 0, 0, 0);
   }
 

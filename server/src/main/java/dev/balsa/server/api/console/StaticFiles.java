@@ -86,8 +86,8 @@ final class StaticFiles {
     if (content == null) {
       return ConsoleAnswer.text(404, "404 page not found");
     }
-    String keeping = parts.group(1) == null ? "no-cache" : "max-age=31536000, immutable";
-    return answer(content, TYPES.get(parts.group(3)), keeping, policy("", ""), known);
+    String cacheControl = parts.group(1) == null ? "no-cache" : "max-age=31536000, immutable";
+    return answer(content, TYPES.get(parts.group(3)), cacheControl, policy("", ""), known);
   }
 
   /** An existing file as text. */
@@ -137,7 +137,7 @@ final class StaticFiles {
    * a page that opened the console can only navigate it to another address.
    */
   private static ConsoleAnswer answer(
-      byte[] content, String type, String keeping, String policy, String known) {
+      byte[] content, String type, String cacheControl, String policy, String known) {
     CRC32C sum = new CRC32C();
     sum.update(content);
     String tag = "\"" + Long.toHexString(sum.getValue()) + "\"";
@@ -150,7 +150,7 @@ final class StaticFiles {
             "ETag",
             tag,
             "Cache-Control",
-            keeping,
+            cacheControl,
             "Content-Security-Policy",
             policy,
             "X-Frame-Options",

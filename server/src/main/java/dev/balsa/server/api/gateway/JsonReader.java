@@ -44,7 +44,7 @@ final class JsonReader {
 
   private Message message(Message.Builder builder, int mayNest) {
     if (mayNest == 0) {
-      throw JsonTokens.wrong("exceeded max recursion depth");
+      throw JsonTokens.error("exceeded max recursion depth");
     }
     if (tokens.next() != '{') {
       throw tokens.unexpected();
@@ -58,7 +58,7 @@ final class JsonReader {
         continue;
       }
       if (!seen.add(field)) {
-        throw tokens.wrongHere("duplicate field " + tokens.raw());
+        throw tokens.errorHere("duplicate field " + tokens.raw());
       }
       int name = tokens.begin();
       String rawName = tokens.raw();
@@ -71,7 +71,7 @@ final class JsonReader {
       }
       OneofDescriptor oneof = field.getContainingOneof();
       if (oneof != null && !chosen.add(oneof)) {
-        throw tokens.wrongAt(
+        throw tokens.errorAt(
             name,
             "error parsing " + rawName + ", oneof " + oneof.getFullName() + " is already set");
       }
@@ -126,7 +126,7 @@ final class JsonReader {
               throw new IllegalStateException("unsupported field: " + field);
         };
     if (value == null) {
-      throw tokens.wrongHere(
+      throw tokens.errorHere(
           "invalid value for "
               + field.getType().name().toLowerCase(Locale.ROOT)
               + " field "

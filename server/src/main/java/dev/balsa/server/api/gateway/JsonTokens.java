@@ -35,14 +35,14 @@ final class JsonTokens {
       end++;
       requireWholeCharacters();
     } else if ("{}[]".indexOf(text[begin]) < 0) {
-      while (end < text.length && isOfWord(text[end])) {
+      while (end < text.length && isWordCharacter(text[end])) {
         end++;
       }
     }
     return kind();
   }
 
-  private static boolean isOfWord(byte c) {
+  private static boolean isWordCharacter(byte c) {
     return !JsonValues.isSpace(c) && ",]}".indexOf(c) < 0;
   }
 
@@ -69,18 +69,18 @@ final class JsonTokens {
 
   /** The unescaped content of a string token. */
   String string() {
-    String inside = new String(text, begin + 1, end - begin - 2, StandardCharsets.UTF_8);
-    if (inside.indexOf('\\') < 0) {
-      return inside;
+    String content = new String(text, begin + 1, end - begin - 2, StandardCharsets.UTF_8);
+    if (content.indexOf('\\') < 0) {
+      return content;
     }
-    StringBuilder plain = new StringBuilder(inside.length());
-    for (int i = 0; i < inside.length(); i++) {
-      char c = inside.charAt(i);
+    StringBuilder plain = new StringBuilder(content.length());
+    for (int i = 0; i < content.length(); i++) {
+      char c = content.charAt(i);
       if (c != '\\') {
         plain.append(c);
         continue;
       }
-      char escaped = inside.charAt(++i);
+      char escaped = content.charAt(++i);
       switch (escaped) {
         case 'b' -> plain.append('\b');
         case 'f' -> plain.append('\f');
@@ -88,7 +88,7 @@ final class JsonTokens {
         case 'r' -> plain.append('\r');
         case 't' -> plain.append('\t');
         case 'u' -> {
-          plain.append((char) Integer.parseInt(inside, i + 1, i + 5, 16));
+          plain.append((char) Integer.parseInt(content, i + 1, i + 5, 16));
           i += 4;
         }
         default -> plain.append(escaped);
@@ -116,12 +116,12 @@ final class JsonTokens {
 
   private void requireSecondHalf(char first, int second) {
     if (text.length - second < ESCAPED_UNIT) {
-      throw wrong("unexpected EOF");
+      throw error("unexpected EOF");
     }
     boolean escaped = text[second] == '\\' && text[second + 1] == 'u';
     if (!escaped || !Character.isSurrogatePair(first, unit(second))) {
       String found = new String(text, second, ESCAPED_UNIT, StandardCharsets.UTF_8);
-      throw wrong(
+      throw error(
           "syntax error "
               + position(begin)
               + ": invalid escape code "
@@ -146,25 +146,25 @@ final class JsonTokens {
 
   /** The error for an unexpected token. */
   IllegalArgumentException unexpected() {
-    return wrong("syntax error " + position(begin) + ": unexpected token " + raw());
+    return error("syntax error " + position(begin) + ": unexpected token " + raw());
   }
 
   /** The error for an invalid value at the current token. */
-  IllegalArgumentException wrongHere(String what) {
-    return wrongAt(begin, what);
+  IllegalArgumentException errorHere(String what) {
+    return errorAt(begin, what);
   }
 
   /** The error for an invalid value at another position. */
-  IllegalArgumentException wrongAt(int place, String what) {
-    return wrong(position(place) + ": " + what);
+  IllegalArgumentException errorAt(int offset, String what) {
+    return error(position(offset) + ": " + what);
   }
 
-  static IllegalArgumentException wrong(String what) {
+  static IllegalArgumentException error(String what) {
     return new IllegalArgumentException(PROTO + what);
   }
 
-  private String position(int place) {
-    String before = new String(text, 0, place, StandardCharsets.UTF_8);
+  private String position(int offset) {
+    String before = new String(text, 0, offset, StandardCharsets.UTF_8);
     String line = before.substring(before.lastIndexOf('\n') + 1);
     long lines = before.chars().filter(c -> c == '\n').count() + 1;
     return "(line " + lines + ":" + (line.codePointCount(0, line.length()) + 1) + ")";

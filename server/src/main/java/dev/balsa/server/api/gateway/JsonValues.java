@@ -50,7 +50,7 @@ final class JsonValues {
     Next next = Next.VALUE;
     do {
       skipSpace();
-      next = step(next, look());
+      next = step(next, peek());
     } while (depth > 0);
     return at;
   }
@@ -81,7 +81,7 @@ final class JsonValues {
 
   private Next open(boolean object) {
     if (depth == MAX_DEPTH) {
-      throw wrong("exceeded max depth");
+      throw error("exceeded max depth");
     }
     objects.set(depth++, object);
     at++;
@@ -96,12 +96,12 @@ final class JsonValues {
 
   private Next key(byte c) {
     if (c != '"') {
-      throw wrong("looking for beginning of object key string");
+      throw error("looking for beginning of object key string");
     }
     string();
     skipSpace();
-    if (look() != ':') {
-      throw wrong("after object key");
+    if (peek() != ':') {
+      throw error("after object key");
     }
     at++;
     return Next.VALUE;
@@ -115,14 +115,14 @@ final class JsonValues {
     } else if (c == (object ? '}' : ']')) {
       return close();
     }
-    throw wrong(object ? "after object key:value pair" : "after array element");
+    throw error(object ? "after object key:value pair" : "after array element");
   }
 
   private void string() {
     at++;
-    for (byte c = look(); c != '"'; c = look()) {
+    for (byte c = peek(); c != '"'; c = peek()) {
       if (c >= 0 && c < ' ') {
-        throw wrong("in string literal");
+        throw error("in string literal");
       }
       at++;
       if (c == '\\') {
@@ -133,17 +133,17 @@ final class JsonValues {
   }
 
   private void escape() {
-    if (look() != 'u') {
-      if ("bfnrt\\/\"".indexOf(look()) < 0) {
-        throw wrong("in string escape code");
+    if (peek() != 'u') {
+      if ("bfnrt\\/\"".indexOf(peek()) < 0) {
+        throw error("in string escape code");
       }
       at++;
       return;
     }
     at++;
     for (int i = 0; i < 4; i++, at++) {
-      if (Character.digit(look(), 16) < 0) {
-        throw wrong("in \\u hexadecimal character escape");
+      if (Character.digit(peek(), 16) < 0) {
+        throw error("in \\u hexadecimal character escape");
       }
     }
   }
@@ -151,15 +151,15 @@ final class JsonValues {
   private void word(String word) {
     at++;
     for (int i = 1; i < word.length(); i++, at++) {
-      if (look() != word.charAt(i)) {
-        throw wrong("in literal " + word + " (expecting '" + word.charAt(i) + "')");
+      if (peek() != word.charAt(i)) {
+        throw error("in literal " + word + " (expecting '" + word.charAt(i) + "')");
       }
     }
   }
 
   private void number() {
     if (text[at] != '-' && !isDigit(text[at])) {
-      throw wrong("looking for beginning of value");
+      throw error("looking for beginning of value");
     }
     if (text[at] == '-') {
       at++;
@@ -184,8 +184,8 @@ final class JsonValues {
   }
 
   private void requireDigit(String where) {
-    if (!isDigit(look())) {
-      throw wrong(where);
+    if (!isDigit(peek())) {
+      throw error(where);
     }
   }
 
@@ -213,14 +213,14 @@ final class JsonValues {
     return c == ' ' || c == '\n' || c == '\r' || c == '\t';
   }
 
-  private byte look() {
+  private byte peek() {
     if (at == text.length) {
       throw new IllegalArgumentException("unexpected EOF");
     }
     return text[at];
   }
 
-  private IllegalArgumentException wrong(String where) {
+  private IllegalArgumentException error(String where) {
     return new IllegalArgumentException("invalid character " + quoted(text[at]) + " " + where);
   }
 

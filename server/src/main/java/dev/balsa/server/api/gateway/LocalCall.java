@@ -34,7 +34,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
   private static final Log LOG = Log.of(LocalCall.class);
 
   /** With this many responses on their way to the connection the handler is asked to wait. */
-  private static final int MAX_UNDER_WAY = 16;
+  private static final int MAX_IN_FLIGHT = 16;
 
   private final ServerMethodDefinition<Q, A> method;
   private final Routes.Route route;
@@ -42,19 +42,19 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
   private final Predicate<Runnable> background;
   private final GatewayReply reply;
   private final Attributes connection;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
 
   /** The fields below are used only on the executor, except for {@link #cancelled}. */
   private ServerCall.Listener<Q> listener;
 
   private int demand;
   private boolean halfClosed;
-  private boolean begun;
+  private boolean started;
 
   /** Whether a response is being converted to JSON in the background. */
   private boolean printing;
 
-  /** Steps of the handler since then: at most {@link #MAX_UNDER_WAY} responses and the end. */
+  /** Steps of the handler since then: at most {@link #MAX_IN_FLIGHT} responses and the end. */
   private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
 
   /** Whether the client may send further messages. */
@@ -108,10 +108,10 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
 
   /** Ends the call after a time, unless it has ended by then. To be called on the executor. */
   void limitTime(long nanos) {
-    alarm = reply.executor().schedule(this::timeIsUp, nanos, TimeUnit.NANOSECONDS);
+    alarm = reply.executor().schedule(this::onDeadline, nanos, TimeUnit.NANOSECONDS);
   }
 
-  private void timeIsUp() {
+  private void onDeadline() {
     if (ended) {
       return;
     }
@@ -205,12 +205,12 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
 
   @Override
   public boolean isReady() {
-    return reply.isReady() && underWay.get() < MAX_UNDER_WAY;
+    return reply.isReady() && inFlight.get() < MAX_IN_FLIGHT;
   }
 
   @Override
   public void sendMessage(A message) {
-    underWay.incrementAndGet();
+    inFlight.incrementAndGet();
     inOrder(() -> send(message));
   }
 
@@ -270,12 +270,12 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
   }
 
   private void send(String json) {
-    boolean wasFull = underWay.getAndDecrement() >= MAX_UNDER_WAY;
+    boolean wasFull = inFlight.getAndDecrement() >= MAX_IN_FLIGHT;
     if (ended) {
       return;
     }
     if (route.answersMany()) {
-      begun = true;
+      started = true;
       reply.line(200, json);
       if (wasFull) {
         writable();
@@ -313,7 +313,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
       return;
     }
     ended();
-    if (route.answersMany() && (begun || status.isOk())) {
+    if (route.answersMany() && (started || status.isOk())) {
       if (!status.isOk()) {
         reply.line(200, JsonMessages.errorLine(status));
       }

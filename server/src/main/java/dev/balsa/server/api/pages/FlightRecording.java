@@ -24,7 +24,7 @@ final class FlightRecording {
   private static final int MAX_SECONDS = 600;
   private static final long MAX_BYTES = 64L << 20;
 
-  private final AtomicBoolean underWay = new AtomicBoolean();
+  private final AtomicBoolean inFlight = new AtomicBoolean();
 
   /** Guards the two fields below. */
   private final Object lock = new Object();
@@ -44,13 +44,13 @@ final class FlightRecording {
       reply.accept(HttpAnswer.error(400, "seconds must be from 1 to " + MAX_SECONDS));
     } else if (!FlightRecorder.isAvailable()) {
       reply.accept(HttpAnswer.error(501, "this JVM has no Flight Recorder"));
-    } else if (!underWay.compareAndSet(false, true)) {
+    } else if (!inFlight.compareAndSet(false, true)) {
       reply.accept(HttpAnswer.error(500, "Could not enable CPU profiling: already in use"));
     } else {
       try {
         start(seconds, reply);
       } catch (IOException | ParseException | RuntimeException e) {
-        underWay.set(false);
+        inFlight.set(false);
         reply.accept(HttpAnswer.error(500, "Could not enable CPU profiling: " + e.getMessage()));
       }
     }
@@ -91,7 +91,7 @@ final class FlightRecording {
     try {
       reply.accept(contentOf(recording));
     } finally {
-      underWay.set(false);
+      inFlight.set(false);
     }
   }
 

@@ -62,9 +62,9 @@ final class LogLevelPage implements OperatorPages.Page {
     return new HttpAnswer(NO_CONTENT, HttpAnswer.JSON, new byte[0], null);
   }
 
-  private static HttpAnswer refused(String why) {
+  private static HttpAnswer refused(String reason) {
     byte[] content =
-        ("{\"message\":" + JsonText.quoted(why) + "}").getBytes(StandardCharsets.UTF_8);
+        ("{\"message\":" + JsonText.quoted(reason) + "}").getBytes(StandardCharsets.UTF_8);
     return new HttpAnswer(BAD_REQUEST, HttpAnswer.JSON, content, null);
   }
 

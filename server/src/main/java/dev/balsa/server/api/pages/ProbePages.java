@@ -102,12 +102,12 @@ final class ProbePages {
           .get(name)
           .run(
               failure -> {
-                note(name, failure);
+                recordResult(name, failure);
                 next();
               });
     }
 
-    private void note(String name, String failure) {
+    private void recordResult(String name, String failure) {
       failed |= failure != null;
       report
           .append(failure == null ? "[+]" : "[-]")

@@ -46,7 +46,7 @@ public final class QueueAcquisition {
 
   private static final long RENEWAL_NANOS = OWN_LEASE_SECONDS * 1_000_000_000L / 3;
 
-  private final ReplicaCalls steps;
+  private final ReplicaCalls calls;
   private final byte[] prefix;
 
   /** Guarded by this: the current wait; null if there is none. */
@@ -74,8 +74,8 @@ public final class QueueAcquisition {
   /**
    * @param name the name of the lock or election
    */
-  public QueueAcquisition(ReplicaCalls steps, ByteString name) {
-    this.steps = steps;
+  public QueueAcquisition(ReplicaCalls calls, ByteString name) {
+    this.calls = calls;
     this.prefix = prefix(name);
   }
 
@@ -94,7 +94,7 @@ public final class QueueAcquisition {
     CompletableFuture<Long> lease =
         leaseId != 0
             ? CompletableFuture.completedFuture(leaseId)
-            : steps.grantLease(OWN_LEASE_SECONDS).thenApply(this::owns);
+            : calls.grantLease(OWN_LEASE_SECONDS).thenApply(this::owns);
     return lease.thenCompose(id -> enterWith(id, value));
   }
 
@@ -105,7 +105,7 @@ public final class QueueAcquisition {
         return leaseId;
       }
     }
-    steps.revokeOwnLease(leaseId);
+    calls.revokeOwnLease(leaseId);
     throw EtcdError.CANCELED.asException();
   }
 
@@ -118,7 +118,7 @@ public final class QueueAcquisition {
     if (lease != 0 && (!everRenewed || nowNanos - renewedNanos >= RENEWAL_NANOS)) {
       everRenewed = true;
       renewedNanos = nowNanos;
-      CompletableFuture<Void> unused = steps.renewLease(lease);
+      CompletableFuture<Void> unused = calls.renewLease(lease);
     }
   }
 
@@ -145,7 +145,7 @@ public final class QueueAcquisition {
             .addSuccess(get)
             .addFailure(get)
             .build();
-    return steps.txn(enter).thenApply(result -> entered(key, leaseId, result));
+    return calls.txn(enter).thenApply(result -> entered(key, leaseId, result));
   }
 
   private Entered entered(ByteString key, long leaseId, OpResult.TxnResult result) {
@@ -160,7 +160,7 @@ public final class QueueAcquisition {
       alreadyLeft = left;
     }
     if (alreadyLeft) {
-      giveUp(entered, result.succeeded());
+      abandon(entered, result.succeeded());
       throw EtcdError.CANCELED.asException();
     }
     return new Entered(entered, kv.value());
@@ -181,7 +181,7 @@ public final class QueueAcquisition {
             0,
             0,
             mine.createRevision() - 1);
-    return steps
+    return calls
         .read(youngestBefore)
         .thenCompose(
             before ->
@@ -191,7 +191,7 @@ public final class QueueAcquisition {
   }
 
   private CompletableFuture<?> whenGone(OpResult.RangeResult before) {
-    KeyWatch watch = KeyWatch.deletion(steps, before.kvs().get(0).key(), before.revision() + 1);
+    KeyWatch watch = KeyWatch.deletion(calls, before.kvs().get(0).key(), before.revision() + 1);
     synchronized (this) {
       if (!left) {
         waiting = watch;
@@ -211,7 +211,7 @@ public final class QueueAcquisition {
    */
   public CompletableFuture<Place> stillThere(Place mine, EtcdError gone) {
     return hasWaited() && ownLease() != 0
-        ? steps.renewLease(ownLease()).thenCompose(done -> present(mine, gone))
+        ? calls.renewLease(ownLease()).thenCompose(done -> present(mine, gone))
         : present(mine, gone);
   }
 
@@ -220,7 +220,7 @@ public final class QueueAcquisition {
   }
 
   private CompletableFuture<Place> present(Place mine, EtcdError gone) {
-    return steps
+    return calls
         .read(Op.Range.of(KeyRange.single(mine.key()), 0))
         .thenApply(
             own -> {
@@ -252,19 +252,19 @@ public final class QueueAcquisition {
       watch.close();
     }
     if (lease != 0) {
-      steps.revokeOwnLease(lease);
+      calls.revokeOwnLease(lease);
     } else if (given != null) {
-      giveUp(given, mayDelete);
+      abandon(given, mayDelete);
     }
   }
 
   /** Deletes the key; if it existed before the call, only with the client's permissions. */
-  private void giveUp(Place given, boolean createdHere) {
+  private void abandon(Place given, boolean createdHere) {
     TxnRequest delete = resignation(ByteString.copyFrom(given.key()), given.createRevision());
     if (createdHere) {
-      steps.cleanUp(delete);
+      calls.cleanUp(delete);
     } else {
-      CompletableFuture<OpResult.TxnResult> unused = steps.txn(delete);
+      CompletableFuture<OpResult.TxnResult> unused = calls.txn(delete);
     }
   }
 

@@ -40,13 +40,13 @@ final class HealthService {
   void set(boolean serves) {
     synchronized (lock) {
       serving = serves ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-      watchers.forEach(watcher -> watcher.send(answer(serving)));
+      watchers.forEach(watcher -> watcher.send(response(serving)));
     }
   }
 
   private void check(byte[] bytes, UnaryCall call) throws IOException {
-    if (isUs(bytes)) {
-      call.answer(answer(serving));
+    if (namesServer(bytes)) {
+      call.answer(response(serving));
     } else {
       call.fail(Status.NOT_FOUND.withDescription("unknown service"));
     }
@@ -72,23 +72,23 @@ final class HealthService {
 
   private void follow(byte[] message, StreamCall call) {
     try {
-      boolean us = isUs(message);
+      boolean isServer = namesServer(message);
       synchronized (lock) {
-        if (us) {
+        if (isServer) {
           watchers.add(call);
         }
-        call.send(answer(us ? serving : ServingStatus.SERVICE_UNKNOWN));
+        call.send(response(isServer ? serving : ServingStatus.SERVICE_UNKNOWN));
       }
     } catch (IOException e) {
       call.end(StatusMapper.malformed(e));
     }
   }
 
-  private static boolean isUs(byte[] request) throws IOException {
+  private static boolean namesServer(byte[] request) throws IOException {
     return HealthCheckRequest.parseFrom(request).getService().isEmpty();
   }
 
-  private static WireMessage answer(ServingStatus status) {
+  private static WireMessage response(ServingStatus status) {
     return WireMessage.of(HealthCheckResponse.newBuilder().setStatus(status).build());
   }
 }

@@ -42,9 +42,9 @@ final class RequestChecks {
 
   /** Checks a range stream, which supports fewer options than a range. */
   static EtcdError rangeStream(RangeRequest request) {
-    EtcdError fault = range(request);
-    if (fault != null) {
-      return fault;
+    EtcdError error = range(request);
+    if (error != null) {
+      return error;
     } else if (hasOrderOfItsOwn(request)) {
       return EtcdError.RANGE_STREAM_SORT_ORDER;
     } else if (hasRevisionFilters(request)) {
@@ -86,9 +86,9 @@ final class RequestChecks {
    * @param maxOps how many operations it may have; nested transactions may have what remains of it
    */
   static EtcdError txn(TxnRequest request, int maxOps) {
-    EtcdError fault = operations(request, maxOps);
-    if (fault != null) {
-      return fault;
+    EtcdError error = operations(request, maxOps);
+    if (error != null) {
+      return error;
     }
     boolean conflict =
         TxnKeys.conflict(request.getSuccessList()) || TxnKeys.conflict(request.getFailureList());
@@ -108,15 +108,15 @@ final class RequestChecks {
         return EtcdError.EMPTY_KEY;
       }
     }
-    EtcdError fault = branch(request.getSuccessList(), maxOps - ops);
-    return fault != null ? fault : branch(request.getFailureList(), maxOps - ops);
+    EtcdError error = branch(request.getSuccessList(), maxOps - ops);
+    return error != null ? error : branch(request.getFailureList(), maxOps - ops);
   }
 
   private static EtcdError branch(List<RequestOp> ops, int maxNestedOps) {
     for (RequestOp op : ops) {
-      EtcdError fault = operation(op, maxNestedOps);
-      if (fault != null) {
-        return fault;
+      EtcdError error = operation(op, maxNestedOps);
+      if (error != null) {
+        return error;
       }
     }
     return null;

@@ -28,7 +28,7 @@ final class WatchResponseStream implements WatchSink {
 
   private final StreamCall call;
   private final ApiContext context;
-  private final SpareBatches spareBundles;
+  private final SpareBatches spareBatches;
   private final Tally tally;
 
   /** The gathered messages; null if there are none. */
@@ -39,10 +39,10 @@ final class WatchResponseStream implements WatchSink {
 
   private long headerRevision;
 
-  WatchResponseStream(StreamCall call, ApiContext context, SpareBatches spareBundles) {
+  WatchResponseStream(StreamCall call, ApiContext context, SpareBatches spareBatches) {
     this.call = call;
     this.context = context;
-    this.spareBundles = spareBundles;
+    this.spareBatches = spareBatches;
     this.tally = new Tally(context.metrics().mvcc);
   }
 
@@ -88,27 +88,27 @@ final class WatchResponseStream implements WatchSink {
 
   @Override
   public void send(WatchMessage message) {
-    WatchResponseMessage answer = new WatchResponseMessage(header(message.revision()), message);
-    if (!call.acceptsBatches() || !MessageBatch.fitsAlone(answer, MAX_GATHERED_BYTES)) {
+    WatchResponseMessage response = new WatchResponseMessage(header(message.revision()), message);
+    if (!call.acceptsBatches() || !MessageBatch.fitsAlone(response, MAX_GATHERED_BYTES)) {
       flush();
-      sendAlone(answer, message);
+      sendAlone(response, message);
       return;
     }
-    if (gathered != null && !gathered.fits(answer, MAX_GATHERED_BYTES)) {
+    if (gathered != null && !gathered.fits(response, MAX_GATHERED_BYTES)) {
       flush();
     }
     if (gathered == null) {
-      gathered = spareBundles.take();
+      gathered = spareBatches.take();
     }
-    gathered.add(answer);
+    gathered.add(response);
     tally.add(message);
   }
 
-  private void sendAlone(WatchResponseMessage answer, WatchMessage message) {
-    long began = context.clock().nanoTime();
-    call.send(answer);
+  private void sendAlone(WatchResponseMessage response, WatchMessage message) {
+    long startNanos = context.clock().nanoTime();
+    call.send(response);
     tally.add(message);
-    tally.sent(context.clock().nanoTime() - began);
+    tally.sent(context.clock().nanoTime() - startNanos);
   }
 
   @Override
@@ -116,11 +116,11 @@ final class WatchResponseStream implements WatchSink {
     if (gathered == null) {
       return;
     }
-    long began = context.clock().nanoTime();
+    long startNanos = context.clock().nanoTime();
     call.send(gathered);
-    spareBundles.giveBack(gathered);
+    spareBatches.recycle(gathered);
     gathered = null;
-    tally.sent(context.clock().nanoTime() - began);
+    tally.sent(context.clock().nanoTime() - startNanos);
   }
 
   /**
@@ -136,15 +136,15 @@ final class WatchResponseStream implements WatchSink {
 
     /** An empty batch. */
     MessageBatch take() {
-      MessageBatch bundle = spare.pollLast();
-      return bundle == null ? new MessageBatch() : bundle;
+      MessageBatch batch = spare.pollLast();
+      return batch == null ? new MessageBatch() : batch;
     }
 
     /** Takes back a batch that was sent. */
-    void giveBack(MessageBatch bundle) {
+    void recycle(MessageBatch batch) {
       if (spare.size() < MAX_SPARE) {
-        bundle.clear();
-        spare.addLast(bundle);
+        batch.clear();
+        spare.addLast(batch);
       }
     }
   }

@@ -27,7 +27,7 @@ public final class ClientPort implements AutoCloseable {
   private static final long GRACE_MILLIS = 300;
   private static final long FORCE_MILLIS = 300;
 
-  private final List<OpenListeners> listenings;
+  private final List<OpenListeners> openListeners;
   private final List<SocketAddress> addresses;
   private final List<String> endpoints;
   private final EventLoops loops;
@@ -35,8 +35,11 @@ public final class ClientPort implements AutoCloseable {
   private final Future<?> ticks;
 
   private ClientPort(
-      ListenSettings settings, List<OpenListeners> listenings, EventLoops loops, ApiServices api) {
-    this.listenings = List.copyOf(listenings);
+      ListenSettings settings,
+      List<OpenListeners> openListeners,
+      EventLoops loops,
+      ApiServices api) {
+    this.openListeners = List.copyOf(openListeners);
     this.addresses = new ArrayList<>();
     this.endpoints = new ArrayList<>();
     findAddresses(settings.listeners());
@@ -51,9 +54,9 @@ public final class ClientPort implements AutoCloseable {
   }
 
   /** Lists the addresses in the order of the settings, whichever gRPC server has them. */
-  private void findAddresses(List<Listener> asked) {
+  private void findAddresses(List<Listener> requested) {
     Map<Listener, Deque<SocketAddress>> found = new HashMap<>();
-    for (OpenListeners listening : listenings) {
+    for (OpenListeners listening : openListeners) {
       List<SocketAddress> open = listening.addresses();
       for (int i = 0; i < open.size(); i++) {
         found
@@ -61,7 +64,7 @@ public final class ClientPort implements AutoCloseable {
             .add(open.get(i));
       }
     }
-    for (Listener listener : asked) {
+    for (Listener listener : requested) {
       SocketAddress open = found.get(listener).remove();
       addresses.add(open);
       endpoints.add(listener.endpoint(open));
@@ -105,17 +108,17 @@ public final class ClientPort implements AutoCloseable {
       throws IOException {
     EventLoops loops =
         new EventLoops(Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()));
-    List<OpenListeners> listenings = new ArrayList<>();
+    List<OpenListeners> openListeners = new ArrayList<>();
     try {
       SocketFiles.clear(Listener.addresses(settings.listeners()));
-      GrpcServerFactory maker = new GrpcServerFactory(settings, api, pages, loops, calls, unread);
+      GrpcServerFactory factory = new GrpcServerFactory(settings, api, pages, loops, calls, unread);
       for (List<Listener> group : groups(settings.listeners())) {
-        listenings.add(new OpenListeners(maker.make(group).start(), group));
+        openListeners.add(new OpenListeners(factory.create(group).start(), group));
       }
       api.serving(true);
-      return new ClientPort(settings, listenings, loops, api);
+      return new ClientPort(settings, openListeners, loops, api);
     } catch (IOException | RuntimeException e) {
-      listenings.forEach(listening -> listening.server().shutdownNow());
+      openListeners.forEach(listening -> listening.server().shutdownNow());
       loops.close();
       throw e;
     }
@@ -160,7 +163,7 @@ public final class ClientPort implements AutoCloseable {
    */
   public boolean drain() {
     ticks.cancel(false);
-    listenings.forEach(listening -> listening.server().shutdown());
+    openListeners.forEach(listening -> listening.server().shutdown());
     api.stop();
     return awaitCalls(GRACE_MILLIS);
   }
@@ -168,14 +171,14 @@ public final class ClientPort implements AutoCloseable {
   /** Closes all connections immediately, without answering calls. Idempotent. */
   public void closeNow() {
     ticks.cancel(false);
-    listenings.forEach(listening -> listening.server().shutdownNow());
+    openListeners.forEach(listening -> listening.server().shutdownNow());
     api.stop();
   }
 
   private boolean awaitCalls(long millis) {
     try {
       boolean all = true;
-      for (OpenListeners listening : listenings) {
+      for (OpenListeners listening : openListeners) {
         all &= listening.server().awaitTermination(millis, TimeUnit.MILLISECONDS);
       }
       return all;
@@ -192,10 +195,10 @@ public final class ClientPort implements AutoCloseable {
   public void close() {
     try {
       if (!drain()) {
-        listenings.forEach(listening -> listening.server().shutdownNow());
+        openListeners.forEach(listening -> listening.server().shutdownNow());
         awaitCalls(FORCE_MILLIS);
       }
-      for (OpenListeners listening : listenings) {
+      for (OpenListeners listening : openListeners) {
         SocketFiles.remove(Listener.addresses(listening.listeners()));
       }
     } finally {

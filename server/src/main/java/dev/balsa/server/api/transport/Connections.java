@@ -31,7 +31,7 @@ final class Connections {
   /** Read when it first matters. */
   private volatile long limit;
 
-  private volatile boolean told;
+  private volatile boolean warned;
 
   Connections() {
     this(Connections::descriptorsOfThisProcess);
@@ -55,8 +55,8 @@ final class Connections {
     if (now <= ALWAYS_FINE || now <= limit()) {
       return true;
     }
-    if (!told) {
-      told = true;
+    if (!warned) {
+      warned = true;
       LOG.warn("too many connections; rejecting new ones until others close", "limit", limit());
     }
     return false;
@@ -69,7 +69,7 @@ final class Connections {
 
   void gone() {
     if (open.decrementAndGet() <= ALWAYS_FINE) {
-      told = false;
+      warned = false;
     }
   }
 

@@ -36,7 +36,7 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
       Status.DEADLINE_EXCEEDED.withDescription(
           "context deadline exceeded"); // the same text as etcd
 
-  protected final FastResponseWriter answers;
+  protected final FastResponseWriter responses;
   protected final Http2Stream stream;
   private final ServerMethodDefinition<Q, A> method;
   private final FastRequestHead request;
@@ -48,14 +48,14 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
   private Deadline deadline;
 
   /** Whether the handler has closed the call, or the stream has ended. */
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean done = new AtomicBoolean();
 
   FastCall(
-      FastResponseWriter answers,
+      FastResponseWriter responses,
       Http2Stream stream,
       ServerMethodDefinition<Q, A> method,
       FastRequestHead request) {
-    this.answers = answers;
+    this.responses = responses;
     this.stream = stream;
     this.method = method;
     this.request = request;
@@ -84,8 +84,8 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
     return stream;
   }
 
-  boolean isOver() {
-    return over.get();
+  boolean isDone() {
+    return done.get();
   }
 
   /** The handler's listener; null until the handler was called. */
@@ -105,14 +105,14 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
 
   /** Starts the client's timeout, if the call has not ended. */
   void limitTime() {
-    if (deadline == null && !over.get() && request.timeoutNanos() >= 0) {
+    if (deadline == null && !done.get() && request.timeoutNanos() >= 0) {
       deadline = Deadline.after(request.timeoutNanos(), TimeUnit.NANOSECONDS);
     }
   }
 
   /** The client's deadline; null if there is none or the call has ended. */
   Deadline deadline() {
-    return over.get() ? null : deadline;
+    return done.get() ? null : deadline;
   }
 
   /** Ends the call because the deadline has passed. */
@@ -124,22 +124,22 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
   }
 
   /** Aborts a call that cannot continue. */
-  void abort(Status why) {
+  void abort(Status status) {
     if (listener != null) {
       listener.onCancel();
     }
-    refuse(why);
+    refuse(status);
   }
 
   /** Lets the handler log a call that is refused before the handler is called. */
-  void logRefusal(Status why) {
+  void logRefusal(Status status) {
     if (method.getServerCallHandler() instanceof RefusalListener handler) {
-      handler.refused(request.metadata(), getAttributes(), why);
+      handler.refused(request.metadata(), getAttributes(), status);
     }
   }
 
   /** Sends the reason to the client, unless the call has ended already. */
-  abstract void refuse(Status why);
+  abstract void refuse(Status status);
 
   /**
    * Encodes a message as it is sent.
@@ -148,7 +148,7 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
    */
   List<ByteBuf> pack(InputStream message, boolean prefixed) {
     try {
-      return answers.pack(message, prefixed);
+      return responses.pack(message, prefixed);
     } catch (RuntimeException | Error e) { // for example if there is not enough memory for it
       refuse(Status.INTERNAL.withDescription("failed to write response: " + e));
       throw e;
@@ -171,7 +171,7 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
 
   /** Ends the call; false if it had ended already. */
   boolean end() {
-    return over.compareAndSet(false, true);
+    return done.compareAndSet(false, true);
   }
 
   @Override
@@ -183,12 +183,12 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
 
   @Override
   public boolean isCancelled() {
-    return over.get();
+    return done.get();
   }
 
   @Override
   public Attributes getAttributes() {
-    return answers.attributes();
+    return responses.attributes();
   }
 
   @Override

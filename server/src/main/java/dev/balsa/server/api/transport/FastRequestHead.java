@@ -36,9 +36,9 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
   /**
    * Parses the headers; null if grpc-java has to handle the request.
    *
-   * @param heard the names of the metadata that services read; null for all
+   * @param metadataNames the names of the metadata that services read; null for all
    */
-  static FastRequestHead of(Http2Headers headers, AsciiString[] heard) {
+  static FastRequestHead of(Http2Headers headers, AsciiString[] metadataNames) {
     CharSequence encoding = headers.get(ENCODING);
     if (!POST.contentEquals(headers.method())
         || headers.scheme() == null
@@ -48,7 +48,7 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
     }
     CharSequence timeout = headers.get(TIMEOUT);
     long nanos = timeout == null ? NO_TIMEOUT : nanosOf(timeout);
-    Metadata metadata = metadataOf(headers, heard);
+    Metadata metadata = metadataOf(headers, metadataNames);
     return metadata == null ? null : new FastRequestHead(headers, metadata, nanos);
   }
 
@@ -58,18 +58,18 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
   }
 
   /** Why the request has to be refused; null if it is valid. */
-  Status fault() {
+  Status error() {
     return timeoutNanos == MALFORMED
         ? Status.INTERNAL.withDescription("malformed grpc-timeout: " + headers.get(TIMEOUT))
         : null;
   }
 
-  private static Metadata metadataOf(Http2Headers headers, AsciiString[] heard) {
-    if (heard == null) {
+  private static Metadata metadataOf(Http2Headers headers, AsciiString[] metadataNames) {
+    if (metadataNames == null) {
       return allOf(headers);
     }
     List<byte[]> fields = null;
-    for (AsciiString name : heard) {
+    for (AsciiString name : metadataNames) {
       if (headers.get(name) != null) {
         fields = fields == null ? new ArrayList<>() : fields;
         for (CharSequence value :

@@ -60,11 +60,11 @@ final class FastResponseWriter {
 
   private static final byte[] END_BLOCK = latin("\u0000\u000bgrpc-status\u00010");
 
-  private static final int FRAME_HEAD_BYTES = 9;
+  private static final int FRAME_HEADER_BYTES = 9;
 
   /** What a small response adds to its message. */
   private static final int HEADS_BYTES =
-      3 * FRAME_HEAD_BYTES + HEAD_BLOCK.length + END_BLOCK.length;
+      3 * FRAME_HEADER_BYTES + HEAD_BLOCK.length + END_BLOCK.length;
 
   private static final int MAX_SMALL_BYTES = FrameGatherer.ROOM_BYTES - HEADS_BYTES;
 
@@ -81,7 +81,7 @@ final class FastResponseWriter {
   /** Whether frames are being read: what is written now is flushed afterwards. */
   private boolean reading;
 
-  private boolean flushPlanned;
+  private boolean flushScheduled;
 
   /**
    * Whether the next headers must go through Netty's encoder, because HPACK announces there how it
@@ -160,12 +160,12 @@ final class FastResponseWriter {
   }
 
   /** Runs a task on the event loop soon; if the loop has ended, only releases the buffers. */
-  boolean execute(List<ByteBuf> pieces, Runnable task) {
+  boolean execute(List<ByteBuf> chunks, Runnable task) {
     try {
       ctx.executor().execute(task);
       return true;
     } catch (RejectedExecutionException e) { // the connection is closed
-      pieces.forEach(ByteBuf::release);
+      chunks.forEach(ByteBuf::release);
       return false;
     }
   }
@@ -175,7 +175,7 @@ final class FastResponseWriter {
   }
 
   /** Returns bytes to the client's flow-control window. */
-  void giveBack(Http2Stream stream, int bytes) throws Http2Exception {
+  void consumeBytes(Http2Stream stream, int bytes) throws Http2Exception {
     if (connection.connection().local().flowController().consumeBytes(stream, bytes)) {
       flushSoon();
     }
@@ -204,7 +204,7 @@ final class FastResponseWriter {
       begin(stream);
       if (LargeResponse.isLarge(message)) {
         Runnable end = () -> end(call, true, status, trailers);
-        turns.add(new LargeResponse(turns, message, piece -> writePiece(stream, piece), end));
+        turns.add(new LargeResponse(turns, message, chunk -> writeChunk(stream, chunk), end));
         return;
       }
       write(stream, message, () -> {});
@@ -212,13 +212,13 @@ final class FastResponseWriter {
     end(call, !message.isEmpty(), status, trailers);
   }
 
-  private Future<?> writePiece(Http2Stream stream, ByteBuf piece) {
+  private Future<?> writeChunk(Http2Stream stream, ByteBuf chunk) {
     if (!isOpen(stream)) {
-      piece.release();
+      chunk.release();
       return ctx.newFailedFuture(new ClosedChannelException());
     }
     flushSoon();
-    return encoder.writeData(ctx, stream.id(), piece, 0, false, ctx.newPromise());
+    return encoder.writeData(ctx, stream.id(), chunk, 0, false, ctx.newPromise());
   }
 
   private static boolean isPlain(Status status, Metadata trailers) {
@@ -248,7 +248,7 @@ final class FastResponseWriter {
     try {
       ByteBuf out = gatherer.room(bytes + HEADS_BYTES);
       writeFrame(out, HEAD_BLOCK, Http2Flags.END_HEADERS, stream);
-      writeFrameHead(out, bytes, Http2FrameTypes.DATA, 0, stream);
+      writeFrameHeader(out, bytes, Http2FrameTypes.DATA, 0, stream);
       out.writeBytes(message);
       writeFrame(out, END_BLOCK, Http2Flags.END_HEADERS | Http2Flags.END_STREAM, stream);
       window.incrementWindowSize(all, -bytes);
@@ -300,8 +300,8 @@ final class FastResponseWriter {
   private void writeData(Http2Stream stream, ByteBuf message) {
     int bytes = message.readableBytes();
     try {
-      ByteBuf out = gatherer.room(bytes + FRAME_HEAD_BYTES);
-      writeFrameHead(out, bytes, Http2FrameTypes.DATA, 0, stream);
+      ByteBuf out = gatherer.room(bytes + FRAME_HEADER_BYTES);
+      writeFrameHeader(out, bytes, Http2FrameTypes.DATA, 0, stream);
       out.writeBytes(message);
       window.incrementWindowSize(all, -bytes);
       window.incrementWindowSize(stream, -bytes);
@@ -315,14 +315,15 @@ final class FastResponseWriter {
   /**
    * Ends a response.
    *
-   * @param begun whether the response was started; otherwise the client gets only this
+   * @param started whether the response was started; otherwise the client gets only this
    */
-  void end(FastCall<?, ?> call, boolean begun, Status status, Metadata trailers) {
+  void end(FastCall<?, ?> call, boolean started, Status status, Metadata trailers) {
     if (!isOpen(call.stream())) {
       call.sent();
       return;
     }
-    Http2Headers end = begun && isPlain(status, trailers) ? END : endOf(status, trailers, !begun);
+    Http2Headers end =
+        started && isPlain(status, trailers) ? END : endOf(status, trailers, !started);
     ChannelPromise last = ctx.newPromise();
     last.addListener(written -> call.sent());
     encoder.writeHeaders(ctx, call.stream().id(), end, 0, true, last);
@@ -330,12 +331,12 @@ final class FastResponseWriter {
   }
 
   private static void writeFrame(ByteBuf out, byte[] headers, int flags, Http2Stream stream) {
-    writeFrameHead(out, headers.length, Http2FrameTypes.HEADERS, flags, stream);
+    writeFrameHeader(out, headers.length, Http2FrameTypes.HEADERS, flags, stream);
     out.writeBytes(headers);
   }
 
   /** Writes 24 bits of length, 8 of type, 8 of flags and 32 of the stream's id. */
-  private static void writeFrameHead(
+  private static void writeFrameHeader(
       ByteBuf out, int bytes, int type, int flags, Http2Stream stream) {
     out.writeInt(bytes << 8 | type).writeByte(flags).writeInt(stream.id());
   }
@@ -367,12 +368,12 @@ final class FastResponseWriter {
 
   /** Flushes soon, together with what other calls write until then. */
   private void flushSoon() {
-    if (!reading && !flushPlanned) {
-      flushPlanned = true;
+    if (!reading && !flushScheduled) {
+      flushScheduled = true;
       ctx.executor()
           .execute(
               () -> {
-                flushPlanned = false;
+                flushScheduled = false;
                 connection.flush(ctx);
               });
     }

@@ -32,14 +32,14 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   private int withheld;
 
   /** The number of messages that the handler has requested. */
-  private int asked;
+  private int demand;
 
   private boolean delivering;
-  private boolean clientDone;
-  private boolean clientDoneTold;
+  private boolean halfClosed;
+  private boolean halfCloseSignalled;
 
   /** Whether the response headers were written. */
-  private boolean begun;
+  private boolean started;
 
   /** Bytes of messages that were not sent yet. */
   private final AtomicInteger unsent = new AtomicInteger();
@@ -48,18 +48,18 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   private final AtomicInteger queued = new AtomicInteger();
 
   FastStreamCall(
-      FastResponseWriter answers,
+      FastResponseWriter responses,
       Http2Stream stream,
       ServerMethodDefinition<Q, A> method,
       FastRequestHead request) {
-    super(answers, stream, method, request);
+    super(responses, stream, method, request);
   }
 
   /** Calls the handler, before any message has arrived. */
   void open() {
     try {
       start();
-      if (!isOver()) {
+      if (!isDone()) {
         listener().onReady();
       }
     } catch (RuntimeException e) {
@@ -71,28 +71,28 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   /** Data has arrived; {@code last} if none follows. */
   void arrived(ByteBuf data, boolean last) throws Http2Exception {
     withheld += data.readableBytes();
-    clientDone |= last;
+    halfClosed |= last;
     if (waiting.isReadable()) {
-      handOver(waiting.discardSomeReadBytes().writeBytes(data));
+      deliverFrom(waiting.discardSomeReadBytes().writeBytes(data));
     } else {
-      handOver(data);
+      deliverFrom(data);
       waiting = data.isReadable() ? Unpooled.buffer().writeBytes(data) : Unpooled.EMPTY_BUFFER;
     }
-    giveBack();
+    consumeBytes();
   }
 
-  private void handOver(ByteBuf from) {
+  private void deliverFrom(ByteBuf from) {
     if (delivering || listener() == null) {
       return;
     }
     delivering = true;
     try {
-      while (!isOver() && asked > 0 && hasMessage(from)) {
-        asked--;
+      while (!isDone() && demand > 0 && hasMessage(from)) {
+        demand--;
         from.skipBytes(1);
         deliver(from.readSlice(from.readInt()));
       }
-      if (clientDone && !clientDoneTold && !isOver()) {
+      if (halfClosed && !halfCloseSignalled && !isDone()) {
         endRequests(from);
       }
     } catch (RuntimeException e) {
@@ -100,7 +100,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     } finally {
       delivering = false;
     }
-    if (isOver()) {
+    if (isDone()) {
       from.skipBytes(from.readableBytes());
     }
   }
@@ -112,17 +112,17 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     long bytes = from.getUnsignedInt(from.readerIndex() + 1);
     if (from.getByte(from.readerIndex()) != 0) {
       throw Status.INTERNAL.withDescription("compressed, and no word of how").asRuntimeException();
-    } else if (bytes > answers.maxRequestBytes()) {
-      throw StatusMapper.tooLargeToReceive(bytes, answers.maxRequestBytes()).asRuntimeException();
+    } else if (bytes > responses.maxRequestBytes()) {
+      throw StatusMapper.tooLargeToReceive(bytes, responses.maxRequestBytes()).asRuntimeException();
     }
     return from.readableBytes() - GrpcFastPath.PREFIX_BYTES >= bytes;
   }
 
   private void endRequests(ByteBuf from) {
     if (!from.isReadable()) {
-      clientDoneTold = true;
+      halfCloseSignalled = true;
       listener().onHalfClose();
-    } else if (asked > 0) {
+    } else if (demand > 0) {
       throw Status.INTERNAL.withDescription("the requests end within one").asRuntimeException();
     }
   }
@@ -130,10 +130,10 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   /**
    * Returns bytes to the client's flow-control window, except for messages that were not requested.
    */
-  private void giveBack() throws Http2Exception {
-    int kept = asked > 0 ? 0 : waiting.readableBytes();
+  private void consumeBytes() throws Http2Exception {
+    int kept = demand > 0 ? 0 : waiting.readableBytes();
     if (withheld > kept) {
-      answers.giveBack(stream, withheld - kept);
+      responses.consumeBytes(stream, withheld - kept);
       withheld = kept;
     }
   }
@@ -143,15 +143,15 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     inOrder(
         List.of(),
         () -> {
-          asked += messages;
-          handOver(waiting);
-          giveBack();
+          demand += messages;
+          deliverFrom(waiting);
+          consumeBytes();
         });
   }
 
   @Override
   public boolean isReady() {
-    return !isOver() && unsent.get() < READY_BYTES;
+    return !isDone() && unsent.get() < READY_BYTES;
   }
 
   @Override
@@ -160,8 +160,8 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     inOrder(
         List.of(),
         () -> {
-          begun = true;
-          answers.begin(stream);
+          started = true;
+          responses.begin(stream);
         });
   }
 
@@ -175,24 +175,24 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     send(pack(messages, false));
   }
 
-  private void send(List<ByteBuf> pieces) {
-    int bytes = sizeOf(pieces);
+  private void send(List<ByteBuf> chunks) {
+    int bytes = sizeOf(chunks);
     unsent.addAndGet(bytes);
-    inOrder(pieces, () -> answers.write(stream, pieces, () -> left(bytes)));
+    inOrder(chunks, () -> responses.write(stream, chunks, () -> left(bytes)));
   }
 
   /** A loop, because a stream pipeline is a measurable part of a lease renewal or an event. */
-  private static int sizeOf(List<ByteBuf> pieces) {
+  private static int sizeOf(List<ByteBuf> chunks) {
     int bytes = 0;
-    for (ByteBuf piece : pieces) {
-      bytes += piece.readableBytes();
+    for (ByteBuf chunk : chunks) {
+      bytes += chunk.readableBytes();
     }
     return bytes;
   }
 
   private void left(int bytes) {
     int before = unsent.getAndAdd(-bytes);
-    if (before >= READY_BYTES && before - bytes < READY_BYTES && !isOver()) {
+    if (before >= READY_BYTES && before - bytes < READY_BYTES && !isDone()) {
       listener().onReady();
     }
   }
@@ -200,13 +200,13 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   @Override
   public void close(Status status, Metadata trailers) {
     if (end()) {
-      inOrder(List.of(), () -> answers.end(this, begun, status, trailers));
+      inOrder(List.of(), () -> responses.end(this, started, status, trailers));
     }
   }
 
   @Override
-  void refuse(Status why) {
-    close(why, new Metadata());
+  void refuse(Status status) {
+    close(status, new Metadata());
   }
 
   @Override
@@ -224,16 +224,16 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   /**
    * Runs a step on the event loop: at once, or after those that are queued.
    *
-   * @param pieces the buffers that it writes; released if the connection is closed
+   * @param chunks the buffers that it writes; released if the connection is closed
    */
-  private void inOrder(List<ByteBuf> pieces, Step step) {
-    if (answers.isLoop() && queued.get() == 0) {
+  private void inOrder(List<ByteBuf> chunks, Step step) {
+    if (responses.isLoop() && queued.get() == 0) {
       run(step);
       return;
     }
     queued.incrementAndGet();
-    answers.execute(
-        pieces,
+    responses.execute(
+        chunks,
         () -> {
           queued.decrementAndGet();
           run(step);
@@ -244,7 +244,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     try {
       step.run();
     } catch (Http2Exception e) {
-      answers.failed(e);
+      responses.failed(e);
     }
   }
 }

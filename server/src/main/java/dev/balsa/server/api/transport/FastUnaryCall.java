@@ -18,11 +18,11 @@ final class FastUnaryCall<Q, A> extends FastCall<Q, A> {
   private List<ByteBuf> answer = List.of();
 
   FastUnaryCall(
-      FastResponseWriter answers,
+      FastResponseWriter responses,
       Http2Stream stream,
       ServerMethodDefinition<Q, A> method,
       FastRequestHead request) {
-    super(answers, stream, method, request);
+    super(responses, stream, method, request);
   }
 
   /** Calls the handler with the complete request. */
@@ -53,19 +53,19 @@ final class FastUnaryCall<Q, A> extends FastCall<Q, A> {
   @Override
   public void close(Status status, Metadata trailers) {
     if (end()) {
-      answers.send(this, answer, status, trailers);
+      responses.send(this, answer, status, trailers);
     } else {
       answer.forEach(ByteBuf::release); // the call ended while the response was made
     }
   }
 
   @Override
-  void refuse(Status why) {
+  void refuse(Status status) {
     if (end()) {
       if (listener() == null) {
-        logRefusal(why);
+        logRefusal(status);
       }
-      answers.send(this, List.of(), why, new Metadata());
+      responses.send(this, List.of(), status, new Metadata());
     }
   }
 }

@@ -21,11 +21,11 @@ final class FrameFloodLimit extends Http2ConnectionAdapter {
   /** How many calls may be cancelled unanswered in one interval. */
   static final int MAX_CANCELLED = 2_000;
 
-  static final long MOMENT_MILLIS = 100;
+  static final long WINDOW_MILLIS = 100;
 
   private final Channel channel;
-  private int brokenOff;
-  private boolean momentBegun;
+  private int resets;
+  private boolean windowStarted;
 
   FrameFloodLimit(Channel channel) {
     this.channel = channel;
@@ -36,20 +36,20 @@ final class FrameFloodLimit extends Http2ConnectionAdapter {
     if (stream.isHeadersSent() || !channel.isActive()) {
       return;
     }
-    if (!momentBegun) {
-      momentBegun = true;
-      channel.eventLoop().schedule(this::nextMoment, MOMENT_MILLIS, TimeUnit.MILLISECONDS);
+    if (!windowStarted) {
+      windowStarted = true;
+      channel.eventLoop().schedule(this::nextWindow, WINDOW_MILLIS, TimeUnit.MILLISECONDS);
     }
-    if (++brokenOff == MAX_CANCELLED) {
+    if (++resets == MAX_CANCELLED) {
       channel.config().setAutoRead(false);
     }
   }
 
-  private void nextMoment() {
-    momentBegun = false;
-    if (brokenOff >= MAX_CANCELLED) {
+  private void nextWindow() {
+    windowStarted = false;
+    if (resets >= MAX_CANCELLED) {
       channel.config().setAutoRead(true);
     }
-    brokenOff = 0;
+    resets = 0;
   }
 }

@@ -25,7 +25,7 @@ import java.util.List;
 final class FrameGatherer extends ChannelOutboundHandlerAdapter {
 
   /** Above this size, copying costs more than it saves. */
-  static final int MAX_PIECE_BYTES = 512;
+  static final int MAX_CHUNK_BYTES = 512;
 
   /** Room for the responses of a few dozen small calls; see {@link #fitted} for slow clients. */
   static final int ROOM_BYTES = 4 << 10;
@@ -52,13 +52,13 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-    if (!(message instanceof ByteBuf piece) || piece.readableBytes() > MAX_PIECE_BYTES) {
+    if (!(message instanceof ByteBuf chunk) || chunk.readableBytes() > MAX_CHUNK_BYTES) {
       passOn(ctx);
       ctx.write(message, promise);
       return;
     }
-    room(piece.readableBytes()).writeBytes(piece);
-    piece.release();
+    room(chunk.readableBytes()).writeBytes(chunk);
+    chunk.release();
     if (!promise.isVoid()) {
       waiting.add(promise);
     }
@@ -100,9 +100,9 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
       ctx.write(whole, ctx.voidPromise());
       return;
     }
-    List<ChannelPromise> told = waiting;
-    waiting = new ArrayList<>(told.size());
-    ctx.write(whole).addListener(written -> tell(told, written.cause()));
+    List<ChannelPromise> promises = waiting;
+    waiting = new ArrayList<>(promises.size());
+    ctx.write(whole).addListener(written -> complete(promises, written.cause()));
   }
 
   /**
@@ -119,7 +119,7 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
     return copy;
   }
 
-  private static void tell(List<ChannelPromise> waiting, Throwable failure) {
+  private static void complete(List<ChannelPromise> waiting, Throwable failure) {
     for (int i = 0; i < waiting.size(); i++) {
       if (failure == null) {
         waiting.get(i).trySuccess();
@@ -135,9 +135,9 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
     if (gathered != null) {
       gathered.release();
       gathered = null;
-      List<ChannelPromise> told = waiting;
+      List<ChannelPromise> promises = waiting;
       waiting = new ArrayList<>();
-      tell(told, new ClosedChannelException());
+      complete(promises, new ClosedChannelException());
     }
   }
 }

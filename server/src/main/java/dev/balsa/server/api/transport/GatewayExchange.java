@@ -34,7 +34,7 @@ final class GatewayExchange implements GatewayReply {
   private final HttpRequestIn request;
   private final BiConsumer<HttpAnswer, HttpRequestIn> whole;
   private final Consumer<HttpRequestIn> streamed;
-  private boolean begun;
+  private boolean started;
   private GatewayCall call;
 
   /**
@@ -92,10 +92,10 @@ final class GatewayExchange implements GatewayReply {
   }
 
   private void begin(int httpStatus) {
-    if (begun) {
+    if (started) {
       return;
     }
-    begun = true;
+    started = true;
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(httpStatus));
     head.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpAnswer.JSON);

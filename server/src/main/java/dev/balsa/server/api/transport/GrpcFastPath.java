@@ -42,7 +42,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
   /** gRPC's prefix of a message: a compression flag and the length. */
   static final int PREFIX_BYTES = 5;
 
-  private static final short USUAL_WEIGHT = 16;
+  private static final short DEFAULT_WEIGHT = 16;
 
   private final GrpcHttp2ConnectionHandler connection;
   private final FastMethodRegistry methods;
@@ -50,7 +50,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
   private final Http2Connection.PropertyKey key;
 
   /** Created with the first call. */
-  private FastResponseWriter answers;
+  private FastResponseWriter responses;
 
   /** Runs when the first deadline of the open calls passes; null if no call has one. */
   private Future<?> alarm;
@@ -76,9 +76,9 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
   static void open(
       GrpcHttp2ConnectionHandler connection, FastMethodRegistry methods, Attributes known) {
     if (methods != null) {
-      GrpcFastPath way = new GrpcFastPath(connection, methods, known);
-      connection.decoder().frameListener(way);
-      connection.connection().addListener(way.new Ends());
+      GrpcFastPath fastPath = new GrpcFastPath(connection, methods, known);
+      connection.decoder().frameListener(fastPath);
+      connection.connection().addListener(fastPath.new Ends());
     }
   }
 
@@ -98,7 +98,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     if (known instanceof FastStreamCall<?, ?> open) {
       open.arrived(Unpooled.EMPTY_BUFFER, end); // trailers, which have no meaning in gRPC requests
       return;
-    } else if (known != null && known.isOver()) {
+    } else if (known != null && known.isDone()) {
       return; // it was refused before the whole request had arrived
     }
     passOn(ctx, stream);
@@ -115,19 +115,20 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     if (request == null) {
       return false;
     }
-    if (answers == null) {
-      answers = new FastResponseWriter(connection, ctx, attributes(ctx), methods.maxRequestBytes());
+    if (responses == null) {
+      responses =
+          new FastResponseWriter(connection, ctx, attributes(ctx), methods.maxRequestBytes());
     }
-    Status fault = request.fault();
-    if (fault != null || method.getMethodDescriptor().getType() == MethodType.UNARY) {
-      FastUnaryCall<?, ?> call = new FastUnaryCall<>(answers, stream, method, request);
+    Status error = request.error();
+    if (error != null || method.getMethodDescriptor().getType() == MethodType.UNARY) {
+      FastUnaryCall<?, ?> call = new FastUnaryCall<>(responses, stream, method, request);
       stream.setProperty(key, call);
-      if (fault != null) {
-        call.refuse(fault);
+      if (error != null) {
+        call.refuse(error);
       }
       return true;
     }
-    FastStreamCall<?, ?> call = new FastStreamCall<>(answers, stream, method, request);
+    FastStreamCall<?, ?> call = new FastStreamCall<>(responses, stream, method, request);
     stream.setProperty(key, call);
     call.open();
     watch(ctx, call.deadline());
@@ -147,8 +148,8 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
       throws Http2Exception {
     Http2Stream stream = connection.connection().stream(streamId);
     FastCall<?, ?> call = stream.getProperty(key);
-    if (call instanceof FastUnaryCall<?, ?> && (call.isOver() || isTooLarge(data))) {
-      if (!call.isOver()) {
+    if (call instanceof FastUnaryCall<?, ?> && (call.isDone() || isTooLarge(data))) {
+      if (!call.isDone()) {
         call.refuse(StatusMapper.tooLargeToReceive(lengthOf(data), methods.maxRequestBytes()));
       }
       return data.readableBytes() + padding; // dropped, like the data that follows
@@ -160,7 +161,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     if (call == null) {
       return super.onDataRead(ctx, streamId, data, padding, end);
     }
-    answers.reading(true);
+    responses.reading(true);
     try {
       if (call instanceof FastStreamCall<?, ?> open) {
         open.arrived(data, end);
@@ -171,7 +172,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
       watch(ctx, call.deadline());
       return consumed;
     } finally {
-      answers.reading(false);
+      responses.reading(false);
     }
   }
 
@@ -196,7 +197,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     FastCall<?, ?> kept = stream.removeProperty(key);
     if (kept != null) {
       super.onHeadersRead(
-          ctx, stream.id(), kept.request().headers(), 0, USUAL_WEIGHT, false, 0, false);
+          ctx, stream.id(), kept.request().headers(), 0, DEFAULT_WEIGHT, false, 0, false);
     }
   }
 
@@ -207,7 +208,7 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
    */
   @Override
   public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-    if (answers == null || !answers.pinged()) {
+    if (responses == null || !responses.pinged()) {
       super.onPingRead(ctx, data);
     }
   }
@@ -215,8 +216,8 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
   @Override
   public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
       throws Http2Exception {
-    if (answers != null) {
-      answers.settingsChanged();
+    if (responses != null) {
+      responses.settingsChanged();
     }
     super.onSettingsRead(ctx, settings);
   }
@@ -230,10 +231,10 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     }
     watched = deadline;
     long nanos = deadline.timeRemaining(TimeUnit.NANOSECONDS);
-    alarm = ctx.executor().schedule(() -> endLateCalls(ctx), nanos, TimeUnit.NANOSECONDS);
+    alarm = ctx.executor().schedule(() -> expireCalls(ctx), nanos, TimeUnit.NANOSECONDS);
   }
 
-  private Void endLateCalls(ChannelHandlerContext ctx) throws Http2Exception {
+  private Void expireCalls(ChannelHandlerContext ctx) throws Http2Exception {
     alarm = null;
     List<FastCall<?, ?>> calls = new ArrayList<>();
     connection

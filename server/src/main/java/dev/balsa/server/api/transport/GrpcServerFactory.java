@@ -92,7 +92,7 @@ final class GrpcServerFactory {
    *
    * @param listeners listeners that one server can serve
    */
-  Server make(List<Listener> listeners) {
+  Server create(List<Listener> listeners) {
     Listener first = listeners.get(0);
     NettyServerBuilder builder =
         GrpcPorts.listen(listeners.stream().map(Listener::address).toList(), loops.group())

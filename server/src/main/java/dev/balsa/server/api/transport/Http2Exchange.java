@@ -35,7 +35,7 @@ final class Http2Exchange implements GatewayReply {
   private final int streamId;
   private final HttpQuery query;
   private final HttpHeaders headers = new DefaultHttpHeaders();
-  private final Consumer<Http2Exchange> whenEnded;
+  private final Consumer<Http2Exchange> onEnd;
   private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private HttpRequestIn request;
   private GatewayCall call;
@@ -49,11 +49,11 @@ final class Http2Exchange implements GatewayReply {
   /** Bytes written to the connection but not sent yet. */
   private final AtomicInteger unreadBytes = new AtomicInteger();
 
-  private boolean begun;
-  private boolean over;
+  private boolean started;
+  private boolean done;
 
   /**
-   * @param whenEnded called once, when the whole response was sent
+   * @param onEnd called once, when the whole response was sent
    */
   Http2Exchange(
       GrpcHttp2ConnectionHandler connection,
@@ -61,12 +61,12 @@ final class Http2Exchange implements GatewayReply {
       int streamId,
       HttpQuery query,
       Http2Headers sent,
-      Consumer<Http2Exchange> whenEnded) {
+      Consumer<Http2Exchange> onEnd) {
     this.connection = connection;
     this.ctx = ctx;
     this.streamId = streamId;
     this.query = query;
-    this.whenEnded = whenEnded;
+    this.onEnd = onEnd;
     for (Map.Entry<CharSequence, CharSequence> header : sent) {
       String name = header.getKey().toString();
       if (!name.startsWith(":")) {
@@ -135,14 +135,14 @@ final class Http2Exchange implements GatewayReply {
   }
 
   private void writeHeadAlone(Http2Headers head) {
-    over = true;
+    done = true;
     if (isOpen()) {
       ChannelPromise written = ctx.newPromise();
-      written.addListener(sent -> whenEnded.accept(this));
+      written.addListener(sent -> onEnd.accept(this));
       connection.encoder().writeHeaders(ctx, streamId, head, 0, true, written);
       connection.flush(ctx);
     } else {
-      whenEnded.accept(this);
+      onEnd.accept(this);
     }
   }
 
@@ -156,17 +156,17 @@ final class Http2Exchange implements GatewayReply {
   }
 
   private void writeHead(Http2Headers head) {
-    if (!over && isOpen()) {
-      begun = true;
+    if (!done && isOpen()) {
+      started = true;
       connection.encoder().writeHeaders(ctx, streamId, head, 0, false, ctx.newPromise());
     }
   }
 
   private void data(byte[] bytes, boolean last) {
-    if (over) {
+    if (done) {
       return;
     }
-    over = last;
+    done = last;
     if (isOpen()) {
       ChannelPromise written = ctx.newPromise();
       unreadBytes.addAndGet(bytes.length);
@@ -176,7 +176,7 @@ final class Http2Exchange implements GatewayReply {
           .writeData(ctx, streamId, Unpooled.wrappedBuffer(bytes), 0, last, written);
       connection.flush(ctx); // not ctx.flush(), which would leave the bytes in flow control
     } else if (last) {
-      whenEnded.accept(this);
+      onEnd.accept(this);
     }
   }
 
@@ -184,7 +184,7 @@ final class Http2Exchange implements GatewayReply {
   private void left(int bytes, boolean last) {
     unreadBytes.addAndGet(-bytes);
     if (last) {
-      whenEnded.accept(this);
+      onEnd.accept(this);
     } else {
       writable();
     }
@@ -225,7 +225,7 @@ final class Http2Exchange implements GatewayReply {
   }
 
   private void begin(int httpStatus) {
-    if (!begun) {
+    if (!started) {
       writeHead(head(httpStatus, HttpAnswer.JSON));
     }
   }
@@ -238,14 +238,14 @@ final class Http2Exchange implements GatewayReply {
 
   /** Tells the call that more can be written, if that is so. */
   private void writable() {
-    if (call != null && !over && isReady()) {
+    if (call != null && !done && isReady()) {
       call.writable();
     }
   }
 
   /** The client reset the stream or disconnected. */
   void cancelled() {
-    over = true;
+    done = true;
     if (call != null) {
       call.cancelled();
     }

@@ -172,8 +172,8 @@ final class Http2Pages extends Http2FrameListenerDecorator {
     }
   }
 
-  private void reset(ChannelHandlerContext ctx, int streamId, Http2Error why) {
-    connection.resetStream(ctx, streamId, why.code(), ctx.newPromise());
+  private void reset(ChannelHandlerContext ctx, int streamId, Http2Error error) {
+    connection.resetStream(ctx, streamId, error.code(), ctx.newPromise());
     connection.flush(ctx);
   }
 

@@ -58,7 +58,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
           new HttpRequestIn(null, message.headers(), "", false, false, security.isSecure(), null);
       send(ctx, HttpAnswer.error(400, "400 Bad Request"), unreadable);
     } else if (waiting.size() == MAX_WAITING || exchange != null) {
-      cutOff(ctx);
+      forceClose(ctx);
     } else if (mayUpgrade(query, message)) {
       new WebSocketUpgrade(http, timeouts, security).accept(ctx, message, query.path());
     } else {
@@ -77,7 +77,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         && !answering
         && waiting.isEmpty()
         && http.ownsPath(query.path())
-        && WebSocketUpgrade.isAsked(message)
+        && WebSocketUpgrade.isRequested(message)
         && http.policy().allowsHost(message.headers().get(HttpHeaderNames.HOST))
         && (origin == null || http.policy().allowedOrigin(origin) != null);
   }
@@ -207,10 +207,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     LOG.debug("an HTTP connection failed", cause);
-    cutOff(ctx);
+    forceClose(ctx);
   }
 
-  private void cutOff(ChannelHandlerContext ctx) {
+  private void forceClose(ChannelHandlerContext ctx) {
     timeouts.mayClose();
     ctx.close();
   }

@@ -54,13 +54,14 @@ public final class HttpPort implements AutoCloseable {
   /**
    * Opens sockets for everything that the client port serves over HTTP/1.1.
    *
-   * @param like the settings of the client port
+   * @param template the settings of the client port
    * @throws IOException if one of the addresses cannot be listened on; none is open then
    */
   public static HttpPort forClients(
-      List<Listener> listeners, ListenSettings like, ApiServices api, HttpPages pages)
+      List<Listener> listeners, ListenSettings template, ApiServices api, HttpPages pages)
       throws IOException {
-    return open(listeners, like.tls(), Http1Settings.of(HttpPolicy.of(like.config()), api, pages));
+    return open(
+        listeners, template.tls(), Http1Settings.of(HttpPolicy.of(template.config()), api, pages));
   }
 
   private static HttpPort open(List<Listener> listeners, TlsServer tls, Http1Settings http)

@@ -68,12 +68,12 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
     }
   }
 
-  private int drain(int most) {
+  private int drain(int max) {
     int done = 0;
     for (Runnable step = waiting.poll(); step != null; step = waiting.poll()) {
       waitingCount.decrementAndGet();
       step.run();
-      if (++done == most) {
+      if (++done == max) {
         break;
       }
     }

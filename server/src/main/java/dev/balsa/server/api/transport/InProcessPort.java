@@ -82,7 +82,7 @@ public final class InProcessPort implements AutoCloseable {
 
   /** Ends all calls immediately, without answering them. Idempotent. */
   public void closeNow() {
-    cutOff();
+    forceClose();
     api.stop();
   }
 
@@ -90,7 +90,7 @@ public final class InProcessPort implements AutoCloseable {
    * Stops the server. Clients are notified on their own executors, which may refuse; the member
    * stops nevertheless.
    */
-  private void cutOff() {
+  private void forceClose() {
     try {
       server.shutdownNow();
     } catch (RuntimeException e) {
@@ -101,7 +101,7 @@ public final class InProcessPort implements AutoCloseable {
   @Override
   public void close() {
     if (!drain()) {
-      cutOff();
+      forceClose();
       awaitCalls();
     }
     calls.close();

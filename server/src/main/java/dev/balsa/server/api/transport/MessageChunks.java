@@ -16,10 +16,10 @@ import java.util.List;
  */
 final class MessageChunks extends OutputStream {
 
-  static final int MAX_PIECE_BYTES = 1 << 20;
+  static final int MAX_CHUNK_BYTES = 1 << 20;
 
   private final ByteBufAllocator allocator;
-  private final List<ByteBuf> pieces = new ArrayList<>(1);
+  private final List<ByteBuf> chunks = new ArrayList<>(1);
   private long left;
 
   private MessageChunks(ByteBufAllocator allocator, long bytes) {
@@ -38,11 +38,11 @@ final class MessageChunks extends OutputStream {
       int prefix = prefixed ? GrpcFastPath.PREFIX_BYTES : 0;
       MessageChunks out = new MessageChunks(allocator, (long) prefix + bytes);
       if (prefixed) {
-        out.piece().writeByte(0).writeInt(bytes);
+        out.chunk().writeByte(0).writeInt(bytes);
         out.left -= prefix;
       }
       out.fill(message);
-      return out.pieces;
+      return out.chunks;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -59,25 +59,25 @@ final class MessageChunks extends OutputStream {
       whole = true;
     } finally {
       if (!whole) {
-        pieces.forEach(ByteBuf::release);
+        chunks.forEach(ByteBuf::release);
       }
     }
   }
 
   /** The buffer to write to. */
-  private ByteBuf piece() {
-    ByteBuf last = pieces.isEmpty() ? null : pieces.get(pieces.size() - 1);
+  private ByteBuf chunk() {
+    ByteBuf last = chunks.isEmpty() ? null : chunks.get(chunks.size() - 1);
     if (last == null || !last.isWritable()) {
-      int bytes = (int) Math.min(MAX_PIECE_BYTES, left);
+      int bytes = (int) Math.min(MAX_CHUNK_BYTES, left);
       last = allocator.buffer(bytes, bytes);
-      pieces.add(last);
+      chunks.add(last);
     }
     return last;
   }
 
   @Override
   public void write(int octet) {
-    piece().writeByte(octet);
+    chunk().writeByte(octet);
     left--;
   }
 
@@ -85,9 +85,9 @@ final class MessageChunks extends OutputStream {
   public void write(byte[] bytes, int offset, int length) {
     int written = 0;
     while (written < length) {
-      ByteBuf piece = piece();
-      int count = Math.min(length - written, piece.writableBytes());
-      piece.writeBytes(bytes, offset + written, count);
+      ByteBuf chunk = chunk();
+      int count = Math.min(length - written, chunk.writableBytes());
+      chunk.writeBytes(bytes, offset + written, count);
       written += count;
       left -= count;
     }

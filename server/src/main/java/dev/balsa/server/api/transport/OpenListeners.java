@@ -19,19 +19,19 @@ record OpenListeners(Server server, List<Listener> listeners) {
     server.getListenSockets().forEach(socket -> open.add((InetSocketAddress) socket));
     List<SocketAddress> ordered = new ArrayList<>();
     for (Listener listener : listeners) {
-      InetSocketAddress asked = (InetSocketAddress) listener.address();
+      InetSocketAddress requested = (InetSocketAddress) listener.address();
       InetSocketAddress found =
-          open.stream().filter(socket -> serves(socket, asked)).findFirst().orElse(open.get(0));
+          open.stream().filter(socket -> serves(socket, requested)).findFirst().orElse(open.get(0));
       open.remove(found);
       ordered.add(found);
     }
     return ordered;
   }
 
-  private static boolean serves(InetSocketAddress socket, InetSocketAddress asked) {
-    boolean samePort = asked.getPort() == 0 || socket.getPort() == asked.getPort();
+  private static boolean serves(InetSocketAddress socket, InetSocketAddress requested) {
+    boolean samePort = requested.getPort() == 0 || socket.getPort() == requested.getPort();
     boolean everywhere =
-        socket.getAddress().isAnyLocalAddress() && asked.getAddress().isAnyLocalAddress();
-    return samePort && (everywhere || socket.getAddress().equals(asked.getAddress()));
+        socket.getAddress().isAnyLocalAddress() && requested.getAddress().isAnyLocalAddress();
+    return samePort && (everywhere || socket.getAddress().equals(requested.getAddress()));
   }
 }

@@ -34,12 +34,12 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored") // a channel that fails closes, and that is noticed
 final class PortSniffer extends ByteToMessageDecoder {
 
-  static final long DECIDE_MILLIS = 10_000;
+  static final long DETECTION_TIMEOUT_MILLIS = 10_000;
 
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  private static final int FRAME_HEAD_BYTES = 9;
+  private static final int FRAME_HEADER_BYTES = 9;
   private static final int MAX_SETTINGS_BYTES = 4096;
 
   private static final int TLS_HANDSHAKE = 22;
@@ -52,7 +52,7 @@ final class PortSniffer extends ByteToMessageDecoder {
      *
      * @param known the attributes of all calls of the connection
      */
-    ChannelHandler make(Channel channel, ConnectionSecurity security, Attributes known);
+    ChannelHandler create(Channel channel, ConnectionSecurity security, Attributes known);
   }
 
   private final PortRules rules;
@@ -77,7 +77,8 @@ final class PortSniffer extends ByteToMessageDecoder {
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
-    deadline = ctx.executor().schedule(() -> ctx.close(), DECIDE_MILLIS, TimeUnit.MILLISECONDS);
+    deadline =
+        ctx.executor().schedule(() -> ctx.close(), DETECTION_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     if (!security.isSecure()) {
       ctx.channel().closeFuture().addListener(closed -> rules.connections().gone());
       if (!rules.connections().admit()) {
@@ -116,7 +117,7 @@ final class PortSniffer extends ByteToMessageDecoder {
       }
     }
     if (length == PREFACE.length && hasFirstFrame(in, start + PREFACE.length)) {
-      if (!isWelcome()) {
+      if (!isAllowed()) {
         log(ctx, HandshakeErrors.NO_TLS);
         refuse(ctx, in, WrongProtocolReply.ofPlainHttp2());
       } else if (rules.grpc()) {
@@ -131,22 +132,22 @@ final class PortSniffer extends ByteToMessageDecoder {
     rules.connections().rejected().log(ctx, reason);
   }
 
-  private boolean isWelcome() {
+  private boolean isAllowed() {
     return rules.plain() || security.isSecure();
   }
 
-  private static void refuse(ChannelHandlerContext ctx, ByteBuf in, ByteBuf words) {
+  private static void refuse(ChannelHandlerContext ctx, ByteBuf in, ByteBuf response) {
     in.skipBytes(in.readableBytes());
-    ctx.writeAndFlush(words).addListener(ChannelFutureListener.CLOSE);
+    ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
   private static boolean hasFirstFrame(ByteBuf in, int frame) {
     int readable = in.writerIndex() - frame;
-    if (readable < FRAME_HEAD_BYTES) {
+    if (readable < FRAME_HEADER_BYTES) {
       return false;
     }
     int body = in.getUnsignedMedium(frame);
-    return body > MAX_SETTINGS_BYTES || readable >= FRAME_HEAD_BYTES + body;
+    return body > MAX_SETTINGS_BYTES || readable >= FRAME_HEADER_BYTES + body;
   }
 
   private void becomeTls(ChannelHandlerContext ctx, ByteBuf in) {
@@ -173,7 +174,7 @@ final class PortSniffer extends ByteToMessageDecoder {
   private void becomeGrpc(ChannelHandlerContext ctx) {
     ctx.channel().config().setAllocator(new FrameAllocator(ctx.alloc()));
     Attributes known = security.attributes(rules, ctx.executor());
-    ctx.pipeline().addAfter(ctx.name(), null, grpcHandlers.make(ctx.channel(), security, known));
+    ctx.pipeline().addAfter(ctx.name(), null, grpcHandlers.create(ctx.channel(), security, known));
     ctx.pipeline().addAfter(ctx.name(), null, new FrameGatherer());
     ctx.fireUserEventTriggered(ConnectionSecurity.attach(known, negotiationEvent));
     ctx.pipeline().remove(this);
@@ -186,11 +187,11 @@ final class PortSniffer extends ByteToMessageDecoder {
 
   private void becomeHttp(ChannelHandlerContext ctx, ByteBuf in) {
     if (!isLetter(in.getByte(in.readerIndex()))) {
-      log(ctx, isWelcome() ? "client speaks neither HTTP nor gRPC" : HandshakeErrors.NO_TLS);
+      log(ctx, isAllowed() ? "client speaks neither HTTP nor gRPC" : HandshakeErrors.NO_TLS);
       ctx.close(); // no HTTP method starts like this; probably random bytes
       return;
     }
-    if (!isWelcome()) {
+    if (!isAllowed()) {
       log(ctx, HandshakeErrors.NO_TLS);
       refuse(ctx, in, WrongProtocolReply.ofPlainHttp());
       return;

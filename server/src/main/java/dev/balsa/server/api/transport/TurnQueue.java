@@ -12,7 +12,7 @@ final class TurnQueue {
 
   private final Consumer<Runnable> nextTurn;
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
-  private boolean planned;
+  private boolean scheduled;
 
   /**
    * @param nextTurn runs a task in the next turn of the event loop, after the connections whose
@@ -24,20 +24,20 @@ final class TurnQueue {
 
   void add(Runnable step) {
     steps.add(step);
-    plan();
+    schedule();
   }
 
-  private void plan() {
-    if (!planned && !steps.isEmpty()) {
-      planned = true;
+  private void schedule() {
+    if (!scheduled && !steps.isEmpty()) {
+      scheduled = true;
       nextTurn.accept(this::runNext);
     }
   }
 
   private void runNext() {
-    planned = false;
+    scheduled = false;
     Runnable step = steps.poll();
-    plan();
+    schedule();
     if (step != null) {
       step.run();
     }

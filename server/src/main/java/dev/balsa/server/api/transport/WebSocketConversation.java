@@ -51,14 +51,14 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
     } else if (frame instanceof BinaryWebSocketFrame binary) {
       String text = Http1Settings.textOf(binary.content());
       if (text == null) {
-        hangUp(WebSocketCloseStatus.INVALID_PAYLOAD_DATA);
+        closeWith(WebSocketCloseStatus.INVALID_PAYLOAD_DATA);
       } else if (call != null) {
         call.message(text);
       }
     } else if (frame instanceof PingWebSocketFrame ping) {
       ctx.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
     } else if (!(frame instanceof PongWebSocketFrame)) {
-      hangUp(
+      closeWith(
           frame instanceof CloseWebSocketFrame
               ? WebSocketCloseStatus.NORMAL_CLOSURE
               : WebSocketCloseStatus.INVALID_MESSAGE_TYPE);
@@ -93,10 +93,10 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
 
   @Override
   public void end() {
-    hangUp(WebSocketCloseStatus.NORMAL_CLOSURE);
+    closeWith(WebSocketCloseStatus.NORMAL_CLOSURE);
   }
 
-  private void hangUp(WebSocketCloseStatus status) {
+  private void closeWith(WebSocketCloseStatus status) {
     connection
         .channel()
         .writeAndFlush(new CloseWebSocketFrame(status))

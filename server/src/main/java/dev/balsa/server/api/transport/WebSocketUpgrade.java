@@ -34,7 +34,7 @@ final class WebSocketUpgrade {
   }
 
   /** Whether a request asks for an upgrade to WebSocket. */
-  static boolean isAsked(FullHttpRequest request) {
+  static boolean isRequested(FullHttpRequest request) {
     HttpHeaders headers = request.headers();
     return headers.contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)
         && headers.containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true);

@@ -16,7 +16,7 @@ import java.io.OutputStream;
 public final class MessageBatch implements WireMessage {
 
   /** The gRPC frame head: a flag and a length. */
-  static final int FRAME_HEAD_BYTES = 5;
+  static final int FRAME_HEADER_BYTES = 5;
 
   private static final int FIRST_BYTES = 1 << 10;
 
@@ -25,18 +25,18 @@ public final class MessageBatch implements WireMessage {
 
   /** Whether a batch of this message alone has at most {@code maxBytes}. */
   public static boolean fitsAlone(WireMessage message, int maxBytes) {
-    return FRAME_HEAD_BYTES + message.size() <= maxBytes;
+    return FRAME_HEADER_BYTES + message.size() <= maxBytes;
   }
 
   /** Whether the batch has at most {@code maxBytes} with this message. */
   public boolean fits(WireMessage message, int maxBytes) {
-    return size() + FRAME_HEAD_BYTES + message.size() <= maxBytes;
+    return size() + FRAME_HEADER_BYTES + message.size() <= maxBytes;
   }
 
   /** Adds a message; the batch must stay below 2 GiB. */
   public void add(WireMessage message) {
     int size = (int) message.size();
-    content.reserve(FRAME_HEAD_BYTES + size);
+    content.reserve(FRAME_HEADER_BYTES + size);
     content.frameHead(size);
     message.writeTo(content);
     messages++;
@@ -52,10 +52,10 @@ public final class MessageBatch implements WireMessage {
    */
   public boolean addEvents(byte[] headerField, long watchId, byte[] events, int maxBytes) {
     int size = WatchResponseMessage.eventsSize(headerField, watchId, events);
-    if (size > maxBytes - content.kept() - FRAME_HEAD_BYTES) {
+    if (size > maxBytes - content.kept() - FRAME_HEADER_BYTES) {
       return false;
     }
-    content.reserve(FRAME_HEAD_BYTES + size);
+    content.reserve(FRAME_HEADER_BYTES + size);
     content.frameHead(size);
     WatchResponseMessage.writeEvents(headerField, watchId, events, content);
     messages++;
@@ -69,7 +69,7 @@ public final class MessageBatch implements WireMessage {
 
   /** Length of all messages, without their frame heads. */
   public int contentBytes() {
-    return content.kept() - FRAME_HEAD_BYTES * messages;
+    return content.kept() - FRAME_HEADER_BYTES * messages;
   }
 
   /** Removes the messages but keeps the buffer. */

@@ -30,21 +30,21 @@ public final class Registry implements AutoCloseable {
   private static final String PREFIX = "/_etcd/registry/";
 
   /** Limits the backoff between attempts, which is 2, 4, 8 and so on up to 32 seconds. */
-  private static final int MOST_DOUBLINGS = 5;
+  private static final int MAX_BACKOFF_DOUBLINGS = 5;
 
   /** How long to wait for a watch event before reading the members again. */
-  private static final long LOOK_AGAIN_MILLIS = 30_000;
+  private static final long POLL_MILLIS = 30_000;
 
   private static final long UNWATCHED_MILLIS = 1_000;
 
-  private static final Set<Status.Code> HOPELESS =
+  private static final Set<Status.Code> NOT_RETRYABLE =
       Set.of(
           Status.Code.INVALID_ARGUMENT,
           Status.Code.PERMISSION_DENIED,
           Status.Code.UNAUTHENTICATED,
           Status.Code.UNIMPLEMENTED);
 
-  private final RegistryClient link;
+  private final RegistryClient client;
   private final String root;
   private final String ownKey;
   private int attempts;
@@ -52,9 +52,9 @@ public final class Registry implements AutoCloseable {
   /** The revision at which the members were last read. */
   private long revision;
 
-  private Registry(RegistryConfig plan, long memberId) {
-    this.link = new RegistryClient(plan);
-    this.root = PREFIX + plan.token();
+  private Registry(RegistryConfig config, long memberId) {
+    this.client = new RegistryClient(config);
+    this.root = PREFIX + config.token();
     this.ownKey = root + "/members/" + Long.toHexString(memberId);
   }
 
@@ -65,8 +65,8 @@ public final class Registry implements AutoCloseable {
    * @return all members, in the form of {@code --initial-cluster}
    * @throws DiscoveryException in etcd's words, if the cluster is full or its size key is missing
    */
-  public static String join(RegistryConfig plan, long memberId, String self) throws IOException {
-    try (Registry registry = new Registry(plan, memberId)) {
+  public static String join(RegistryConfig config, long memberId, String self) throws IOException {
+    try (Registry registry = new Registry(config, memberId)) {
       String members = registry.join(self);
       LOG.info("discovery joined cluster successfully", "cluster", members);
       return members;
@@ -90,18 +90,18 @@ public final class Registry implements AutoCloseable {
           size,
           "found-peers",
           members.size());
-      if (!link.awaitChange(watched(), revision + 1, LOOK_AGAIN_MILLIS)) {
+      if (!client.awaitChange(watched(), revision + 1, POLL_MILLIS)) {
         pause(UNWATCHED_MILLIS);
       }
       members = check();
     }
     List<Registration> first = members.subList(0, size);
-    requireNamesOfTheirOwn(first);
+    requireUniqueNames(first);
     return String.join(",", first.stream().map(Registration::members).toList());
   }
 
   private boolean put(String self) {
-    link.put(ownKey, self);
+    client.put(ownKey, self);
     LOG.info("register member itself successfully", "member-key", ownKey, "member-info", self);
     return true;
   }
@@ -124,7 +124,7 @@ public final class Registry implements AutoCloseable {
   private int size() throws DiscoveryException, InterruptedException {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(root + "/_config/size")).build();
-    RangeResponse found = retry("cluster status check", () -> link.range(request));
+    RangeResponse found = retry("cluster status check", () -> client.range(request));
     if (found.getKvsCount() == 0) {
       throw new DiscoveryException("discovery: size key not found");
     }
@@ -145,7 +145,7 @@ public final class Registry implements AutoCloseable {
   private List<Registration> members() {
     WatchCreateRequest range = watched();
     RangeResponse found =
-        link.range(
+        client.range(
             RangeRequest.newBuilder()
                 .setKey(range.getKey())
                 .setRangeEnd(range.getRangeEnd())
@@ -173,7 +173,7 @@ public final class Registry implements AutoCloseable {
   }
 
   /** Two members with the same name would each found a cluster of their own. */
-  private static void requireNamesOfTheirOwn(List<Registration> members) throws DiscoveryException {
+  private static void requireUniqueNames(List<Registration> members) throws DiscoveryException {
     Set<String> names = new TreeSet<>();
     for (Registration each : members) {
       if (!names.add(each.name())) {
@@ -183,19 +183,19 @@ public final class Registry implements AutoCloseable {
   }
 
   /** Retries a request until it succeeds; fails only if a retry cannot help. */
-  private <T> T retry(String step, Supplier<T> question)
+  private <T> T retry(String step, Supplier<T> request)
       throws DiscoveryException, InterruptedException {
     while (true) {
       try {
-        T answer = question.get();
+        T response = request.get();
         attempts = 0;
-        return answer;
+        return response;
       } catch (StatusRuntimeException e) {
-        if (HOPELESS.contains(e.getStatus().getCode())) {
+        if (NOT_RETRYABLE.contains(e.getStatus().getCode())) {
           throw new DiscoveryException(String.valueOf(e.getStatus().getDescription()), e);
         }
         attempts++;
-        long millis = TimeUnit.SECONDS.toMillis(1L << Math.min(attempts, MOST_DOUBLINGS));
+        long millis = TimeUnit.SECONDS.toMillis(1L << Math.min(attempts, MAX_BACKOFF_DOUBLINGS));
         LOG.warn(
             "retry connecting to discovery service",
             "reason",
@@ -218,7 +218,7 @@ public final class Registry implements AutoCloseable {
 
   @Override
   public void close() {
-    link.close();
+    client.close();
   }
 
   /**

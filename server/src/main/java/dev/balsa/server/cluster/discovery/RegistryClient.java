@@ -34,7 +34,7 @@ final class RegistryClient implements AutoCloseable {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  private final RegistryConfig plan;
+  private final RegistryConfig config;
   private final List<ManagedChannel> servers = new ArrayList<>();
 
   /** Index of the server that answered last. */
@@ -43,25 +43,25 @@ final class RegistryClient implements AutoCloseable {
   /** The authentication token; null before the first login, and after any error. */
   private String token;
 
-  RegistryClient(RegistryConfig plan) {
-    this.plan = plan;
-    plan.endpoints().forEach(endpoint -> servers.add(channel(endpoint)));
+  RegistryClient(RegistryConfig config) {
+    this.config = config;
+    config.endpoints().forEach(endpoint -> servers.add(channel(endpoint)));
   }
 
   private ManagedChannel channel(String endpoint) {
     int scheme = endpoint.indexOf("://");
-    boolean secure = scheme < 0 ? plan.secure() : endpoint.startsWith("https://");
+    boolean secure = scheme < 0 ? config.secure() : endpoint.startsWith("https://");
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget("dns:///" + endpoint.substring(scheme < 0 ? 0 : scheme + 3))
             .directExecutor()
             .proxyDetector(address -> null)
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                Math.toIntExact(plan.dialTimeout().toMillis()))
-            .keepAliveTime(plan.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(plan.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                Math.toIntExact(config.dialTimeout().toMillis()))
+            .keepAliveTime(config.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(config.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
     return secure
-        ? builder.sslContext(plan.tls().context()).build()
+        ? builder.sslContext(config.tls().context()).build()
         : builder.usePlaintext().build();
   }
 
@@ -70,7 +70,7 @@ final class RegistryClient implements AutoCloseable {
     return call(
         channel ->
             KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(patienceNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS)
                 .range(request));
   }
 
@@ -83,20 +83,20 @@ final class RegistryClient implements AutoCloseable {
     call(
         channel ->
             KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(patienceNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS)
                 .put(request));
   }
 
-  private long patienceNanos() {
-    return plan.requestTimeout().toNanos();
+  private long timeoutNanos() {
+    return config.requestTimeout().toNanos();
   }
 
   /** Tries the servers one after another, beginning with the one that answered last. */
-  private <T> T call(Function<Channel, T> question) {
+  private <T> T call(Function<Channel, T> request) {
     StatusRuntimeException last = Status.UNAVAILABLE.asRuntimeException();
     for (int i = 0; i < servers.size(); i++) {
       try {
-        return question.apply(authenticatedChannel());
+        return request.apply(authenticatedChannel());
       } catch (StatusRuntimeException e) {
         last = e;
         token = null;
@@ -109,7 +109,7 @@ final class RegistryClient implements AutoCloseable {
   /** Returns a channel to the current server, with the user's token if there is a user. */
   private Channel authenticatedChannel() {
     Channel server = servers.get(current);
-    if (plan.user().isEmpty()) {
+    if (config.user().isEmpty()) {
       return server;
     }
     if (token == null) {
@@ -125,10 +125,13 @@ final class RegistryClient implements AutoCloseable {
   /** Returns the token; empty if authentication is disabled there. */
   private String logIn(Channel server) {
     AuthenticateRequest request =
-        AuthenticateRequest.newBuilder().setName(plan.user()).setPassword(plan.password()).build();
+        AuthenticateRequest.newBuilder()
+            .setName(config.user())
+            .setPassword(config.password())
+            .build();
     try {
       return AuthGrpc.newBlockingStub(server)
-          .withDeadlineAfter(patienceNanos(), TimeUnit.NANOSECONDS)
+          .withDeadlineAfter(timeoutNanos(), TimeUnit.NANOSECONDS)
           .authenticate(request)
           .getToken();
     } catch (StatusRuntimeException e) {
@@ -147,11 +150,11 @@ final class RegistryClient implements AutoCloseable {
    */
   boolean awaitChange(WatchCreateRequest range, long revision, long millis)
       throws InterruptedException {
-    CountDownLatch news = new CountDownLatch(1);
+    CountDownLatch changed = new CountDownLatch(1);
     AtomicBoolean failed = new AtomicBoolean();
     StreamObserver<WatchRequest> watch;
     try {
-      watch = WatchGrpc.newStub(authenticatedChannel()).watch(new Listener(news, failed));
+      watch = WatchGrpc.newStub(authenticatedChannel()).watch(new Listener(changed, failed));
     } catch (StatusRuntimeException e) {
       token = null;
       return false;
@@ -160,18 +163,18 @@ final class RegistryClient implements AutoCloseable {
         WatchRequest.newBuilder()
             .setCreateRequest(range.toBuilder().setStartRevision(revision))
             .build());
-    boolean told = news.await(millis, TimeUnit.MILLISECONDS);
+    boolean signalled = changed.await(millis, TimeUnit.MILLISECONDS);
     watch.onError(Status.CANCELLED.asRuntimeException());
-    return !(told && failed.get());
+    return !(signalled && failed.get());
   }
 
-  private record Listener(CountDownLatch news, AtomicBoolean failed)
+  private record Listener(CountDownLatch changed, AtomicBoolean failed)
       implements StreamObserver<WatchResponse> {
 
     @Override
     public void onNext(WatchResponse response) {
       if (response.getEventsCount() > 0) {
-        news.countDown();
+        changed.countDown();
       } else if (response.getCanceled()) {
         onCompleted();
       }
@@ -184,10 +187,10 @@ final class RegistryClient implements AutoCloseable {
 
     @Override
     public void onCompleted() {
-      if (news.getCount() > 0) {
+      if (changed.getCount() > 0) {
         failed.set(true);
       }
-      news.countDown();
+      changed.countDown();
     }
   }
 

@@ -25,15 +25,15 @@ public final class SrvEndpoints {
     String suffix = (service.isEmpty() ? "" : "-" + service) + "._tcp." + domain;
     List<String> found = new ArrayList<>();
     List<String> problems = new ArrayList<>();
-    ask("https", "_etcd-client-ssl" + suffix, found, problems);
-    ask("http", "_etcd-client" + suffix, found, problems);
+    addRecords("https", "_etcd-client-ssl" + suffix, found, problems);
+    addRecords("http", "_etcd-client" + suffix, found, problems);
     if (found.isEmpty()) {
       throw new DiscoveryException("dns lookup errors: " + String.join(" and ", problems));
     }
     return found;
   }
 
-  private void ask(String scheme, String name, List<String> found, List<String> problems) {
+  private void addRecords(String scheme, String name, List<String> found, List<String> problems) {
     try {
       for (SrvRecord record : lookup.find(name)) {
         found.add(scheme + "://" + record.host() + ":" + record.port());

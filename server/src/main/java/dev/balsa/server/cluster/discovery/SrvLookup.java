@@ -20,7 +20,7 @@ final class SrvLookup {
   private static final String RECORD = "SRV";
 
   /** Timeout of the first query; it doubles with each retry, to 15 seconds in total. */
-  private static final String PATIENCE_MILLIS = "1000";
+  private static final String TIMEOUT_MILLIS = "1000";
 
   private static final String RETRIES = "4";
 
@@ -39,8 +39,8 @@ final class SrvLookup {
    * @throws DiscoveryException if there are none, or no name server answers
    */
   List<SrvRecord> find(String name) throws DiscoveryException {
-    for (String whole : SearchList.ofTheMachine().names(name)) {
-      List<SrvRecord> records = ask(whole);
+    for (String whole : SearchList.systemDefault().names(name)) {
+      List<SrvRecord> records = query(whole);
       if (!records.isEmpty()) {
         return records;
       }
@@ -50,7 +50,7 @@ final class SrvLookup {
 
   /** Returns the records of a fully qualified name; empty if there are none. */
   @SuppressWarnings("BanJNDI") // the DNS provider only reads text records and creates no objects
-  private List<SrvRecord> ask(String name) throws DiscoveryException {
+  private List<SrvRecord> query(String name) throws DiscoveryException {
     try {
       DirContext dns = new InitialDirContext(environment());
       try {
@@ -81,7 +81,7 @@ final class SrvLookup {
     Hashtable<String, String> environment = new Hashtable<>();
     environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
     environment.put(Context.PROVIDER_URL, provider);
-    environment.put("com.sun.jndi.dns.timeout.initial", PATIENCE_MILLIS);
+    environment.put("com.sun.jndi.dns.timeout.initial", TIMEOUT_MILLIS);
     environment.put("com.sun.jndi.dns.timeout.retries", RETRIES);
     return environment;
   }
@@ -99,7 +99,7 @@ final class SrvLookup {
     private static final int MAX_DOTS = 15;
 
     /** Returns the search list of this machine; without such a file, names are used as they are. */
-    static SearchList ofTheMachine() {
+    static SearchList systemDefault() {
       try {
         return parse(Files.readAllLines(Path.of("/etc/resolv.conf")));
       } catch (IOException e) {

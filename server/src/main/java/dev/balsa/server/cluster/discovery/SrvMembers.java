@@ -45,8 +45,8 @@ public final class SrvMembers {
     for (URI url : advertised) {
       HostPort advertisedAt = HostPort.of(url);
       try {
-        for (InetSocketAddress place : places(advertisedAt.host(), advertisedAt.port())) {
-          own.put(place, url);
+        for (InetSocketAddress address : places(advertisedAt.host(), advertisedAt.port())) {
+          own.put(address, url);
         }
       } catch (UnknownHostException e) {
         throw new DiscoveryException("lookup " + advertisedAt.host() + ": no such host", e);
@@ -63,8 +63,8 @@ public final class SrvMembers {
   public String find() throws IOException {
     List<String> found = new ArrayList<>();
     List<String> problems = new ArrayList<>();
-    ask("https", "etcd-server-ssl" + suffix, found, problems);
-    ask("http", "etcd-server" + suffix, found, problems);
+    addRecords("https", "etcd-server-ssl" + suffix, found, problems);
+    addRecords("http", "etcd-server" + suffix, found, problems);
     if (found.isEmpty()) {
       throw new DiscoveryException(
           "error setting up initial cluster: " + String.join("; ", problems));
@@ -81,7 +81,8 @@ public final class SrvMembers {
   }
 
   /** Adds the members from the records of one service. */
-  private void ask(String scheme, String service, List<String> found, List<String> problems) {
+  private void addRecords(
+      String scheme, String service, List<String> found, List<String> problems) {
     List<SrvRecord> records;
     try {
       records = lookup.find("_" + service + "._tcp." + domain);
@@ -91,9 +92,9 @@ public final class SrvMembers {
     }
     for (SrvRecord record : records) {
       String url = scheme + "://" + record.host() + ":" + record.port();
-      URI mine;
+      URI ownUrl;
       try {
-        mine = ownUrl(record);
+        ownUrl = ownUrl(record);
       } catch (UnknownHostException e) {
         problems.add(
             "error querying DNS SRV records for _"
@@ -103,17 +104,17 @@ public final class SrvMembers {
                 + ": no such host");
         continue;
       }
-      if (mine != null && !mine.getScheme().equals(scheme)) {
+      if (ownUrl != null && !ownUrl.getScheme().equals(scheme)) {
         problems.add(
             "bootstrap at "
                 + url
                 + " from DNS for "
                 + service
                 + " has scheme mismatch with expected peer "
-                + mine);
+                + ownUrl);
         continue;
       }
-      found.add((mine == null ? numbered(found) : ownName) + "=" + url);
+      found.add((ownUrl == null ? numbered(found) : ownName) + "=" + url);
     }
   }
 
@@ -135,8 +136,8 @@ public final class SrvMembers {
    * member.
    */
   private URI ownUrl(SrvRecord record) throws UnknownHostException {
-    for (InetSocketAddress place : places(record.host(), record.port())) {
-      URI url = own.get(place);
+    for (InetSocketAddress address : places(record.host(), record.port())) {
+      URI url = own.get(address);
       if (url != null) {
         return url;
       }

@@ -22,7 +22,7 @@ final class ByteRelay extends SimpleChannelInboundHandler<ByteBuf>
   /** Null until the connection inside this JVM is open. Guarded by this, as the stream is. */
   private Channel channel;
 
-  private boolean over;
+  private boolean done;
 
   /**
    * @param stream to the other member; messages are requested one at a time
@@ -34,14 +34,14 @@ final class ByteRelay extends SimpleChannelInboundHandler<ByteBuf>
   @Override
   public synchronized void handlerAdded(ChannelHandlerContext ctx) {
     channel = ctx.channel();
-    if (over) {
+    if (done) {
       channel.close();
     }
   }
 
   @Override
   protected synchronized void channelRead0(ChannelHandlerContext ctx, ByteBuf bytes) {
-    if (!over) {
+    if (!done) {
       stream.onNext(ByteBufUtil.getBytes(bytes));
       channel.config().setAutoRead(stream.isReady());
     }
@@ -56,7 +56,7 @@ final class ByteRelay extends SimpleChannelInboundHandler<ByteBuf>
 
   @Override
   public synchronized void onNext(byte[] bytes) {
-    if (!over) {
+    if (!done) {
       channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
       stream.request(1);
     }
@@ -82,14 +82,14 @@ final class ByteRelay extends SimpleChannelInboundHandler<ByteBuf>
     end();
   }
 
-  synchronized boolean isOver() {
-    return over;
+  synchronized boolean isDone() {
+    return done;
   }
 
   /** Ends both sides. */
   synchronized void end() {
-    if (!over) {
-      over = true;
+    if (!done) {
+      done = true;
       if (channel != null) {
         channel.close();
       }

@@ -21,7 +21,7 @@ public final class ClusterLookup {
   private static final Log LOG = Log.of(ClusterLookup.class);
 
   /** A host that takes longer to accept a connection counts as unreachable. */
-  private static final int CONNECT_MILLIS_MAX = 1_000;
+  private static final int MAX_CONNECT_MILLIS = 1_000;
 
   /**
    * The answer of a member.
@@ -54,7 +54,7 @@ public final class ClusterLookup {
       long timeoutMillis,
       boolean mayRetry,
       CompletableFuture<Found> found) {
-    int connectMillis = (int) Math.min(timeoutMillis, CONNECT_MILLIS_MAX);
+    int connectMillis = (int) Math.min(timeoutMillis, MAX_CONNECT_MILLIS);
     ManagedChannel channel = loops.open(url, loops.messages(), connectMillis);
     CompletableFuture<Found> unused = found.whenComplete((any, error) -> channel.shutdownNow());
     ClientCalls.asyncUnaryCall(
@@ -64,10 +64,10 @@ public final class ClusterLookup {
         MemberListRequest.getDefaultInstance(),
         new StreamObserver<>() {
           @Override
-          public void onNext(MemberListResponse answer) {
-            List<MemberInfo> members = MemberInfo.fromWire(answer.getMembersList());
+          public void onNext(MemberListResponse response) {
+            List<MemberInfo> members = MemberInfo.fromWire(response.getMembersList());
             found.complete(
-                members.isEmpty() ? null : new Found(answer.getHeader().getClusterId(), members));
+                members.isEmpty() ? null : new Found(response.getHeader().getClusterId(), members));
           }
 
           @Override

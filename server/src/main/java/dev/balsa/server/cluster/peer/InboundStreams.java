@@ -15,7 +15,7 @@ final class InboundStreams {
    *
    * @param dialled whether the other member opened the connection
    */
-  void began(long from, boolean dialled) {
+  void opened(long from, boolean dialled) {
     add(from, dialled, 1);
   }
 
@@ -44,7 +44,7 @@ final class InboundStreams {
   }
 
   /** Whether that member has a message stream open, no matter which side opened the connection. */
-  boolean isHeard(long memberId) {
+  boolean hasOpenStream(long memberId) {
     return streams.containsKey(memberId);
   }
 }

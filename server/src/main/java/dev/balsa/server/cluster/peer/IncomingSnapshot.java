@@ -24,7 +24,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   static final int MAX_PARTS = 4;
 
   /** Interval of keep-alives to the sender while this side processes what it has received. */
-  private static final long SIGN_OF_LIFE_NANOS = 1_000_000_000L;
+  private static final long KEEP_ALIVE_NANOS = 1_000_000_000L;
 
   private static final Log LOG = Log.of(IncomingSnapshot.class);
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -34,7 +34,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   private final NetworkMetrics metrics;
   private final Environment environment;
   private final SerialBackgroundWork background;
-  private final Runnable whenOver;
+  private final Runnable onDone;
   private final String from;
   private final long startNanos;
 
@@ -49,12 +49,12 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   private long index;
   private long sizeBytes;
   private long received;
-  private boolean over;
+  private boolean done;
 
   /** Why the transfer failed, for other threads; null while it is running. */
   private volatile String broken;
 
-  private volatile long movedNanos;
+  private volatile long lastProgressNanos;
   private volatile boolean finishing;
   private long lastSignNanos;
 
@@ -67,16 +67,16 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
       PeerHost host,
       NetworkMetrics metrics,
       Environment environment,
-      Runnable whenOver) {
+      Runnable onDone) {
     this.call = call;
     this.from = Long.toHexString(caller.from());
     this.host = host;
     this.metrics = metrics;
     this.environment = environment;
-    this.whenOver = whenOver;
+    this.onDone = onDone;
     this.background = new SerialBackgroundWork(environment, this::work, this::failed);
     this.startNanos = environment.clock().nanoTime();
-    this.movedNanos = startNanos;
+    this.lastProgressNanos = startNanos;
     this.lastSignNanos = startNanos;
   }
 
@@ -91,17 +91,17 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   /** Called by the node agent on each tick. */
   void tick(long nowNanos) {
     if (finishing) {
-      if (nowNanos - lastSignNanos > SIGN_OF_LIFE_NANOS) {
+      if (nowNanos - lastSignNanos > KEEP_ALIVE_NANOS) {
         lastSignNanos = nowNanos;
-        signOfLife();
+        sendKeepAlive();
       }
-    } else if (nowNanos - movedNanos > OutgoingSnapshot.PATIENCE_NANOS) {
-      abort("no data received for " + OutgoingSnapshot.PATIENCE_NANOS / 1_000_000_000L + " s");
+    } else if (nowNanos - lastProgressNanos > OutgoingSnapshot.TIMEOUT_NANOS) {
+      abort("no data received for " + OutgoingSnapshot.TIMEOUT_NANOS / 1_000_000_000L + " s");
     }
     wake(); // in case the executor was full before
   }
 
-  private void signOfLife() {
+  private void sendKeepAlive() {
     synchronized (call) {
       if (!callClosed && call.isReady()) {
         call.sendMessage(Pong.PONG);
@@ -132,7 +132,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
 
   @Override
   public void onMessage(PeerMethods.SnapshotPart part) {
-    movedNanos = environment.clock().nanoTime();
+    lastProgressNanos = environment.clock().nanoTime();
     parts.add(part);
     wake();
   }
@@ -145,12 +145,12 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   private void work() {
     try {
       for (PeerMethods.SnapshotPart part = parts.poll();
-          part != null && !over && broken == null;
+          part != null && !done && broken == null;
           part = parts.poll()) {
         take(part);
         call.request(1);
       }
-      if (broken != null && !over) {
+      if (broken != null && !done) {
         fail(broken);
       }
     } catch (IOException e) {
@@ -199,7 +199,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
     }
     finishing = true;
     receiver.finish();
-    over = true;
+    done = true;
     long nanos = environment.clock().nanoTime() - startNanos;
     metrics.snapshotReceiveSuccess.labels(from).inc();
     metrics.snapshotReceiveSeconds.labels(from).observe(nanos / 1e9);
@@ -217,7 +217,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   }
 
   private void fail(String reason) {
-    over = true;
+    done = true;
     if (receiver != null) {
       receiver.abort(reason);
     }
@@ -234,6 +234,6 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
       callClosed = true;
       call.close(status, new Metadata());
     }
-    whenOver.run();
+    onDone.run();
   }
 }

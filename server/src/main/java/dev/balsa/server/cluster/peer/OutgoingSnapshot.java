@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
 final class OutgoingSnapshot {
 
   /** The transfer is aborted after this time without progress or a keep-alive from the receiver. */
-  static final long PATIENCE_NANOS = 30_000_000_000L;
+  static final long TIMEOUT_NANOS = 30_000_000_000L;
 
   private static final Log LOG = Log.of(OutgoingSnapshot.class);
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -37,29 +37,29 @@ final class OutgoingSnapshot {
   private final ManagedChannel channel;
   private final ClientCall<PeerMethods.SnapshotPart, Pong> call;
   private final SerialBackgroundWork background;
-  private final Consumer<OutgoingSnapshot> whenOver;
+  private final Consumer<OutgoingSnapshot> onDone;
   private final String to;
   private final long startNanos;
 
   // ---- Background thread only.
 
-  private final CRC32C whole = new CRC32C();
+  private final CRC32C checksum = new CRC32C();
   private boolean begun;
   private boolean sent;
-  private boolean over;
+  private boolean done;
 
   /** Whether the call has started. Nothing may be sent before that, even if the work is woken. */
   private volatile boolean started;
 
   /** When the receiver last took data or sent a keep-alive. */
-  private volatile long movedNanos;
+  private volatile long lastProgressNanos;
 
   /** The final status of the call; null while it is running. */
   private volatile Status end;
 
   /**
    * @param channel dedicated to this transfer; closed at the end
-   * @param whenOver run once, at the very end
+   * @param onDone run once, at the very end
    */
   OutgoingSnapshot(
       Message message,
@@ -68,22 +68,22 @@ final class OutgoingSnapshot {
       NetworkMetrics metrics,
       Environment environment,
       ManagedChannel channel,
-      Consumer<OutgoingSnapshot> whenOver) {
+      Consumer<OutgoingSnapshot> onDone) {
     this.message = message;
     this.snapshot = snapshot;
     this.host = host;
     this.metrics = metrics;
     this.environment = environment;
     this.channel = channel;
-    this.whenOver = whenOver;
+    this.onDone = onDone;
     this.to = Long.toHexString(message.to());
     this.call = channel.newCall(PeerMethods.SNAPSHOT, CallOptions.DEFAULT);
     this.background = new SerialBackgroundWork(environment, this::work, this::failed);
     this.startNanos = environment.clock().nanoTime();
-    this.movedNanos = startNanos;
+    this.lastProgressNanos = startNanos;
   }
 
-  void start(PeerHandshake greeting) {
+  void start(PeerHandshake handshake) {
     LOG.info(
         "sending snapshot to lagging member",
         "to",
@@ -93,7 +93,7 @@ final class OutgoingSnapshot {
         "bytes",
         snapshot.sizeBytes());
     metrics.snapshotSendInflights.labels(to).inc();
-    call.start(new Events(), greeting.toMetadata());
+    call.start(new Events(), handshake.toMetadata());
     call.request(Integer.MAX_VALUE);
     started = true;
     wake();
@@ -101,8 +101,8 @@ final class OutgoingSnapshot {
 
   /** Called on each tick. */
   void tick(long nowNanos) {
-    if (end == null && nowNanos - movedNanos > PATIENCE_NANOS) {
-      cancel("no progress for " + PATIENCE_NANOS / 1_000_000_000L + " s");
+    if (end == null && nowNanos - lastProgressNanos > TIMEOUT_NANOS) {
+      cancel("no progress for " + TIMEOUT_NANOS / 1_000_000_000L + " s");
     }
     wake(); // in case the executor was full before
   }
@@ -124,7 +124,7 @@ final class OutgoingSnapshot {
   }
 
   private void work() {
-    if (over) {
+    if (done) {
       return;
     }
     if (started && end == null && !sent) {
@@ -136,7 +136,7 @@ final class OutgoingSnapshot {
       }
     }
     if (end != null) {
-      over = true;
+      done = true;
       finish(end);
     }
   }
@@ -150,13 +150,13 @@ final class OutgoingSnapshot {
       byte[] data = snapshot.next(PeerMethods.SnapshotPart.MAX_DATA_BYTES);
       if (data == null) {
         sent = true;
-        call.sendMessage(PeerMethods.SnapshotPart.last(whole));
+        call.sendMessage(PeerMethods.SnapshotPart.last(checksum));
         call.halfClose();
       } else {
-        whole.update(data);
+        checksum.update(data);
         call.sendMessage(PeerMethods.SnapshotPart.of(data));
       }
-      movedNanos = environment.clock().nanoTime();
+      lastProgressNanos = environment.clock().nanoTime();
     }
   }
 
@@ -190,20 +190,20 @@ final class OutgoingSnapshot {
           nanos / NANOS_PER_MILLI);
     }
     host.snapshotEnded(message.to(), status.isOk());
-    whenOver.accept(this);
+    onDone.accept(this);
   }
 
   private final class Events extends ClientCall.Listener<Pong> {
 
     @Override
     public void onReady() {
-      movedNanos = environment.clock().nanoTime();
+      lastProgressNanos = environment.clock().nanoTime();
       wake();
     }
 
     @Override
     public void onMessage(Pong atWork) {
-      movedNanos = environment.clock().nanoTime();
+      lastProgressNanos = environment.clock().nanoTime();
     }
 
     @Override

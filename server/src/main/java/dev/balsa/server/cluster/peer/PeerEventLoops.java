@@ -42,17 +42,17 @@ public final class PeerEventLoops implements AutoCloseable {
    */
   private static final long KEEP_ALIVE_SECONDS = 10;
 
-  private static final long KEEP_ALIVE_PATIENCE_SECONDS = 5;
+  private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 5;
 
   /** Stands for any TCP address, as opposed to a Unix domain socket. */
   private static final SocketAddress INTERNET = new InetSocketAddress(0);
 
   /** The host name for a Unix domain socket whose URL names none. */
-  private static final String HERE = "localhost";
+  private static final String DEFAULT_SOCKET_HOST = "localhost";
 
   private final EventLoopGroup messages = group("balsa-peer");
   private final EventLoopGroup copies = group("balsa-peer-copies");
-  private final EventLoopGroup inside = NettyEventLoops.inside("balsa-peer-reverse");
+  private final EventLoopGroup inProcess = NettyEventLoops.inProcess("balsa-peer-reverse");
 
   private final PeerTls tls;
 
@@ -101,8 +101,8 @@ public final class PeerEventLoops implements AutoCloseable {
   }
 
   /** The thread for connections inside this JVM, which {@link ReverseConnections} need. */
-  EventLoopGroup inside() {
-    return inside;
+  EventLoopGroup inProcess() {
+    return inProcess;
   }
 
   /** Creates a channel to another member's peer URL; it connects on first use. */
@@ -117,7 +117,7 @@ public final class PeerEventLoops implements AutoCloseable {
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .proxyDetector(address -> null)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEP_ALIVE_PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (url.getScheme().equals("http") || url.getScheme().equals("unix")) {
       return builder.usePlaintext().build();
     }
@@ -128,17 +128,17 @@ public final class PeerEventLoops implements AutoCloseable {
   }
 
   /** Creates a channel to an address inside this JVM; it connects on first use. */
-  ManagedChannel openInside(SocketAddress place, int connectMillis) {
+  ManagedChannel openInProcess(SocketAddress place, int connectMillis) {
     return NettyChannelBuilder.forAddress(place)
-        .overrideAuthority(HERE)
+        .overrideAuthority(DEFAULT_SOCKET_HOST)
         .withOption(ChannelOption.SO_KEEPALIVE, null)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
-        .eventLoopGroup(inside)
+        .eventLoopGroup(inProcess)
         .channelType(LocalChannel.class)
         .directExecutor()
         .proxyDetector(address -> null)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEP_ALIVE_PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .usePlaintext()
         .build();
   }
@@ -151,7 +151,7 @@ public final class PeerEventLoops implements AutoCloseable {
   private static NettyChannelBuilder toFile(URI url, SocketAddress place) {
     String host = HostPort.of(url).host();
     return NettyChannelBuilder.forAddress(ChannelTypes.forChannel(place))
-        .overrideAuthority(host == null ? HERE : host)
+        .overrideAuthority(host == null ? DEFAULT_SOCKET_HOST : host)
         .withOption(ChannelOption.SO_KEEPALIVE, null); // gRPC's default, which only TCP supports
   }
 
@@ -166,7 +166,7 @@ public final class PeerEventLoops implements AutoCloseable {
   public void close() {
     Future<?> first = copies.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
     Future<?> second = messages.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
-    Future<?> third = inside.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
+    Future<?> third = inProcess.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
     first.awaitUninterruptibly(800);
     second.awaitUninterruptibly(800);
     third.awaitUninterruptibly(800);
@@ -193,7 +193,7 @@ public final class PeerEventLoops implements AutoCloseable {
 
     private ScheduledFuture<?> alarm;
     private long alarmNanos;
-    private boolean over;
+    private boolean done;
 
     LoopAgent(Agent agent, Clock clock, EventLoop loop) {
       this.agent = agent;
@@ -215,7 +215,7 @@ public final class PeerEventLoops implements AutoCloseable {
 
     private void turn() {
       due.set(false);
-      if (over) {
+      if (done) {
         return;
       }
       try {
@@ -248,7 +248,7 @@ public final class PeerEventLoops implements AutoCloseable {
     }
 
     private void end() {
-      over = true;
+      done = true;
       if (alarm != null) {
         alarm.cancel(false);
       }
@@ -260,7 +260,7 @@ public final class PeerEventLoops implements AutoCloseable {
     }
 
     private void lastTurn() {
-      if (over) {
+      if (done) {
         return;
       }
       try {

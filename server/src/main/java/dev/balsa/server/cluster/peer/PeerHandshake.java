@@ -159,7 +159,7 @@ record PeerHandshake(
   }
 
   /** Whether the trailers of a rejection say that the caller was removed. */
-  static boolean saysRemoved(Metadata trailers) {
+  static boolean indicatesRemoval(Metadata trailers) {
     return trailers != null && "true".equals(trailers.get(REMOVED_KEY));
   }
 
@@ -191,31 +191,32 @@ record PeerHandshake(
       if (isOpenToAll(call)) {
         return next.startCall(call, headers);
       }
-      PeerHandshake greeting = PeerHandshake.of(headers);
-      String stranger = greeting == null ? "it sent no handshake" : greeting.rejectionReason(host);
-      if (stranger == null && greeting.hasOtherHistory(host) && isQuery(call)) {
+      PeerHandshake handshake = PeerHandshake.of(headers);
+      String rejection =
+          handshake == null ? "it sent no handshake" : handshake.rejectionReason(host);
+      if (rejection == null && handshake.hasOtherHistory(host) && isQuery(call)) {
         // Messages pass: they are checked one by one, and the caller learns of the mismatch.
-        stranger = "it has a different history ID, " + HistoryId.format(greeting.history());
+        rejection = "it has a different history ID, " + HistoryId.format(handshake.history());
       }
-      if (stranger != null) {
-        String from = greeting == null ? "unknown" : Long.toHexString(greeting.from());
-        if (refused.size() < MAX_REMEMBERED && refused.add(from + stranger)) {
-          LOG.warn("rejected peer connection: " + stranger, "from", from);
+      if (rejection != null) {
+        String from = handshake == null ? "unknown" : Long.toHexString(handshake.from());
+        if (refused.size() < MAX_REMEMBERED && refused.add(from + rejection)) {
+          LOG.warn("rejected peer connection: " + rejection, "from", from);
         }
-        String told =
-            stranger
+        String description =
+            rejection
                 + "; this is member "
                 + Long.toHexString(host.memberId())
                 + " of cluster "
                 + Long.toHexString(host.clusterId());
-        boolean removed = greeting != null && greeting.isRemoved(host);
+        boolean removed = handshake != null && handshake.isRemoved(host);
         call.close(
-            Status.FAILED_PRECONDITION.withDescription(told),
+            Status.FAILED_PRECONDITION.withDescription(description),
             removed ? PeerHandshake.removedTrailers() : new Metadata());
         return new ServerCall.Listener<>() {};
       }
       return Contexts.interceptCall(
-          Context.current().withValue(CALLER, greeting), call, headers, next);
+          Context.current().withValue(CALLER, handshake), call, headers, next);
     }
 
     /**

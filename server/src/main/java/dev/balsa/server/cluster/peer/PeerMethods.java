@@ -120,34 +120,34 @@ final class PeerMethods {
           .build();
 
   static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      question(
+      request(
           "KeepAlive",
           LeaseKeepAliveRequest.getDefaultInstance(),
           LeaseKeepAliveResponse.getDefaultInstance());
 
   static final MethodDescriptor<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> TIME_TO_LIVE =
-      question(
+      request(
           "TimeToLive",
           LeaseTimeToLiveRequest.getDefaultInstance(),
           LeaseTimeToLiveResponse.getDefaultInstance());
 
   static final MethodDescriptor<MemberListRequest, MemberListResponse> MEMBERS =
-      question(
+      request(
           "Members",
           MemberListRequest.getDefaultInstance(),
           MemberListResponse.getDefaultInstance());
 
   static final MethodDescriptor<MemberPromoteRequest, MemberPromoteResponse> PROMOTE =
-      question(
+      request(
           "Promote",
           MemberPromoteRequest.getDefaultInstance(),
           MemberPromoteResponse.getDefaultInstance());
 
   static final MethodDescriptor<HashKVRequest, HashKVResponse> HASH_KV =
-      question("HashKV", HashKVRequest.getDefaultInstance(), HashKVResponse.getDefaultInstance());
+      request("HashKV", HashKVRequest.getDefaultInstance(), HashKVResponse.getDefaultInstance());
 
   static final MethodDescriptor<StatusRequest, StatusResponse> VERSION =
-      question("Version", StatusRequest.getDefaultInstance(), StatusResponse.getDefaultInstance());
+      request("Version", StatusRequest.getDefaultInstance(), StatusResponse.getDefaultInstance());
 
   /** The request is the leader's SNAPSHOT message, the answer that of the snapshot that arrived. */
   static final MethodDescriptor<Message, Message> SEND_SNAPSHOT =
@@ -164,9 +164,9 @@ final class PeerMethods {
   }
 
   private static <Q extends com.google.protobuf.Message, A extends com.google.protobuf.Message>
-      MethodDescriptor<Q, A> question(String name, Q anyQuestion, A anyAnswer) {
+      MethodDescriptor<Q, A> request(String name, Q requestPrototype, A responsePrototype) {
     return MethodDescriptor.newBuilder(
-            ProtoUtils.marshaller(anyQuestion), ProtoUtils.marshaller(anyAnswer))
+            ProtoUtils.marshaller(requestPrototype), ProtoUtils.marshaller(responsePrototype))
         .setType(MethodType.UNARY)
         .setFullMethodName(SERVICE + "/" + name)
         .build();

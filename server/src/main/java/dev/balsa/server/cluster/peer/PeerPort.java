@@ -33,16 +33,16 @@ public final class PeerPort implements AutoCloseable {
   /** Interval of keep-alive pings, which detect connections that the other side has abandoned. */
   private static final long KEEP_ALIVE_SECONDS = 10;
 
-  private static final long KEEP_ALIVE_PATIENCE_SECONDS = 5;
+  private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 5;
 
   /** Complete before the port is published to other threads. */
   private final List<Server> servers;
 
-  private final List<SocketAddress> asked;
+  private final List<SocketAddress> requested;
 
-  private PeerPort(List<Server> servers, List<SocketAddress> asked) {
+  private PeerPort(List<Server> servers, List<SocketAddress> requested) {
     this.servers = servers;
-    this.asked = asked;
+    this.requested = requested;
   }
 
   /**
@@ -56,14 +56,14 @@ public final class PeerPort implements AutoCloseable {
       List<? extends SocketAddress> secure,
       PeerTransport transport)
       throws IOException {
-    List<SocketAddress> asked = new ArrayList<>(plain);
-    asked.addAll(secure);
-    SocketFiles.clear(asked);
-    PeerPort port = new PeerPort(new ArrayList<>(), asked);
+    List<SocketAddress> requested = new ArrayList<>(plain);
+    requested.addAll(secure);
+    SocketFiles.clear(requested);
+    PeerPort port = new PeerPort(new ArrayList<>(), requested);
     try {
       port.serve(plain, transport, null);
       port.serve(secure, transport, transport.tls().server());
-      port.serve(List.of(transport.insideAddress()), transport, null);
+      port.serve(List.of(transport.inProcessAddress()), transport, null);
     } catch (IOException e) {
       port.close();
       throw e;
@@ -75,10 +75,10 @@ public final class PeerPort implements AutoCloseable {
   private void serve(
       List<? extends SocketAddress> addresses, PeerTransport transport, TlsServer tls)
       throws IOException {
-    for (List<? extends SocketAddress> alike :
+    for (List<? extends SocketAddress> sameKind :
         addresses.stream().collect(Collectors.partitioningBy(ChannelTypes::isFile)).values()) {
-      if (!alike.isEmpty()) {
-        servers.add(builder(alike, transport, tls).build().start());
+      if (!sameKind.isEmpty()) {
+        servers.add(builder(sameKind, transport, tls).build().start());
       }
     }
   }
@@ -86,13 +86,13 @@ public final class PeerPort implements AutoCloseable {
   private static NettyServerBuilder builder(
       List<? extends SocketAddress> addresses, PeerTransport transport, TlsServer tls) {
     PeerEventLoops loops = transport.loops();
-    boolean inside = addresses.get(0) instanceof LocalAddress;
-    return GrpcPorts.listen(addresses, inside ? loops.inside() : loops.messages())
+    boolean inProcess = addresses.get(0) instanceof LocalAddress;
+    return GrpcPorts.listen(addresses, inProcess ? loops.inProcess() : loops.messages())
         .protocolNegotiator(new Negotiator(transport, tls))
         .directExecutor()
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEP_ALIVE_PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)
         .addService(
@@ -121,7 +121,7 @@ public final class PeerPort implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    SocketFiles.remove(asked);
+    SocketFiles.remove(requested);
   }
 
   /**

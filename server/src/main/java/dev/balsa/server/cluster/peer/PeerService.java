@@ -65,8 +65,8 @@ record PeerService(PeerTransport transport) {
   }
 
   /** Accepts a connection that the caller keeps ready so that this member can call it. */
-  private StreamObserver<byte[]> reverse(StreamObserver<byte[]> answers) {
-    ServerCallStreamObserver<byte[]> stream = (ServerCallStreamObserver<byte[]>) answers;
+  private StreamObserver<byte[]> reverse(StreamObserver<byte[]> responses) {
+    ServerCallStreamObserver<byte[]> stream = (ServerCallStreamObserver<byte[]>) responses;
     stream.disableAutoRequest();
     ByteRelay relay = new ByteRelay(stream);
     stream.setOnCancelHandler(relay::end);
@@ -170,11 +170,11 @@ record PeerService(PeerTransport transport) {
     private boolean removed;
     private final InboundStreams streams;
     private final Clock clock;
-    private final long patienceNanos;
-    private long heardNanos;
+    private final long timeoutNanos;
+    private long lastReceivedNanos;
 
     /** The process that was last logged as a duplicate of the caller. */
-    private String toldDuplicate = "";
+    private String loggedDuplicate = "";
 
     /** Whether the caller opened the connection itself. */
     private final boolean dialled;
@@ -183,11 +183,11 @@ record PeerService(PeerTransport transport) {
         ServerCall<Message, Pong> call, PeerHandshake caller, PeerTransport transport) {
       this.streams = transport.inboundStreams();
       this.clock = transport.environment().clock();
-      this.patienceNanos = transport.patienceNanos();
-      this.heardNanos = clock.nanoTime();
+      this.timeoutNanos = transport.timeoutNanos();
+      this.lastReceivedNanos = clock.nanoTime();
       this.dialled =
           !(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof LocalAddress);
-      streams.began(caller.from(), dialled);
+      streams.opened(caller.from(), dialled);
       this.call = call;
       this.caller = caller;
       this.host = transport.host();
@@ -205,26 +205,26 @@ record PeerService(PeerTransport transport) {
           && !other.process().isEmpty()
           && !caller.process().isEmpty()
           && !other.process().equals(caller.process())
-          && clock.nanoTime() - heardNanos < patienceNanos;
+          && clock.nanoTime() - lastReceivedNanos < timeoutNanos;
     }
 
     private synchronized ServerCall.Listener<Message> refuseDuplicate(
         ServerCall<Message, Pong> second, PeerHandshake other) {
-      String here = addressOf(call);
-      if (!other.process().equals(toldDuplicate)) {
-        toldDuplicate = other.process();
+      String address = addressOf(call);
+      if (!other.process().equals(loggedDuplicate)) {
+        loggedDuplicate = other.process();
         LOG.warn(
             "rejected a second process with the same member ID; one data directory must be a"
                 + " copy of the other",
             "peer-id",
             Long.toHexString(caller.from()),
             "first",
-            here,
+            address,
             "second",
             addressOf(second));
       }
-      String why = "another process with the same member ID is connected from " + here;
-      second.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
+      String reason = "another process with the same member ID is connected from " + address;
+      second.close(Status.FAILED_PRECONDITION.withDescription(reason), new Metadata());
       return new ServerCall.Listener<>() {};
     }
 
@@ -244,11 +244,12 @@ record PeerService(PeerTransport transport) {
       if (ended) {
         return;
       }
-      heardNanos = clock.nanoTime();
+      lastReceivedNanos = clock.nanoTime();
       if (isRemoved()) {
         ended = true;
-        Status told = Status.FAILED_PRECONDITION.withDescription("it was removed from the cluster");
-        call.close(told, PeerHandshake.removedTrailers());
+        Status rejection =
+            Status.FAILED_PRECONDITION.withDescription("it was removed from the cluster");
+        call.close(rejection, PeerHandshake.removedTrailers());
         return;
       }
       if (PeerMethods.isPing(message)) {

@@ -29,7 +29,7 @@ final class PeerSniffer extends ByteToMessageDecoder {
    * Time limit for a connection to complete the handshake of a member, or to send its request and
    * get the answer.
    */
-  static final long DECIDE_MILLIS = 10_000;
+  static final long DETECTION_TIMEOUT_MILLIS = 10_000;
 
   private static final byte[] PREFACE = "PRI ".getBytes(StandardCharsets.US_ASCII);
   private static final int MAX_LINE_BYTES = 8 << 10;
@@ -60,7 +60,9 @@ final class PeerSniffer extends ByteToMessageDecoder {
   public void handlerAdded(ChannelHandlerContext ctx) {
     Channel channel = ctx.channel();
     // Independent of this handler, which is removed before a page is answered.
-    deadline = ctx.executor().schedule(() -> channel.close(), DECIDE_MILLIS, TimeUnit.MILLISECONDS);
+    deadline =
+        ctx.executor()
+            .schedule(() -> channel.close(), DETECTION_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     channel
         .closeFuture()
         .addListener(

@@ -39,20 +39,20 @@ final class PeerStream {
   }
 
   /** Maximum backoff between connection attempts; it starts at one tick and doubles. */
-  static final int MAX_WAIT_TICKS = 5;
+  static final int MAX_BACKOFF_TICKS = 5;
 
   /**
    * Maximum backoff after a failed TLS handshake, which costs milliseconds of CPU time, and after
    * the other member has refused this one: an operator has to correct something first.
    */
-  static final int MAX_DISTRUST_TICKS = 50;
+  static final int MAX_REJECTED_BACKOFF_TICKS = 50;
 
   /**
    * Maximum factor by which the timeout for opening a stream may grow beyond that for silence on an
    * open one; each attempt that timed out doubles it. Without this, a machine so busy that a
    * handshake takes longer would never connect.
    */
-  static final int MAX_OPENING_PATIENCE = 4;
+  static final int MAX_OPEN_TIMEOUT_FACTOR = 4;
 
   /** Maximum number of queued messages. */
   static final int MAX_WAITING = 4_096;
@@ -63,7 +63,7 @@ final class PeerStream {
   static final long MAX_WAITING_BYTES = 64L << 20;
 
   /** Pings that are sent in the time after which a silent stream counts as dead. */
-  private static final int PINGS_PER_PATIENCE = 5;
+  private static final int PINGS_PER_TIMEOUT = 5;
 
   private record Waiting(Message message, int bytes) {}
 
@@ -76,9 +76,9 @@ final class PeerStream {
   private final List<ManagedChannel> channels;
   private final ReverseConnections reverse;
   private final MethodDescriptor<Message, Pong> method;
-  private final Supplier<PeerHandshake> greeting;
+  private final Supplier<PeerHandshake> handshake;
   private final int pingTicks;
-  private final int patienceTicks;
+  private final int timeoutTicks;
   private final LongSupplier nanoTime;
   private final Listener listener;
 
@@ -86,7 +86,7 @@ final class PeerStream {
   private long waitingBytes;
   private ClientCall<Message, Pong> call;
   private int waitTicks;
-  private int nextWaitTicks = 1;
+  private int nextBackoffTicks = 1;
 
   /** Ticks since the stream was opened or last received anything. */
   private int silentTicks;
@@ -101,7 +101,7 @@ final class PeerStream {
   private int openTicks;
 
   /** The current timeout factor for opening the stream: 1, 2 or 4. */
-  private int openingPatience = 1;
+  private int openTimeoutFactor = 1;
 
   private int untilPing;
 
@@ -133,16 +133,16 @@ final class PeerStream {
       List<ManagedChannel> channels,
       ReverseConnections reverse,
       MethodDescriptor<Message, Pong> method,
-      Supplier<PeerHandshake> greeting,
-      int patienceTicks,
+      Supplier<PeerHandshake> handshake,
+      int timeoutTicks,
       LongSupplier nanoTime,
       Listener listener) {
     this.channels = List.copyOf(channels);
     this.reverse = reverse;
     this.method = method;
-    this.greeting = greeting;
-    this.pingTicks = Math.max(1, patienceTicks / PINGS_PER_PATIENCE);
-    this.patienceTicks = patienceTicks;
+    this.handshake = handshake;
+    this.pingTicks = Math.max(1, timeoutTicks / PINGS_PER_TIMEOUT);
+    this.timeoutTicks = timeoutTicks;
     this.nanoTime = nanoTime;
     this.listener = listener;
   }
@@ -154,7 +154,7 @@ final class PeerStream {
    * @return whether the connection was closed for silence
    */
   boolean tick() {
-    ClientCall<Message, Pong> fresh;
+    ClientCall<Message, Pong> newCall;
     synchronized (this) {
       if (closed || channels.isEmpty()) {
         return false;
@@ -169,16 +169,16 @@ final class PeerStream {
       open = false;
       unanswered = 0;
       untilPing = pingTicks;
-      waitTicks = nextWaitTicks;
-      nextWaitTicks = Math.min(MAX_DISTRUST_TICKS, 2 * nextWaitTicks);
+      waitTicks = nextBackoffTicks;
+      nextBackoffTicks = Math.min(MAX_REJECTED_BACKOFF_TICKS, 2 * nextBackoffTicks);
       chooseDirection();
       ManagedChannel channel = channel();
       channel.resetConnectBackoff(); // this class has its own backoff
-      fresh = channel.newCall(method, CallOptions.DEFAULT);
-      call = fresh;
+      newCall = channel.newCall(method, CallOptions.DEFAULT);
+      call = newCall;
     }
-    fresh.start(new Events(fresh), greeting.get().toMetadata());
-    fresh.request(1);
+    newCall.start(new Events(newCall), handshake.get().toMetadata());
+    newCall.request(1);
     return false;
   }
 
@@ -214,25 +214,25 @@ final class PeerStream {
   }
 
   /** Called when the other member can be dialled again; ends a reverse connection. */
-  void dialAgain() {
+  void redial() {
     synchronized (this) {
       if (!isReverse) {
         return;
       }
       failedDials = 0;
     }
-    giveUp(MOVED);
+    closeAsDead(MOVED);
   }
 
   private boolean isSilentForTooLong() {
-    if (++silentTicks >= (open ? patienceTicks : openingPatience * patienceTicks)) {
+    if (++silentTicks >= (open ? timeoutTicks : openTimeoutFactor * timeoutTicks)) {
       if (!open) {
-        openingPatience = Math.min(MAX_OPENING_PATIENCE, 2 * openingPatience);
+        openTimeoutFactor = Math.min(MAX_OPEN_TIMEOUT_FACTOR, 2 * openTimeoutFactor);
       }
       return true;
     }
-    if (open && ++openTicks == patienceTicks) {
-      nextWaitTicks = 1;
+    if (open && ++openTicks == timeoutTicks) {
+      nextBackoffTicks = 1;
     }
     if (--untilPing <= 0 && waiting.isEmpty() && call.isReady()) {
       untilPing = pingTicks;
@@ -248,11 +248,11 @@ final class PeerStream {
    * Closes the connection as dead: the operating system may take minutes to notice lost packets.
    * The next attempt opens a new one.
    */
-  void giveUp() {
-    giveUp(SILENT);
+  void closeAsDead() {
+    closeAsDead(SILENT);
   }
 
-  private void giveUp(Status why) {
+  private void closeAsDead(Status status) {
     ClientCall<Message, Pong> dead;
     ManagedChannel channel;
     synchronized (this) {
@@ -263,15 +263,15 @@ final class PeerStream {
       channel.enterIdle();
     }
     if (dead != null) {
-      List<Message> unsent = ended(dead, why);
-      dead.cancel(why.getDescription(), null);
+      List<Message> unsent = ended(dead, status);
+      dead.cancel(status.getDescription(), null);
       if (unsent != null) {
-        listener.broken(why, new Metadata(), unsent);
+        listener.broken(status, new Metadata(), unsent);
       }
     }
   }
 
-  private synchronized void heard() {
+  private synchronized void onActivity() {
     silentTicks = 0;
   }
 
@@ -326,7 +326,7 @@ final class PeerStream {
 
   private synchronized void accepted() {
     openTicks = 0;
-    openingPatience = 1;
+    openTimeoutFactor = 1;
     failedDials = isReverse ? failedDials : 0;
     open = true;
   }
@@ -339,10 +339,10 @@ final class PeerStream {
     if (call != which) {
       return null;
     }
-    boolean wasBrief = open && openTicks < patienceTicks;
-    if (!wasBrief && status.getCode() != Status.Code.FAILED_PRECONDITION && !isDistrust(status)) {
-      waitTicks = Math.min(MAX_WAIT_TICKS, waitTicks);
-      nextWaitTicks = Math.min(MAX_WAIT_TICKS, nextWaitTicks);
+    boolean wasBrief = open && openTicks < timeoutTicks;
+    if (!wasBrief && status.getCode() != Status.Code.FAILED_PRECONDITION && !isTlsFailure(status)) {
+      waitTicks = Math.min(MAX_BACKOFF_TICKS, waitTicks);
+      nextBackoffTicks = Math.min(MAX_BACKOFF_TICKS, nextBackoffTicks);
     }
     call = null;
     if (!isReverse) {
@@ -357,7 +357,7 @@ final class PeerStream {
     return closed ? null : unsent;
   }
 
-  private static boolean isDistrust(Status status) {
+  private static boolean isTlsFailure(Status status) {
     Throwable cause = status.getCause();
     while (cause != null && !(cause instanceof SSLException)) {
       cause = cause.getCause();
@@ -388,8 +388,8 @@ final class PeerStream {
     }
 
     @Override
-    public void onMessage(Pong answer) {
-      heard();
+    public void onMessage(Pong pong) {
+      onActivity();
       long nanos = roundTripNanos(mine);
       if (nanos >= 0) {
         listener.answered(nanos);
@@ -399,7 +399,7 @@ final class PeerStream {
 
     @Override
     public void onHeaders(Metadata headers) {
-      heard();
+      onActivity();
       accepted();
       listener.connected();
     }

@@ -62,12 +62,12 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   private final InboundStreams inboundStreams = new InboundStreams();
 
   /** Where this member's peer port also listens, for connections from inside this JVM. */
-  private final LocalAddress insideAddress;
+  private final LocalAddress inProcessAddress;
 
   /** Store snapshots in transfer, in both directions. */
-  private final Set<OutgoingSnapshot> sendings = ConcurrentHashMap.newKeySet();
+  private final Set<OutgoingSnapshot> outgoingSnapshots = ConcurrentHashMap.newKeySet();
 
-  private final Set<IncomingSnapshot> receivings = ConcurrentHashMap.newKeySet();
+  private final Set<IncomingSnapshot> incomingSnapshots = ConcurrentHashMap.newKeySet();
 
   /**
    * @param timing timeouts between members
@@ -102,7 +102,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     this.tls = tls;
     this.release = release;
     this.process = Long.toHexString(environment.secrets("peer-process").nextLong());
-    this.insideAddress = new LocalAddress("peers-" + process);
+    this.inProcessAddress = new LocalAddress("peers-" + process);
   }
 
   @Override
@@ -137,12 +137,12 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   }
 
   /** The handshake with which this member opens a stream. */
-  PeerHandshake greeting(long to) {
+  PeerHandshake handshake(long to) {
     return PeerHandshake.from(host, to).by(process);
   }
 
   /** Silence after which another member may be dead: about an election timeout. */
-  long patienceNanos() {
+  long timeoutNanos() {
     return TimeUnit.MILLISECONDS.toNanos(2L * timing.connectMillis());
   }
 
@@ -150,8 +150,8 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     return inboundStreams;
   }
 
-  LocalAddress insideAddress() {
-    return insideAddress;
+  LocalAddress inProcessAddress() {
+    return inProcessAddress;
   }
 
   /** Accepts a connection that the given member has opened so that this one can call it. */
@@ -173,8 +173,8 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   }
 
   @Override
-  public void makeReachable(Consumer<Boolean> whenDone) {
-    portOpener.accept(whenDone);
+  public void makeReachable(Consumer<Boolean> onDone) {
+    portOpener.accept(onDone);
   }
 
   @Override
@@ -206,11 +206,11 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   void learn(PeerHandshake caller) {
     RemoteMember known = remotes.get(caller.from());
     RemoteMember before = learned.get(caller.from());
-    boolean news =
+    boolean changed =
         !caller.urls().isEmpty()
             && (known == null || !known.urls().equals(caller.urls()))
             && (before == null || !before.urls().equals(caller.urls()));
-    if (!news || learned.size() >= MAX_LEARNED) {
+    if (!changed || learned.size() >= MAX_LEARNED) {
       return;
     }
     synchronized (this) {
@@ -242,8 +242,8 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     OutgoingSnapshot sending = null;
     synchronized (this) {
       if (remote != null && !closed) {
-        sending = remote.prepare(message, snapshot, environment, sendings::remove);
-        sendings.add(sending);
+        sending = remote.prepare(message, snapshot, environment, outgoingSnapshots::remove);
+        outgoingSnapshots.add(sending);
       }
     }
     if (sending == null) { // the receiver was removed, or this member is stopping
@@ -259,9 +259,9 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     IncomingSnapshot[] self = new IncomingSnapshot[1];
     IncomingSnapshot receiving =
         new IncomingSnapshot(
-            call, caller, host, metrics, environment, () -> receivings.remove(self[0]));
+            call, caller, host, metrics, environment, () -> incomingSnapshots.remove(self[0]));
     self[0] = receiving;
-    receivings.add(receiving);
+    incomingSnapshots.add(receiving);
     receiving.start();
     return receiving;
   }
@@ -324,8 +324,8 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
       learned.values().forEach(RemoteMember::tick);
     }
     long nowNanos = environment.clock().nanoTime();
-    sendings.forEach(each -> each.tick(nowNanos));
-    receivings.forEach(each -> each.tick(nowNanos));
+    outgoingSnapshots.forEach(each -> each.tick(nowNanos));
+    incomingSnapshots.forEach(each -> each.tick(nowNanos));
   }
 
   @Override
@@ -346,7 +346,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   @Override
   public boolean canReceiveFrom(long memberId) {
-    return inboundStreams.isHeard(memberId);
+    return inboundStreams.hasOpenStream(memberId);
   }
 
   @Override
@@ -364,7 +364,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   @Override
   public PeerQueryService queriesTo(long memberId) {
     RemoteMember remote = remote(memberId);
-    return remote == null ? PeerQueryService.UNREACHABLE : remote.questions();
+    return remote == null ? PeerQueryService.UNREACHABLE : remote.queries();
   }
 
   @Override
@@ -374,8 +374,8 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     synchronized (this) {
       closed = true;
       learned.values().forEach(RemoteMember::close);
-      sendings.forEach(each -> each.cancel("this member is stopping"));
-      receivings.forEach(each -> each.abort("this member is stopping"));
+      outgoingSnapshots.forEach(each -> each.cancel("this member is stopping"));
+      incomingSnapshots.forEach(each -> each.abort("this member is stopping"));
       if (loops != null) {
         loops.close();
       }

@@ -69,7 +69,7 @@ final class RemoteMember {
   private final AtomicInteger copies = new AtomicInteger();
 
   /** The last log message about this member, so that it is not repeated. */
-  private String lastSaid = "";
+  private String lastLogged = "";
 
   /**
    * @param urls its peer URLs; each connection attempt uses the next one
@@ -83,7 +83,7 @@ final class RemoteMember {
     this.transport = transport;
     this.timing = timing;
     this.reverse = new ReverseConnections(transport.loops(), timing.connectMillis());
-    this.offers = new ReverseOffers(id, host, transport, timing.patienceTicks());
+    this.offers = new ReverseOffers(id, host, transport, timing.timeoutTicks());
     NetworkMetrics metrics = transport.metrics();
     String remote = Long.toHexString(id);
     String local = Long.toHexString(host.memberId());
@@ -92,11 +92,11 @@ final class RemoteMember {
     this.roundTrips = metrics.peerRoundTripSeconds.labels(remote);
     this.active = metrics.activePeers.labels(local, remote);
     this.disconnected = metrics.disconnectedPeers.labels(local, remote);
-    this.urgent = stream(PeerMethods.MESSAGES, timing.patienceTicks());
-    this.bulk = stream(PeerMethods.ENTRIES, timing.bulkPatienceTicks());
+    this.urgent = stream(PeerMethods.MESSAGES, timing.timeoutTicks());
+    this.bulk = stream(PeerMethods.ENTRIES, timing.bulkTimeoutTicks());
   }
 
-  private PeerStream stream(MethodDescriptor<Message, Pong> method, int patienceTicks) {
+  private PeerStream stream(MethodDescriptor<Message, Pong> method, int timeoutTicks) {
     List<ManagedChannel> each = new ArrayList<>();
     for (String url : urls) {
       each.add(dial(url, transport.loops().messages()));
@@ -106,8 +106,8 @@ final class RemoteMember {
         each,
         reverse,
         method,
-        () -> transport.greeting(id),
-        patienceTicks,
+        () -> transport.handshake(id),
+        timeoutTicks,
         transport.environment().clock()::nanoTime,
         new Watcher(method == PeerMethods.MESSAGES));
   }
@@ -147,11 +147,11 @@ final class RemoteMember {
   void tick() {
     if (urgent.tick()) {
       // Both streams use the same network path, so both connections are closed.
-      urgent.giveUp();
-      bulk.giveUp();
+      urgent.closeAsDead();
+      bulk.closeAsDead();
     }
     if (bulk.tick()) {
-      bulk.giveUp();
+      bulk.closeAsDead();
     }
     connectedTicks = isConnected() ? connectedTicks + 1 : 0;
     boolean reversed = urgent.isReverse();
@@ -164,12 +164,12 @@ final class RemoteMember {
 
   /** Checks whether the member can be dialled again. */
   private void dialAgain() {
-    questions(urgent.nextToDial())
+    queries(urgent.nextToDial())
         .status(
             answer -> {
               if (answer != null) {
-                urgent.dialAgain();
-                bulk.dialAgain();
+                urgent.redial();
+                bulk.redial();
               }
             });
   }
@@ -203,11 +203,11 @@ final class RemoteMember {
   }
 
   /** A client for queries to the member, on the connection of the urgent stream. */
-  PeerQueryService questions() {
-    return questions(urgent.channel());
+  PeerQueryService queries() {
+    return queries(urgent.channel());
   }
 
-  private PeerQueryService questions(ManagedChannel channel) {
+  private PeerQueryService queries(ManagedChannel channel) {
     return new RemoteQueryClient(channel, PeerHandshake.from(host, id), timing.callTimeoutNanos());
   }
 
@@ -216,12 +216,12 @@ final class RemoteMember {
       Message message,
       StoreLocation.Outgoing snapshot,
       Environment environment,
-      Consumer<OutgoingSnapshot> whenOver) {
+      Consumer<OutgoingSnapshot> onDone) {
     String url = urls.get(copies.getAndIncrement() % urls.size());
     ManagedChannel own =
         urgent.isReverse() ? reverse.open() : dial(url, transport.loops().copies());
     return new OutgoingSnapshot(
-        message, snapshot, host, transport.metrics(), environment, own, whenOver);
+        message, snapshot, host, transport.metrics(), environment, own, onDone);
   }
 
   /** Starts a prepared transfer. */
@@ -262,24 +262,24 @@ final class RemoteMember {
         : HandshakeErrors.textOf(status.getCause());
   }
 
-  private void logOnce(String what) {
-    logOnce(what, "");
+  private void logOnce(String message) {
+    logOnce(message, "");
   }
 
   /**
    * Logs a message for the operator, unless it is the same as the last one; the error does not
    * count.
    */
-  private synchronized void logOnce(String what, String error) {
-    if (!what.equals(lastSaid)) {
-      lastSaid = what;
+  private synchronized void logOnce(String message, String error) {
+    if (!message.equals(lastLogged)) {
+      lastLogged = message;
       String at = String.join(",", urls);
-      LOG.warn(what, "peer-id", Long.toHexString(id), "peer-urls", at, "error", error);
+      LOG.warn(message, "peer-id", Long.toHexString(id), "peer-urls", at, "error", error);
     }
   }
 
-  private synchronized void sayConnected() {
-    lastSaid = "";
+  private synchronized void logConnected() {
+    lastLogged = "";
     LOG.info(
         urgent.isReverse()
             ? "connected to peer over a reverse connection; it cannot be dialled directly"
@@ -299,13 +299,13 @@ final class RemoteMember {
     private final AtomicBoolean up = new AtomicBoolean();
 
     /** Whether this stream reports members that are gone. */
-    private final boolean tellsGone;
+    private final boolean reportsGone;
 
     /** Whether the stream was connected, has broken since, and this has not been reported. */
     private volatile boolean missed;
 
-    private Watcher(boolean tellsGone) {
-      this.tellsGone = tellsGone;
+    private Watcher(boolean reportsGone) {
+      this.reportsGone = reportsGone;
     }
 
     @Override
@@ -314,7 +314,7 @@ final class RemoteMember {
       refusal = "";
       if (up.compareAndSet(false, true) && connectedStreams.incrementAndGet() == STREAMS) {
         countActive();
-        sayConnected();
+        logConnected();
       }
     }
 
@@ -335,8 +335,8 @@ final class RemoteMember {
         disconnected.inc();
       }
       host.unreachable(id);
-      tellIfGone(wasUp, status);
-      if (PeerHandshake.saysRemoved(trailers)) {
+      reportIfGone(wasUp, status);
+      if (PeerHandshake.indicatesRemoval(trailers)) {
         host.removed();
       }
       if (status.getCode() == Status.Code.ABORTED) {
@@ -356,10 +356,10 @@ final class RemoteMember {
      * then the process has ended. A single broken connection has many possible causes, and silence
      * alone proves nothing on a busy machine.
      */
-    private void tellIfGone(boolean wasUp, Status status) {
+    private void reportIfGone(boolean wasUp, Status status) {
       if (wasUp) {
         boolean endedHere = status.equals(PeerStream.SILENT) || status.equals(PeerStream.MOVED);
-        missed = tellsGone && !endedHere;
+        missed = reportsGone && !endedHere;
       } else if (missed && isConnectionRefused(status)) {
         missed = false;
         host.gone(id);

@@ -30,20 +30,20 @@ import java.util.function.Consumer;
  * Client for queries to another member that are not part of consensus.
  *
  * @param channel the connection to it; null if there is none
- * @param greeting the handshake of this member
- * @param patienceNanos timeout of a query
+ * @param handshake the handshake of this member
+ * @param timeoutNanos timeout of a query
  */
-record RemoteQueryClient(ManagedChannel channel, PeerHandshake greeting, long patienceNanos)
+record RemoteQueryClient(ManagedChannel channel, PeerHandshake handshake, long timeoutNanos)
     implements PeerQueryService {
 
-  private static final long HASH_PATIENCE_NANOS = 120_000_000_000L;
+  private static final long HASH_TIMEOUT_NANOS = 120_000_000_000L;
 
   /** Longer than any transfer: the caller gives up when it loses the connection to the member. */
-  private static final long SNAPSHOT_PATIENCE_NANOS = TimeUnit.DAYS.toNanos(1);
+  private static final long SNAPSHOT_TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(1);
 
   @Override
   public void keepAlive(long leaseId, LeaseReply reply) {
-    ask(
+    call(
         PeerMethods.KEEP_ALIVE,
         LeaseKeepAliveRequest.newBuilder().setID(leaseId).build(),
         lease ->
@@ -53,7 +53,7 @@ record RemoteQueryClient(ManagedChannel channel, PeerHandshake greeting, long pa
 
   @Override
   public void timeToLive(long leaseId, boolean withKeys, LeaseReply reply) {
-    ask(
+    call(
         PeerMethods.TIME_TO_LIVE,
         LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(withKeys).build(),
         lease ->
@@ -67,7 +67,7 @@ record RemoteQueryClient(ManagedChannel channel, PeerHandshake greeting, long pa
 
   @Override
   public void promote(long learnerId, CommandReply reply) {
-    ask(
+    call(
         PeerMethods.PROMOTE,
         MemberPromoteRequest.newBuilder().setID(learnerId).build(),
         now ->
@@ -77,18 +77,18 @@ record RemoteQueryClient(ManagedChannel channel, PeerHandshake greeting, long pa
         status -> {
           EtcdError error = PeerMethods.Errors.ofChange(status);
           // The other member is no longer the leader, so the client may retry.
-          EtcdError told = error == EtcdError.NOT_LEADER ? EtcdError.LEADER_CHANGED : error;
-          reply.done(new CommandOutcome.Failed(told));
+          EtcdError mapped = error == EtcdError.NOT_LEADER ? EtcdError.LEADER_CHANGED : error;
+          reply.done(new CommandOutcome.Failed(mapped));
         });
   }
 
   /** Takes as long as reading the whole store. */
   @Override
   public void hashKv(long revision, HashReply reply) {
-    ask(
+    call(
         PeerMethods.HASH_KV,
         HashKVRequest.newBuilder().setRevision(revision).build(),
-        HASH_PATIENCE_NANOS,
+        HASH_TIMEOUT_NANOS,
         hash ->
             reply.hash(
                 new HashKv(
@@ -100,42 +100,42 @@ record RemoteQueryClient(ManagedChannel channel, PeerHandshake greeting, long pa
   }
 
   @Override
-  public void sendSnapshot(Message request, Consumer<Message> whenOver) {
-    ask(
+  public void sendSnapshot(Message request, Consumer<Message> onDone) {
+    call(
         PeerMethods.SEND_SNAPSHOT,
         request,
-        SNAPSHOT_PATIENCE_NANOS,
-        whenOver,
-        status -> whenOver.accept(null));
+        SNAPSHOT_TIMEOUT_NANOS,
+        onDone,
+        status -> onDone.accept(null));
   }
 
   @Override
-  public void version(Consumer<String> whenKnown) {
+  public void version(Consumer<String> onResult) {
     status(
         status ->
-            whenKnown.accept(
+            onResult.accept(
                 status == null || status.getVersion().isEmpty() ? null : status.getVersion()));
   }
 
   @Override
-  public void status(Consumer<StatusResponse> whenKnown) {
-    ask(
+  public void status(Consumer<StatusResponse> onResult) {
+    call(
         PeerMethods.VERSION,
         StatusRequest.getDefaultInstance(),
-        whenKnown,
-        status -> whenKnown.accept(null));
+        onResult,
+        status -> onResult.accept(null));
   }
 
-  private <Q, A> void ask(
-      MethodDescriptor<Q, A> method, Q question, Consumer<A> answered, Consumer<Status> failed) {
-    ask(method, question, patienceNanos, answered, failed);
+  private <Q, A> void call(
+      MethodDescriptor<Q, A> method, Q request, Consumer<A> onResponse, Consumer<Status> failed) {
+    call(method, request, timeoutNanos, onResponse, failed);
   }
 
-  private <Q, A> void ask(
+  private <Q, A> void call(
       MethodDescriptor<Q, A> method,
-      Q question,
+      Q request,
       long nanos,
-      Consumer<A> answered,
+      Consumer<A> onResponse,
       Consumer<Status> failed) {
     if (channel == null) {
       failed.accept(EtcdError.NO_LEADER.status());
@@ -143,32 +143,32 @@ record RemoteQueryClient(ManagedChannel channel, PeerHandshake greeting, long pa
     }
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
     ClientCall<Q, A> call = channel.newCall(method, options);
-    call.start(new Answer<>(answered, failed), greeting.toMetadata());
+    call.start(new Answer<>(onResponse, failed), handshake.toMetadata());
     call.request(2);
-    call.sendMessage(question);
+    call.sendMessage(request);
     call.halfClose();
   }
 
   /** Delivers the answer only when the call has completed with OK. */
   private static final class Answer<A> extends ClientCall.Listener<A> {
-    private final Consumer<A> answered;
+    private final Consumer<A> onResponse;
     private final Consumer<Status> failed;
-    private A answer;
+    private A response;
 
-    Answer(Consumer<A> answered, Consumer<Status> failed) {
-      this.answered = answered;
+    Answer(Consumer<A> onResponse, Consumer<Status> failed) {
+      this.onResponse = onResponse;
       this.failed = failed;
     }
 
     @Override
     public void onMessage(A message) {
-      answer = message;
+      response = message;
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (status.isOk() && answer != null) {
-        answered.accept(answer);
+      if (status.isOk() && response != null) {
+        onResponse.accept(response);
       } else {
         failed.accept(status);
       }

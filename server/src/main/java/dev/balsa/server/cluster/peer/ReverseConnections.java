@@ -41,7 +41,7 @@ final class ReverseConnections implements AutoCloseable {
 
   /** Adds a stream that the other member keeps ready. */
   synchronized void offered(ByteRelay relay) {
-    spare.removeIf(ByteRelay::isOver);
+    spare.removeIf(ByteRelay::isDone);
     if (closed || spare.size() >= MAX_SPARE) {
       relay.end();
       return;
@@ -54,7 +54,7 @@ final class ReverseConnections implements AutoCloseable {
 
   private Channel listen() {
     return new ServerBootstrap()
-        .group(loops.inside())
+        .group(loops.inProcess())
         .channel(LocalServerChannel.class)
         .childHandler(
             new ChannelInitializer<Channel>() {
@@ -73,13 +73,13 @@ final class ReverseConnections implements AutoCloseable {
   }
 
   private synchronized ByteRelay next() {
-    spare.removeIf(ByteRelay::isOver);
+    spare.removeIf(ByteRelay::isDone);
     return spare.poll();
   }
 
   /** Whether a connection can be opened now. */
   synchronized boolean isAvailable() {
-    spare.removeIf(ByteRelay::isOver);
+    spare.removeIf(ByteRelay::isDone);
     return !closed && !spare.isEmpty() && localServer.localAddress() != null;
   }
 
@@ -89,7 +89,7 @@ final class ReverseConnections implements AutoCloseable {
    */
   synchronized ManagedChannel open() {
     SocketAddress address = localServer == null ? null : localServer.localAddress();
-    return closed || address == null ? null : loops.openInside(address, connectMillis);
+    return closed || address == null ? null : loops.openInProcess(address, connectMillis);
   }
 
   @Override

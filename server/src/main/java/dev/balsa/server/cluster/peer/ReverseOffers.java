@@ -32,27 +32,27 @@ final class ReverseOffers implements AutoCloseable {
   private final long to;
   private final PeerHost host;
   private final PeerTransport transport;
-  private final int patienceTicks;
+  private final int timeoutTicks;
   private final Set<Offer> offers = ConcurrentHashMap.newKeySet();
 
   /** Ticks during which this member could reach the other one but received no messages from it. */
-  private int unheardTicks;
+  private int silentTicks;
 
   /** Whether it was logged that the other member cannot connect by itself. */
-  private boolean told;
+  private boolean warned;
 
   /** Whether the other member runs a release without support for reverse connections. */
-  private volatile boolean unknownThere;
+  private volatile boolean unsupportedByPeer;
 
   /**
    * @param to the other member
-   * @param patienceTicks how long to wait for it to connect by itself
+   * @param timeoutTicks how long to wait for it to connect by itself
    */
-  ReverseOffers(long to, PeerHost host, PeerTransport transport, int patienceTicks) {
+  ReverseOffers(long to, PeerHost host, PeerTransport transport, int timeoutTicks) {
     this.to = to;
     this.host = host;
     this.transport = transport;
-    this.patienceTicks = patienceTicks;
+    this.timeoutTicks = timeoutTicks;
   }
 
   /**
@@ -63,29 +63,29 @@ final class ReverseOffers implements AutoCloseable {
   void tick(Supplier<ManagedChannel> dial) {
     boolean dialled = transport.inboundStreams().isDialledBy(to);
     if (dial == null || dialled) {
-      if (dialled && told) {
-        told = false;
+      if (dialled && warned) {
+        warned = false;
         LOG.info("peer can dial this member again", "peer-id", Long.toHexString(to));
       }
-      unheardTicks = 0;
-      unknownThere = false;
+      silentTicks = 0;
+      unsupportedByPeer = false;
       if (!offers.isEmpty()) {
         offers.stream().filter(Offer::isSpare).forEach(Offer::withdraw);
       }
       return;
     }
-    if (++unheardTicks < patienceTicks) {
+    if (++silentTicks < timeoutTicks) {
       return;
     }
-    if (!unknownThere && offers.stream().filter(Offer::isSpare).count() < READY) {
+    if (!unsupportedByPeer && offers.stream().filter(Offer::isSpare).count() < READY) {
       Offer offer = new Offer(dial.get());
       offers.add(offer);
       offer.begin();
     }
-    if (!told && unheardTicks >= 2 * patienceTicks) {
-      told = true;
+    if (!warned && silentTicks >= 2 * timeoutTicks) {
+      warned = true;
       LOG.warn(
-          unknownThere
+          unsupportedByPeer
               ? "peer cannot dial this member, and its release does not support reverse connections"
               : "peer cannot dial this member; using reverse connections",
           "peer-id",
@@ -148,10 +148,10 @@ final class ReverseOffers implements AutoCloseable {
       relay = new ByteRelay(stream);
       ChannelFuture connecting =
           new Bootstrap()
-              .group(transport.loops().inside())
+              .group(transport.loops().inProcess())
               .channel(LocalChannel.class)
               .handler(relay)
-              .connect(transport.insideAddress());
+              .connect(transport.inProcessAddress());
       connecting.addListener(
           done -> {
             if (done.isSuccess()) {
@@ -164,7 +164,7 @@ final class ReverseOffers implements AutoCloseable {
 
     @Override
     public void onError(Throwable cause) {
-      unknownThere |= Status.fromThrowable(cause).getCode() == Status.Code.UNIMPLEMENTED;
+      unsupportedByPeer |= Status.fromThrowable(cause).getCode() == Status.Code.UNIMPLEMENTED;
       onCompleted();
     }
 

@@ -35,7 +35,7 @@ public final class NettyEventLoops {
    * Returns one event loop for connections inside this JVM, which socket event loops cannot serve.
    */
   @SuppressWarnings("deprecation")
-  public static EventLoopGroup inside(String name) {
+  public static EventLoopGroup inProcess(String name) {
     return new DefaultEventLoopGroup(1, threads(name));
   }
 

@@ -44,26 +44,26 @@ public final class NetworkLibraries {
     while (existing.getParent() != null && !Files.isDirectory(existing)) {
       existing = existing.getParent();
     }
-    Optional<Path> place = ExecutableDirectory.make(existing);
-    if (place.isEmpty()) {
+    Optional<Path> directory = ExecutableDirectory.make(existing);
+    if (directory.isEmpty()) {
       return;
     }
     try {
-      if (!place.get().getParent().equals(Path.of(System.getProperty("java.io.tmpdir")))) {
-        System.setProperty(PLACE, place.get().toString());
-        System.setProperty(SHORT_LIVED, place.get().toString());
+      if (!directory.get().getParent().equals(Path.of(System.getProperty("java.io.tmpdir")))) {
+        System.setProperty(PLACE, directory.get().toString());
+        System.setProperty(SHORT_LIVED, directory.get().toString());
         // These calls load the libraries, which stay loaded after their files are deleted.
         LOG.debug(
             "loaded native network libraries",
             "from",
-            place.get(),
+            directory.get(),
             "epoll",
             Epoll.isAvailable(),
             "boringssl",
             OpenSsl.isAvailable());
       }
     } finally {
-      delete(place.get());
+      delete(directory.get());
     }
   }
 

@@ -21,7 +21,7 @@ public final class LineQueue implements AutoCloseable {
   /** Maximum number of waiting bytes; about 10,000 lines. */
   static final int MAX_WAITING_BYTES = 4 << 20;
 
-  private static final int USUAL_BYTES = 8 << 10;
+  private static final int INITIAL_BYTES = 8 << 10;
   private static final int MAX_KEPT_BYTES = 64 << 10;
   private static final long CLOSE_MILLIS = 1_000;
   private static final long RETRY_MILLIS = 100;
@@ -38,10 +38,10 @@ public final class LineQueue implements AutoCloseable {
   private final WritableByteChannel target;
   private final Thread writer;
   private final LongFunction<String> droppedLine;
-  private final WriteMode habits;
+  private final WriteMode mode;
 
   // Guarded by this.
-  private ByteBuffer waiting = ByteBuffer.allocateDirect(USUAL_BYTES);
+  private ByteBuffer waiting = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
   private int waitingLines;
 
@@ -62,7 +62,7 @@ public final class LineQueue implements AutoCloseable {
   // Used only by the writer thread.
 
   /** The lines being written; the buffer is swapped with {@link #waiting}. */
-  private ByteBuffer batch = ByteBuffer.allocateDirect(USUAL_BYTES);
+  private ByteBuffer batch = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
   /** Lines that are lost if the target rejects the batch. */
   private long batchLines;
@@ -83,10 +83,10 @@ public final class LineQueue implements AutoCloseable {
    * @param droppedLine creates the line that reports how many lines were dropped
    */
   public LineQueue(
-      String name, WritableByteChannel target, LongFunction<String> droppedLine, WriteMode habits) {
+      String name, WritableByteChannel target, LongFunction<String> droppedLine, WriteMode mode) {
     this.target = target;
     this.droppedLine = droppedLine;
-    this.habits = habits;
+    this.mode = mode;
     this.writer = new Thread(this::run, name);
     writer.setDaemon(true);
     writer.start();
@@ -177,7 +177,7 @@ public final class LineQueue implements AutoCloseable {
   private void run() {
     try (target) {
       while (take()) {
-        carry();
+        writeLoop();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -186,10 +186,10 @@ public final class LineQueue implements AutoCloseable {
     }
   }
 
-  private void carry() throws InterruptedException {
+  private void writeLoop() throws InterruptedException {
     while (!isTaken()) {
       synchronized (this) {
-        if (closed || !habits.keepsRefused()) {
+        if (closed || !mode.keepsRefused()) {
           dropped += batchLines;
           return;
         }
@@ -224,8 +224,8 @@ public final class LineQueue implements AutoCloseable {
   /** Waits for more lines to write with the first one. */
   @SuppressWarnings("WaitNotInLoop") // an early wake-up only makes the batch smaller
   private synchronized void gather() throws InterruptedException {
-    if (habits.gatherMillis() > 0 && waiting.position() < MAX_WAITING_BYTES / 2 && !closed) {
-      wait(habits.gatherMillis());
+    if (mode.gatherMillis() > 0 && waiting.position() < MAX_WAITING_BYTES / 2 && !closed) {
+      wait(mode.gatherMillis());
     }
   }
 
@@ -244,15 +244,15 @@ public final class LineQueue implements AutoCloseable {
     gather();
     batchLines = dropped + waitingLines;
     if (dropped > 0) {
-      byte[] told = droppedLine.apply(dropped).getBytes(StandardCharsets.UTF_8);
-      int bytes = told.length + waiting.position();
-      waiting = ByteBuffer.allocateDirect(bytes).put(told).put(waiting.flip());
+      byte[] droppedNotice = droppedLine.apply(dropped).getBytes(StandardCharsets.UTF_8);
+      int bytes = droppedNotice.length + waiting.position();
+      waiting = ByteBuffer.allocateDirect(bytes).put(droppedNotice).put(waiting.flip());
       dropped = 0;
     }
     // Reused as long as it is needed: growing a buffer for every batch would cost more than writing
     // it.
     boolean tooLarge = batch.capacity() > MAX_KEPT_BYTES && batch.limit() < batch.capacity() / 8;
-    ByteBuffer free = tooLarge ? ByteBuffer.allocateDirect(USUAL_BYTES) : batch.clear();
+    ByteBuffer free = tooLarge ? ByteBuffer.allocateDirect(INITIAL_BYTES) : batch.clear();
     batch = waiting.flip();
     waiting = free;
     waitingLines = 0;

@@ -110,16 +110,16 @@ final class LogFile implements WritableByteChannel {
     boolean full = tooLarge && sizeBytes > 0;
     if (full) {
       close();
-      Path aside = freeName();
-      Files.move(file, aside);
-      permissions = permissionsOf(aside);
+      Path rotated = freeName();
+      Files.move(file, rotated);
+      permissions = permissionsOf(rotated);
     }
     if (out == null) {
       open();
     }
     append(lines);
     if (full) {
-      tidyUp();
+      cleanUp();
     }
     return length;
   }
@@ -164,12 +164,12 @@ final class LogFile implements WritableByteChannel {
     }
   }
 
-  private void tidyUp() {
+  private void cleanUp() {
     try {
       if (rotation.compress()) {
-        for (Path aside : putAsideBefore()) {
-          if (!aside.toString().endsWith(COMPRESSED)) {
-            compress(aside);
+        for (Path rotated : rotatedFiles()) {
+          if (!rotated.toString().endsWith(COMPRESSED)) {
+            compress(rotated);
           }
         }
       }
@@ -209,30 +209,30 @@ final class LogFile implements WritableByteChannel {
   }
 
   /** Compresses a file; the result appears under its name only when it is complete. */
-  private static void compress(Path aside) throws IOException {
-    Path part = aside.resolveSibling(aside.getFileName() + COMPRESSED + ".part");
+  private static void compress(Path rotated) throws IOException {
+    Path part = rotated.resolveSibling(rotated.getFileName() + COMPRESSED + ".part");
     Files.deleteIfExists(part);
-    Files.createFile(part, permissionsOf(aside));
-    try (InputStream in = Files.newInputStream(aside);
+    Files.createFile(part, permissionsOf(rotated));
+    try (InputStream in = Files.newInputStream(rotated);
         OutputStream gzip = new GZIPOutputStream(Files.newOutputStream(part))) {
       in.transferTo(gzip);
     } catch (IOException e) {
       Files.deleteIfExists(part);
       throw e;
     }
-    Files.move(part, aside.resolveSibling(aside.getFileName() + COMPRESSED));
-    Files.delete(aside);
+    Files.move(part, rotated.resolveSibling(rotated.getFileName() + COMPRESSED));
+    Files.delete(rotated);
   }
 
   private void removeOld() throws IOException {
-    List<Path> aside = putAsideBefore();
+    List<Path> rotated = rotatedFiles();
     LocalDateTime oldest =
         local(now.instant()).minus(Duration.ofDays(Math.max(0, rotation.maxAgeDays())));
-    for (int i = 0; i < aside.size(); i++) {
-      boolean tooMany = rotation.maxBackups() > 0 && aside.size() - i > rotation.maxBackups();
-      boolean tooOld = rotation.maxAgeDays() > 0 && timeOf(aside.get(i)).isBefore(oldest);
+    for (int i = 0; i < rotated.size(); i++) {
+      boolean tooMany = rotation.maxBackups() > 0 && rotated.size() - i > rotation.maxBackups();
+      boolean tooOld = rotation.maxAgeDays() > 0 && timeOf(rotated.get(i)).isBefore(oldest);
       if (tooMany || tooOld) {
-        Files.deleteIfExists(aside.get(i));
+        Files.deleteIfExists(rotated.get(i));
       }
     }
   }
@@ -240,7 +240,7 @@ final class LogFile implements WritableByteChannel {
   /**
    * Returns the rotated files, oldest first; only files whose names follow the pattern of this log.
    */
-  private List<Path> putAsideBefore() throws IOException {
+  private List<Path> rotatedFiles() throws IOException {
     List<Path> found = new ArrayList<>();
     try (Stream<Path> siblings = Files.list(file.getParent())) {
       siblings.filter(each -> timeOf(each) != null).forEach(found::add);

@@ -21,7 +21,7 @@ public final class Sampling {
 
   private final AtomicLong secondEndsNanos = new AtomicLong(Long.MIN_VALUE);
   private final AtomicLong lines = new AtomicLong();
-  private volatile boolean begun;
+  private volatile boolean started;
 
   /**
    * Counts a line and returns whether to write it.
@@ -30,8 +30,8 @@ public final class Sampling {
    */
   public boolean admits(long nowNanos) {
     long ends = secondEndsNanos.get();
-    if (!begun || nowNanos - ends >= 0) {
-      begun = true;
+    if (!started || nowNanos - ends >= 0) {
+      started = true;
       if (secondEndsNanos.compareAndSet(ends, nowNanos + SECOND_NANOS)) {
         lines.set(0);
       }

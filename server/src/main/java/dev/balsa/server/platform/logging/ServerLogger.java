@@ -29,20 +29,20 @@ final class ServerLogger implements System.Logger {
   }
 
   @Override
-  public void log(Level level, ResourceBundle words, String message, Throwable thrown) {
-    log(level, words, message, thrown, null);
+  public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
+    log(level, bundle, message, thrown, null);
   }
 
   @Override
-  public void log(Level level, ResourceBundle words, String format, Object... parameters) {
-    log(level, words, format, null, parameters);
+  public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
+    log(level, bundle, format, null, parameters);
   }
 
   private void log(
-      Level level, ResourceBundle words, String message, Throwable thrown, Object[] parameters) {
+      Level level, ResourceBundle bundle, String message, Throwable thrown, Object[] parameters) {
     LogRecord record = new LogRecord(levelOf(level), message);
     record.setLoggerName(target.getName());
-    record.setResourceBundle(words);
+    record.setResourceBundle(bundle);
     record.setThrown(thrown);
     record.setParameters(parameters);
     target.log(record);

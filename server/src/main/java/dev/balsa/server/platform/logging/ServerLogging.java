@@ -124,7 +124,7 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
     String next = wanted.toLowerCase(Locale.ROOT);
     Level known = levelOf(next);
     root.setLevel(known);
-    quiet.forEach(logger -> logger.setLevel(louder(known, Level.WARNING)));
+    quiet.forEach(logger -> logger.setLevel(stricter(known, Level.WARNING)));
     level = next;
   }
 
@@ -139,7 +139,7 @@ public final class ServerLogging implements LogLevel, AutoCloseable {
     };
   }
 
-  private static Level louder(Level one, Level other) {
+  private static Level stricter(Level one, Level other) {
     return one.intValue() >= other.intValue() ? one : other;
   }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 /** Makes text safe for a terminal: it can neither move the cursor nor set colours. */
 final class TerminalText {
 
-  private static final int VALUE_CHARS_MAX = 120;
+  private static final int MAX_VALUE_CHARS = 120;
 
   private TerminalText() {}
 
@@ -26,8 +26,8 @@ final class TerminalText {
   /** Appends a field value, shortened if it is long; the JSON log contains all of it. */
   static void appendValue(StringBuilder out, Object value) {
     String text = textOf(value);
-    if (text.length() > VALUE_CHARS_MAX) {
-      text = text.substring(0, VALUE_CHARS_MAX) + "...";
+    if (text.length() > MAX_VALUE_CHARS) {
+      text = text.substring(0, MAX_VALUE_CHARS) + "...";
     }
     append(out, text);
   }

@@ -14,14 +14,14 @@ public final class ArchiveMetrics extends Series {
   public final Counter failed = counter("balsa_archive_failed_total", "Failed archive writes.");
 
   /** How often the archive was started anew, without continuing an earlier one. */
-  public final Counter begun =
+  public final Counter started =
       counter("balsa_archive_begun_total", "Times a new log archive was started, leaving a gap.");
 
   /** Files passed to the upload command, and failed attempts. */
   public final Counter delivered =
       counter("balsa_archive_delivered_total", "Files uploaded by --balsa-backup-command.");
 
-  public final Counter undeliverable =
+  public final Counter deliveryFailed =
       counter("balsa_archive_delivery_failed_total", "Failed runs of --balsa-backup-command.");
 
   /** 1 while the archive cannot be written, and while the upload command fails. */

@@ -58,19 +58,19 @@ final class CertificateMaker {
 
   private CertificateMaker() {}
 
-  static void make(Path certificate, Path key, List<String> hosts, long years, Instant now)
+  static void generate(Path certificate, Path key, List<String> hosts, long years, Instant now)
       throws IOException {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec(CURVE));
       KeyPair pair = generator.generateKeyPair();
-      byte[] made =
+      byte[] generated =
           builder(pair, hosts, years, now)
               .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()))
               .getEncoded();
       new FileDisk().createDirectories(certificate.getParent());
-      write(key, "PRIVATE KEY", withPublicHalf(pair));
-      write(certificate, "CERTIFICATE", made);
+      write(key, "PRIVATE KEY", withPublicKey(pair));
+      write(certificate, "CERTIFICATE", generated);
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IOException("failed to generate a certificate: " + e.getMessage(), e);
     }
@@ -81,7 +81,7 @@ final class CertificateMaker {
    * it a reader can see that key and certificate belong together; without it the reader would have
    * to sign and verify something.
    */
-  private static byte[] withPublicHalf(KeyPair pair) throws IOException {
+  private static byte[] withPublicKey(KeyPair pair) throws IOException {
     PrivateKeyInfo bare = PrivateKeyInfo.getInstance(pair.getPrivate().getEncoded());
     BigInteger secret = ECPrivateKey.getInstance(bare.parsePrivateKey()).getKey();
     ASN1BitString point =

@@ -50,7 +50,7 @@ final class ClientLibraries {
   }
 
   /** Records a successful handshake with the client's certificate. */
-  synchronized void met(SocketAddress from, X509Certificate certificate) {
+  synchronized void onHandshake(SocketAddress from, X509Certificate certificate) {
     Object address = addressOf(from);
     Choice last = choices.get(address);
     if (last == null || last.certain()) {
@@ -97,6 +97,6 @@ final class ClientLibraries {
 
   private static Object addressOf(SocketAddress from) {
     // All clients of a Unix domain socket count as one, because they have no address.
-    return from instanceof InetSocketAddress internet ? internet.getAddress() : "socket";
+    return from instanceof InetSocketAddress inet ? inet.getAddress() : "socket";
   }
 }

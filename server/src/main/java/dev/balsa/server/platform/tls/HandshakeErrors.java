@@ -111,19 +111,19 @@ public final class HandshakeErrors {
   }
 
   /** etcd's message for an error text; unknown texts are returned unchanged. */
-  static String textOf(String words) {
-    if (words.startsWith("x509: ")) {
-      return NOT_TRUSTED + words;
+  static String textOf(String text) {
+    if (text.startsWith("x509: ")) {
+      return NOT_TRUSTED + text;
     }
-    Matcher alert = ALERT.matcher(words);
+    Matcher alert = ALERT.matcher(text);
     if (alert.find()) {
       return textOfAlert(alert.group(1));
     }
     // A text contains at most one of them.
     return OWN.entrySet().stream()
-        .filter(known -> words.contains(known.getKey()))
+        .filter(known -> text.contains(known.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()
-        .orElse(words);
+        .orElse(text);
   }
 }

@@ -39,7 +39,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   private final PlaintextAlerts alerts = new PlaintextAlerts();
   private final boolean http2;
   private Object event;
-  private boolean over;
+  private boolean done;
 
   /**
    * @param background runs certificate checks and DNS lookups, which may block for long
@@ -83,7 +83,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     ctx.pipeline().remove(alerts);
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
     X509Certificate caller = certificateOf(session);
-    tls.met(ctx.channel().remoteAddress(), caller);
+    tls.onHandshake(ctx.channel().remoteAddress(), caller);
     if (!tls.plan().checkOrigin()
         || caller == null
         || !(ctx.channel().remoteAddress() instanceof InetSocketAddress from)) {
@@ -93,14 +93,14 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     ctx.channel().config().setAutoRead(false);
     background.execute(
         () -> {
-          String wrong = CallerOrigin.validationError(caller, from.getAddress());
-          ctx.executor().execute(() -> originKnown(ctx, session, wrong));
+          String error = CallerOrigin.validationError(caller, from.getAddress());
+          ctx.executor().execute(() -> originKnown(ctx, session, error));
         });
   }
 
-  private void originKnown(ChannelHandlerContext ctx, SSLSession session, String wrong) {
-    if (wrong != null) {
-      refuse(ctx, new SSLPeerUnverifiedException(wrong));
+  private void originKnown(ChannelHandlerContext ctx, SSLSession session, String error) {
+    if (error != null) {
+      refuse(ctx, new SSLPeerUnverifiedException(error));
     } else if (ctx.channel().isActive()) {
       ctx.channel().config().setAutoRead(true);
       pass(ctx, session);
@@ -118,7 +118,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void pass(ChannelHandlerContext ctx, SSLSession session) {
-    over = true;
+    done = true;
     ctx.pipeline().addAfter(ctx.name(), null, secured.next(ctx, session, event));
     if (event != null) {
       ctx.fireUserEventTriggered(event);
@@ -131,8 +131,8 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void refuse(ChannelHandlerContext ctx, Throwable cause) {
-    if (!over) {
-      over = true;
+    if (!done) {
+      done = true;
       String alert = alerts.first();
       String reason =
           alert == null ? HandshakeErrors.textOf(cause) : HandshakeErrors.textOfAlert(alert);
@@ -148,7 +148,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    if (over) {
+    if (done) {
       ReferenceCountUtil.release(message); // rejected; the connection is closing
     } else {
       early.add(message);

@@ -30,7 +30,7 @@ public final class RejectedConnections {
   private final String endpoint;
 
   /** What was logged recently, with the task that removes it; oldest first. Guarded by itself. */
-  private final Map<Told, Future<?>> told = new LinkedHashMap<>();
+  private final Map<Told, Future<?>> logged = new LinkedHashMap<>();
 
   /**
    * @param endpoint the users of the port: {@code client} or {@code peer}
@@ -42,27 +42,28 @@ public final class RejectedConnections {
   /** Logs a rejected connection, unless the same was logged recently. */
   public void log(ChannelHandlerContext connection, String reason) {
     SocketAddress from = connection.channel().remoteAddress();
-    InetSocketAddress internet = from instanceof InetSocketAddress address ? address : null;
-    Told news = new Told(internet == null ? "socket" : internet.getAddress(), reason);
-    if (!remember(news, connection.executor())) {
+    InetSocketAddress inet = from instanceof InetSocketAddress address ? address : null;
+    Told rejection = new Told(inet == null ? "socket" : inet.getAddress(), reason);
+    if (!remember(rejection, connection.executor())) {
       return;
     }
     LOG.warn(
         "rejected connection on " + endpoint + " endpoint",
         "remote-addr",
-        internet == null ? String.valueOf(from) : NetUtil.toSocketAddressString(internet),
+        inet == null ? String.valueOf(from) : NetUtil.toSocketAddressString(inet),
         "error",
         reason);
   }
 
-  private boolean remember(Told news, ScheduledExecutorService loop) {
-    synchronized (told) {
-      if (told.containsKey(news)) {
+  private boolean remember(Told rejection, ScheduledExecutorService loop) {
+    synchronized (logged) {
+      if (logged.containsKey(rejection)) {
         return false;
       }
-      told.put(news, loop.schedule(() -> forget(news), SILENT_MINUTES, TimeUnit.MINUTES));
-      if (told.size() > MAX_REMEMBERED) {
-        Iterator<Future<?>> oldest = told.values().iterator();
+      logged.put(
+          rejection, loop.schedule(() -> forget(rejection), SILENT_MINUTES, TimeUnit.MINUTES));
+      if (logged.size() > MAX_REMEMBERED) {
+        Iterator<Future<?>> oldest = logged.values().iterator();
         oldest.next().cancel(false);
         oldest.remove();
       }
@@ -71,8 +72,8 @@ public final class RejectedConnections {
   }
 
   private void forget(Told old) {
-    synchronized (told) {
-      told.remove(old);
+    synchronized (logged) {
+      logged.remove(old);
     }
   }
 }

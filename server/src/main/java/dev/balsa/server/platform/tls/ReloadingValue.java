@@ -26,7 +26,7 @@ final class ReloadingValue<T> {
      *
      * @throws IOException with a one-line message for the operator
      */
-    T make() throws IOException;
+    T load() throws IOException;
   }
 
   /**
@@ -34,28 +34,29 @@ final class ReloadingValue<T> {
    */
   private record State<T>(List<Object> stamps, T value) {}
 
-  private final String what;
+  private final String description;
   private final List<Path> files;
-  private final Maker<T> maker;
+  private final Maker<T> loader;
   private volatile State<T> state;
 
-  private ReloadingValue(String what, List<Path> files, Maker<T> maker) throws IOException {
-    this.what = what;
+  private ReloadingValue(String description, List<Path> files, Maker<T> loader) throws IOException {
+    this.description = description;
     this.files = files;
-    this.maker = maker;
+    this.loader = loader;
     List<Object> stamps = stamps(); // before reading, to notice changes during it
-    state = new State<>(stamps, maker.make());
+    state = new State<>(stamps, loader.load());
   }
 
   /**
    * Loads the value for the first time.
    *
-   * @param what the name of the value in the log
+   * @param description the name of the value in the log
    * @param files may contain null for a file that is not configured
    */
-  static <T> ReloadingValue<T> of(String what, List<Path> files, Maker<T> maker)
+  static <T> ReloadingValue<T> of(String description, List<Path> files, Maker<T> loader)
       throws IOException {
-    return new ReloadingValue<>(what, files.stream().filter(Objects::nonNull).toList(), maker);
+    return new ReloadingValue<>(
+        description, files.stream().filter(Objects::nonNull).toList(), loader);
   }
 
   /** The current value; the previous one if the files are invalid now. */
@@ -72,13 +73,13 @@ final class ReloadingValue<T> {
     }
     T value = old.value();
     try {
-      value = maker.make();
-      LOG.info("reloaded certificate files", "for", what, "files", names());
+      value = loader.load();
+      LOG.info("reloaded certificate files", "for", description, "files", names());
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "failed to reload certificate files; keeping the previous certificates",
           "for",
-          what,
+          description,
           "files",
           names(),
           "error",

@@ -34,7 +34,7 @@ public final class SelfSigned {
     Path key = directory.resolve("key.pem").toAbsolutePath();
     if (!Files.exists(certificate) || !Files.exists(key)) {
       try {
-        CertificateMaker.make(certificate, key, hosts, years, now);
+        CertificateMaker.generate(certificate, key, hosts, years, now);
       } catch (NoClassDefFoundError e) {
         throw new IOException(
             "generating certificates requires BouncyCastle (org.bouncycastle:bcpkix-jdk18on),"

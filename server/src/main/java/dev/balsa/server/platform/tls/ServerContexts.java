@@ -34,7 +34,7 @@ final class ServerContexts {
   private final KeyPairFiles self;
   private final OwnKeys keys;
   private final X509ExtendedTrustManager callers;
-  private final TlsLibrary usual;
+  private final TlsLibrary defaultLibrary;
 
   /** Each context is created for the first connection that needs it. */
   private final Map<Kind, SslContext> made = new HashMap<>();
@@ -46,14 +46,14 @@ final class ServerContexts {
     // If no client certificates are requested, the JVM's default trust store with its more than a
     // hundred authorities is not read.
     this.callers =
-        plan.asksForCertificates()
+        plan.requiresClientCertificates()
             ? CallerChecks.read(plan)
             : new Distrust("no certificate was requested");
     TlsLibrary first =
-        plan.asksForCertificates()
+        plan.requiresClientCertificates()
             ? TlsClient.firstLibrary(self.chain(), plan.authorities())
             : TlsLibrary.fastest();
-    this.usual = recipe(true).usable(first);
+    this.defaultLibrary = recipe(true).usable(first);
   }
 
   /**
@@ -110,7 +110,7 @@ final class ServerContexts {
    * @param http2 whether HTTP/2 is offered, in addition to HTTP/1.1
    */
   synchronized SslContext get(TlsLibrary needed, boolean http2) throws IOException {
-    Kind kind = new Kind(needed == null ? usual : recipe(http2).usable(needed), http2);
+    Kind kind = new Kind(needed == null ? defaultLibrary : recipe(http2).usable(needed), http2);
     SslContext context = made.get(kind);
     if (context == null) {
       context = recipe(http2).with(kind.library());
@@ -124,7 +124,7 @@ final class ServerContexts {
         false,
         keys,
         callers,
-        plan.asksForCertificates(),
+        plan.requiresClientCertificates(),
         plan.protocols(),
         ContextRecipe.suites(plan.cipherSuites()),
         http2

@@ -52,7 +52,7 @@ public record TlsPlan(
   }
 
   /** Whether clients must present a certificate; as in etcd, configured authorities imply it. */
-  public boolean asksForCertificates() {
+  public boolean requiresClientCertificates() {
     return !selfSigned && (clientCertAuth || authorities != null);
   }
 }

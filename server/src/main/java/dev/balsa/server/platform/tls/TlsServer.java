@@ -80,15 +80,15 @@ public final class TlsServer {
    *
    * @param caller null if it presented no certificate
    */
-  void met(SocketAddress from, X509Certificate caller) {
+  void onHandshake(SocketAddress from, X509Certificate caller) {
     if (caller != null) {
-      libraries.met(from, caller);
+      libraries.onHandshake(from, caller);
     }
   }
 
   /** Records a failed handshake, for the same purpose. */
   void failed(SocketAddress from, Throwable failure) {
-    if (plan.asksForCertificates()) {
+    if (plan.requiresClientCertificates()) {
       libraries.failed(from, failure);
     }
   }

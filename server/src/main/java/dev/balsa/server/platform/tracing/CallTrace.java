@@ -9,14 +9,14 @@ public interface CallTrace {
    * Records that the call has reached a stage.
    *
    * @param stage its name, such as {@code committed}
-   * @param sinceBeginNanos time since the call began
+   * @param sinceStartNanos time since the call began
    */
-  void reached(String stage, long sinceBeginNanos);
+  void reached(String stage, long sinceStartNanos);
 
   /**
    * Ends the trace; later events are ignored.
    *
-   * @param sinceBeginNanos duration of the call
+   * @param sinceStartNanos duration of the call
    */
-  void ended(Status.Code code, long sinceBeginNanos);
+  void ended(Status.Code code, long sinceStartNanos);
 }

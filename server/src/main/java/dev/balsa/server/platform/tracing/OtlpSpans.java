@@ -27,13 +27,13 @@ final class OtlpSpans {
    * @throws IllegalArgumentException if the address is invalid
    * @throws IllegalStateException if there is no library to send with
    */
-  static Tracing toCollector(TracingConfig plan, LongSupplier wallMicros) {
+  static Tracing toCollector(TracingConfig config, LongSupplier wallMicros) {
     OtlpGrpcSpanExporter exporter =
-        OtlpGrpcSpanExporter.builder().setEndpoint(plan.endpoint()).build();
+        OtlpGrpcSpanExporter.builder().setEndpoint(config.endpoint()).build();
     SdkTracerProvider spans =
         SdkTracerProvider.builder()
-            .setResource(resource(plan))
-            .setSampler(Sampler.parentBased(rootSampler(plan)))
+            .setResource(resource(config))
+            .setSampler(Sampler.parentBased(rootSampler(config)))
             .addSpanProcessor(BatchSpanProcessor.builder(exporter).build())
             .build();
     OpenTelemetrySdk sdk =
@@ -46,16 +46,16 @@ final class OtlpSpans {
   }
 
   /** Returns the sampler for calls without a parent span. */
-  private static Sampler rootSampler(TracingConfig plan) {
-    return plan.samplesPerMillion() == 0
+  private static Sampler rootSampler(TracingConfig config) {
+    return config.samplesPerMillion() == 0
         ? Sampler.alwaysOff()
-        : Sampler.traceIdRatioBased(plan.ratio());
+        : Sampler.traceIdRatioBased(config.ratio());
   }
 
-  private static Resource resource(TracingConfig plan) {
-    AttributesBuilder attributes = Attributes.builder().put("service.name", plan.serviceName());
-    if (!plan.instanceId().isEmpty()) {
-      attributes.put("service.instance.id", plan.instanceId());
+  private static Resource resource(TracingConfig config) {
+    AttributesBuilder attributes = Attributes.builder().put("service.name", config.serviceName());
+    if (!config.instanceId().isEmpty()) {
+      attributes.put("service.instance.id", config.instanceId());
     }
     return Resource.getDefault().merge(Resource.create(attributes.build()));
   }

@@ -57,18 +57,18 @@ public final class SpanTracing implements Tracing {
   @Override
   public CallTrace begin(String method, Metadata headers) {
     int slash = method.indexOf('/');
-    long beganNanos = TimeUnit.MICROSECONDS.toNanos(wallMicros.getAsLong());
+    long startNanos = TimeUnit.MICROSECONDS.toNanos(wallMicros.getAsLong());
     Span span =
         tracer
             .spanBuilder(method)
             .setSpanKind(SpanKind.SERVER)
             .setParent(propagator.extract(Context.root(), headers, HeaderGetter.INSTANCE))
-            .setStartTimestamp(beganNanos, TimeUnit.NANOSECONDS)
+            .setStartTimestamp(startNanos, TimeUnit.NANOSECONDS)
             .setAttribute(SYSTEM, "grpc")
             .setAttribute(SERVICE, method.substring(0, slash))
             .setAttribute(METHOD, method.substring(slash + 1))
             .startSpan();
-    return span.isRecording() ? new Recorded(span, beganNanos) : null;
+    return span.isRecording() ? new Recorded(span, startNanos) : null;
   }
 
   @Override
@@ -76,20 +76,20 @@ public final class SpanTracing implements Tracing {
     onClose.run();
   }
 
-  private record Recorded(Span span, long beganNanos) implements CallTrace {
+  private record Recorded(Span span, long startNanos) implements CallTrace {
 
     @Override
-    public void reached(String stage, long sinceBeginNanos) {
-      span.addEvent(stage, beganNanos + sinceBeginNanos, TimeUnit.NANOSECONDS);
+    public void reached(String stage, long sinceStartNanos) {
+      span.addEvent(stage, startNanos + sinceStartNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
-    public void ended(Status.Code code, long sinceBeginNanos) {
+    public void ended(Status.Code code, long sinceStartNanos) {
       span.setAttribute(CODE, (long) code.value());
       if (FAULTS.contains(code)) {
         span.setStatus(StatusCode.ERROR);
       }
-      span.end(beganNanos + sinceBeginNanos, TimeUnit.NANOSECONDS);
+      span.end(startNanos + sinceStartNanos, TimeUnit.NANOSECONDS);
     }
   }
 

@@ -18,9 +18,9 @@ public final class TracingSdk {
    * @throws IOException if the address is invalid, or the libraries are missing; the message is one
    *     line for the operator
    */
-  public static Tracing start(TracingConfig plan, LongSupplier wallMicros) throws IOException {
+  public static Tracing start(TracingConfig config, LongSupplier wallMicros) throws IOException {
     try {
-      return OtlpSpans.toCollector(plan, wallMicros);
+      return OtlpSpans.toCollector(config, wallMicros);
     } catch (NoClassDefFoundError | IllegalStateException e) {
       throw new IOException(
           "tracing needs OpenTelemetry's exporter (io.opentelemetry:opentelemetry-exporter-otlp and"
@@ -30,7 +30,7 @@ public final class TracingSdk {
     } catch (IllegalArgumentException e) {
       throw new IOException(
           "--distributed-tracing-address: "
-              + plan.address()
+              + config.address()
               + " is not a valid address: "
               + e.getMessage(),
           e);

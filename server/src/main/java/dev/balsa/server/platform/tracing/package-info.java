@@ -11,10 +11,11 @@
  *              TracingSdk       reports an error if they are missing
  * </pre>
  *
- * <p>If tracing is off there is no {@code Tracing} object: each call only checks for null, and no
- * class of OpenTelemetry is loaded. If it is on, a call is a span of kind {@code server} with the
- * method's name, such as {@code etcdserverpb.KV/Put}. Its parent is the span in the client's {@code
- * traceparent} header (W3C Trace Context), and its events mark the stages:
+ * <p>If tracing is off there is no {@link dev.balsa.server.platform.tracing.Tracing} object: each
+ * call only checks for null, and no class of OpenTelemetry is loaded. If it is on, a call is a span
+ * of kind {@code server} with the method's name, such as {@code etcdserverpb.KV/Put}. Its parent is
+ * the span in the client's {@code traceparent} header (W3C Trace Context), and its events mark the
+ * stages:
  *
  * <pre>
  *   etcdserverpb.KV/Put   |----------------------------------------|

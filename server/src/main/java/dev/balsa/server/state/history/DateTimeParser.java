@@ -282,12 +282,12 @@ final class DateTimeParser {
 
   /** A time of day without a date means today, and must be in the past. */
   private LocalDate today() {
-    ZonedDateTime there = zone == null ? now : now.withZoneSameInstant(zone);
-    if (time.isAfter(there.toLocalTime())) {
+    ZonedDateTime zonedNow = zone == null ? now : now.withZoneSameInstant(zone);
+    if (time.isAfter(zonedNow.toLocalTime())) {
       throw new IllegalArgumentException(
           "that time is later today: write \"yesterday " + time + "\" if you mean yesterday");
     }
-    return there.toLocalDate();
+    return zonedNow.toLocalDate();
   }
 
   private Instant resolved(LocalDateTime written) {

@@ -36,14 +36,14 @@ public sealed interface Moment {
    *     the message is for the user
    */
   static Moment parse(String text, ZonedDateTime now) {
-    String typed = text.replaceAll("[\\s\\p{Z}]+", " ").strip();
-    String plain = typed.toLowerCase(Locale.ROOT);
+    String input = text.replaceAll("[\\s\\p{Z}]+", " ").strip();
+    String plain = input.toLowerCase(Locale.ROOT);
     if (plain.equals("now")) {
       return new Now();
     }
     Matcher revision = Ago.REVISION.matcher(plain);
     if (revision.matches()) {
-      return revision(revision.group(1), typed);
+      return revision(revision.group(1), input);
     }
     try {
       Instant instant = Ago.instant(plain, now);
@@ -58,7 +58,7 @@ public sealed interface Moment {
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
       String cause = Ago.NO_SUCH_FIELD.matcher(e.getMessage()).replaceFirst("there is no $1 $2");
       throw new IllegalArgumentException(
-          "\"" + typed + "\": " + (e instanceof DateTimeException ? lower(cause) : cause), e);
+          "\"" + input + "\": " + (e instanceof DateTimeException ? lower(cause) : cause), e);
     }
   }
 
@@ -66,10 +66,10 @@ public sealed interface Moment {
     return message.toLowerCase(Locale.ROOT);
   }
 
-  private static Moment revision(String digits, String typed) {
+  private static Moment revision(String digits, String input) {
     long number = digits.length() > 18 ? 0 : Long.parseLong(digits);
     if (number == 0) {
-      throw new IllegalArgumentException("\"" + typed + "\": there is no such revision");
+      throw new IllegalArgumentException("\"" + input + "\": there is no such revision");
     }
     return new Revision(number);
   }

@@ -23,7 +23,7 @@ public final class RevisionTimeRecorder {
   static final int MAX_MARKS = 1 << 18;
 
   private static final String NAME = "balsaTimes";
-  private static final byte[] TOLD = NAME.getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] LOGGED_TIME_KEY = NAME.getBytes(StandardCharsets.US_ASCII);
   private static final byte[] FROM = (NAME + "From").getBytes(StandardCharsets.US_ASCII);
   private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -38,9 +38,9 @@ public final class RevisionTimeRecorder {
   private boolean moveFinished;
 
   /** The term of the last time in the log. */
-  private long toldTerm;
+  private long loggedTerm;
 
-  private long toldSecond;
+  private long loggedSecond;
 
   /** The time of the entry being applied; 0 if the log has none for its term. */
   private long second;
@@ -78,9 +78,9 @@ public final class RevisionTimeRecorder {
 
   /** Reloads everything after the store was replaced by a snapshot of another member's store. */
   public void reload() {
-    byte[] told = store.getAux(Space.META, TOLD);
-    toldTerm = told == null ? 0 : ByteBuffer.wrap(told).getLong();
-    toldSecond = told == null ? 0 : ByteBuffer.wrap(told).getLong(Long.BYTES);
+    byte[] logged = store.getAux(Space.META, LOGGED_TIME_KEY);
+    loggedTerm = logged == null ? 0 : ByteBuffer.wrap(logged).getLong();
+    loggedSecond = logged == null ? 0 : ByteBuffer.wrap(logged).getLong(Long.BYTES);
     writers.reload();
     times.replace(records.load(), store.revision());
     loadMove();
@@ -113,15 +113,15 @@ public final class RevisionTimeRecorder {
 
   /** Called before an entry is applied. */
   public void entry(long term, byte[] data) {
-    long told = EntryTime.of(data);
-    if (told != 0) {
-      toldTerm = term;
-      toldSecond = told;
-      byte[] record = ByteBuffer.allocate(2 * Long.BYTES).putLong(term).putLong(told).array();
-      store.putAux(Space.META, TOLD, record);
+    long logged = EntryTime.of(data);
+    if (logged != 0) {
+      loggedTerm = term;
+      loggedSecond = logged;
+      byte[] record = ByteBuffer.allocate(2 * Long.BYTES).putLong(term).putLong(logged).array();
+      store.putAux(Space.META, LOGGED_TIME_KEY, record);
     }
     // A new leader may add a few entries without a time before it has applied the finish.
-    second = term == toldTerm || moveFinished ? toldSecond : 0;
+    second = term == loggedTerm || moveFinished ? loggedSecond : 0;
   }
 
   /**
@@ -132,7 +132,7 @@ public final class RevisionTimeRecorder {
   public void wrote(long revision, byte[] data) {
     wroteAtUnknownTime(revision, data);
     long at = second == 0 ? clock.wallMillis() / MILLIS_PER_SECOND : second;
-    if (times.note(revision, at) && records.keepLast(times.marks())) {
+    if (times.add(revision, at) && records.keepLast(times.marks())) {
       forget();
     }
   }

@@ -33,7 +33,7 @@ public final class RevisionTimes {
   /** Null unless the cluster has finished a move from etcd. */
   private volatile MoveFinish finish;
 
-  private volatile Believed believed = new Believed(TimeMarks.NONE, 0, TimeMarks.NONE);
+  private volatile Believed plausible = new Believed(TimeMarks.NONE, 0, TimeMarks.NONE);
 
   /**
    * @param clock used to detect marks in the future
@@ -56,7 +56,7 @@ public final class RevisionTimes {
    * @param epochSecond the time of the revision, in seconds since 1970
    * @return whether it was the first one of its second
    */
-  public boolean note(long revision, long epochSecond) {
+  public boolean add(long revision, long epochSecond) {
     TimeMarks known = marks;
     boolean first = known.size() == 0 || known.number(known.size() - 1) != epochSecond;
     if (first) {
@@ -85,7 +85,7 @@ public final class RevisionTimes {
     if (moved != null && moment.getEpochSecond() <= moved.second()) {
       return 0;
     }
-    TimeMarks known = believed();
+    TimeMarks known = plausible();
     int next = known.atOrAfter(moment.getEpochSecond());
     if (known.size() == 0) {
       return newest.get() <= firstDated(moved) ? newest.get() : 0;
@@ -108,7 +108,7 @@ public final class RevisionTimes {
    * When a revision was written; empty if that is not known, or the revision does not exist yet.
    */
   public Optional<Instant> timeOf(long revision) {
-    TimeMarks known = moveUnfinished ? TimeMarks.NONE : believed();
+    TimeMarks known = moveUnfinished ? TimeMarks.NONE : plausible();
     int at = known.upTo(revision);
     return at < 0 || revision > newest.get()
         ? Optional.empty()
@@ -125,7 +125,7 @@ public final class RevisionTimes {
    */
   public Optional<Instant> since() {
     MoveFinish moved = finish;
-    TimeMarks known = moveUnfinished ? TimeMarks.NONE : believed();
+    TimeMarks known = moveUnfinished ? TimeMarks.NONE : plausible();
     if (moved != null && (known.size() == 0 || known.revision(0) == moved.revision() + 1)) {
       return Optional.of(Instant.ofEpochSecond(moved.second() + 1));
     }
@@ -139,16 +139,16 @@ public final class RevisionTimes {
     return Instant.ofEpochMilli(clock.wallMillis());
   }
 
-  private TimeMarks believed() {
+  private TimeMarks plausible() {
     TimeMarks all = marks;
     if (all.isOrdered()) {
       return all;
     }
     long now = clock.wallMillis() / MILLIS_PER_SECOND;
-    Believed last = believed;
+    Believed last = plausible;
     if (last.of() != all || last.now() != now) {
-      last = new Believed(all, now, all.believed(now));
-      believed = last;
+      last = new Believed(all, now, all.plausible(now));
+      plausible = last;
     }
     return last.marks();
   }

@@ -111,7 +111,7 @@ final class TimeMarkStore {
 
   /** Removes records that only concern revisions before this one. */
   TimeMarks withoutBefore(long revision, TimeMarks marks) {
-    int gone = 0;
+    int removed = 0;
     while (records.size() > 1) {
       Stored first = records.removeFirst();
       if (records.getFirst().firstRevision() > revision) {
@@ -119,9 +119,9 @@ final class TimeMarkStore {
         break;
       }
       store.deleteAux(Space.META, key(first.firstRevision()));
-      gone += first.marks();
+      removed += first.marks();
     }
-    return gone == 0 ? marks : marks.after(gone);
+    return removed == 0 ? marks : marks.after(removed);
   }
 
   /** Replaces all stored marks by these. */

@@ -114,7 +114,7 @@ final class TimeMarks {
    * never decreases, without times in the future. If a clock was wrong by some amount for some
    * time, answers are wrong by at most the shorter of the two.
    */
-  TimeMarks believed(long now) {
+  TimeMarks plausible(long now) {
     int[] ends = new int[size()]; // for each length, the subsequence whose last number is lowest
     int[] before = new int[size()];
     int longest = 0;

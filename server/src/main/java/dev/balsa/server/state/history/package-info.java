@@ -1,5 +1,6 @@
 /**
- * Records when each revision was written; {@code Moment} parses a time as users type it.
+ * Records when each revision was written; {@link dev.balsa.server.state.history.Moment} parses a
+ * time as users type it.
  *
  * <pre>
  *   leader         EntryClock             adds its time to the first entry of each second   6 bytes

@@ -42,7 +42,7 @@ final class AgeLibrary {
       throws IOException {
     return (WritableByteChannel)
         call(
-            made(PACKAGE + "framework.stream.StandardEncryptingChannelFactory"),
+            newInstance(PACKAGE + "framework.stream.StandardEncryptingChannelFactory"),
             "newEncryptingChannel",
             new Class<?>[] {WritableByteChannel.class, Iterable.class},
             target,
@@ -59,7 +59,7 @@ final class AgeLibrary {
     try {
       return (ReadableByteChannel)
           call(
-              made(PACKAGE + "framework.stream.StandardDecryptingChannelFactory"),
+              newInstance(PACKAGE + "framework.stream.StandardDecryptingChannelFactory"),
               "newDecryptingChannel",
               new Class<?>[] {ReadableByteChannel.class, Iterable.class},
               source,
@@ -90,7 +90,7 @@ final class AgeLibrary {
     }
   }
 
-  private static Object made(String name) throws IOException {
+  private static Object newInstance(String name) throws IOException {
     try {
       return find(name).getConstructor().newInstance();
     } catch (ReflectiveOperationException e) {

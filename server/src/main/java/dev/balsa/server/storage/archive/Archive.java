@@ -57,8 +57,8 @@ public final class Archive {
     /** The last entry that had been applied at a time, as far as the members recorded it. */
     public long indexAt(long wallMillis) {
       long index = firstIndex;
-      for (LogSegment piece : pieces) {
-        for (ChunkHeader chunk : piece.chunks()) {
+      for (LogSegment segment : pieces) {
+        for (ChunkHeader chunk : segment.chunks()) {
           for (ChunkHeader.Mark mark : chunk.marks()) {
             if (mark.wallMillis() <= wallMillis) {
               index = Math.max(index, mark.index());
@@ -70,7 +70,7 @@ public final class Archive {
     }
 
     /** When the last entry of its last segment was applied; there must be a segment. */
-    long lastPieceMillis() {
+    long lastSegmentMillis() {
       return pieces.get(pieces.size() - 1).lastMillis();
     }
 
@@ -138,7 +138,7 @@ public final class Archive {
         .forEach(
             pieces ->
                 pieces.sort(
-                    Comparator.comparingLong((LogSegment piece) -> piece.name().firstIndex())));
+                    Comparator.comparingLong((LogSegment segment) -> segment.name().firstIndex())));
     return archive;
   }
 
@@ -160,15 +160,15 @@ public final class Archive {
 
   /** All restore paths, that of the oldest backup first. */
   public List<RestorePath> restorePaths() throws IOException {
-    List<RestorePath> ways = new ArrayList<>();
+    List<RestorePath> restorePaths = new ArrayList<>();
     for (BackupName backup : directory.backups()) {
       LogPosition place = places.get(backup.text());
-      ways.add(
+      restorePaths.add(
           place == null
               ? new RestorePath(backup, 0, 0, backup.at().toEpochMilli(), List.of(), "")
               : follow(backup, place));
     }
-    return ways;
+    return restorePaths;
   }
 
   /**
@@ -216,8 +216,8 @@ public final class Archive {
       List<LogSegment> pieces = lines.get(each);
       List<LogSegment> removable = each == line ? pieces.subList(0, pieces.size() - 1) : pieces;
       removable.stream()
-          .filter(piece -> piece.name().lastIndex() <= oldest && !piece.mentions(backups))
-          .forEach(piece -> unneeded.add(piece.name()));
+          .filter(segment -> segment.name().lastIndex() <= oldest && !segment.mentions(backups))
+          .forEach(segment -> unneeded.add(segment.name()));
     }
     return unneeded;
   }
@@ -227,14 +227,14 @@ public final class Archive {
     long index = place.index();
     long millis = backup.at().toEpochMilli();
     List<LogSegment> pieces = lines.get(place.line());
-    for (LogSegment piece : pieces) {
-      if (piece.name().firstIndex() > index + 1) {
+    for (LogSegment segment : pieces) {
+      if (segment.name().firstIndex() > index + 1) {
         break;
       }
-      if (piece.name().lastIndex() > index) {
-        way.add(piece);
-        index = piece.name().lastIndex();
-        millis = Math.max(millis, piece.lastMillis());
+      if (segment.name().lastIndex() > index) {
+        way.add(segment);
+        index = segment.name().lastIndex();
+        millis = Math.max(millis, segment.lastMillis());
       }
     }
     return new RestorePath(
@@ -247,7 +247,7 @@ public final class Archive {
       return damaged;
     }
     return pieces.stream()
-        .filter(piece -> piece.name().firstIndex() > index + 1)
+        .filter(segment -> segment.name().firstIndex() > index + 1)
         .findFirst()
         .map(
             next ->

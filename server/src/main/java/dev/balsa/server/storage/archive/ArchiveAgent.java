@@ -29,16 +29,16 @@ public final class ArchiveAgent implements Agent {
   private static final Log LOG = Log.of(ArchiveAgent.class);
   private static final long NANOS_PER_MILLI = 1_000_000L;
   private static final double NANOS_PER_SECOND = 1e9;
-  private static final long POLL_NANOS_MAX = 250 * NANOS_PER_MILLI;
+  private static final long MAX_POLL_NANOS = 250 * NANOS_PER_MILLI;
 
   /** How much longer each member waits than the one before it, before it starts a lineage. */
-  private static final long TURN_NANOS = 2_000 * NANOS_PER_MILLI;
+  private static final long STAGGER_NANOS = 2_000 * NANOS_PER_MILLI;
 
   /** How long to wait for another member to take the first backup of a lineage. */
-  private static final long UNBASED_NANOS = 300_000 * NANOS_PER_MILLI;
+  private static final long BASE_BACKUP_TIMEOUT_NANOS = 300_000 * NANOS_PER_MILLI;
 
   /** Interval of log messages about a failing archive. */
-  private static final long TELL_NANOS = 60_000 * NANOS_PER_MILLI;
+  private static final long WARN_INTERVAL_NANOS = 60_000 * NANOS_PER_MILLI;
 
   /**
    * When the last writer archives waiting entries, in eighths of the maximum lag; below, other
@@ -53,17 +53,17 @@ public final class ArchiveAgent implements Agent {
    * Number of earlier entries to include in a new lineage, so that other members recognize it as
    * their own log.
    */
-  private static final int TAKEN_ALONG = 64;
+  private static final int OVERLAP_ENTRIES = 64;
 
   private final ArchivePlan plan;
   private final Environment environment;
   private final ArchiveMetrics metrics;
   private final ArchiveSource member;
-  private final BackupCoordination line;
+  private final BackupCoordination coordination;
   private final ArchiveDirectory directory;
   private final MemberLogReader log;
   private final RandomGenerator random;
-  private final LogSegmentMerger joiner;
+  private final LogSegmentMerger merger;
   private final TimeMarks marks = new TimeMarks();
 
   /** The index up to which the log is archived. */
@@ -72,41 +72,41 @@ public final class ArchiveAgent implements Agent {
   /** The link of the newest chunk in the lineage. */
   private ChunkHeader.Link link;
 
-  private boolean based;
-  private long unbasedSinceNanos;
+  private boolean hasBaseBackup;
+  private long noBaseBackupSinceNanos;
   private boolean wroteLast;
 
-  private long nextLookNanos;
-  private long nextTryNanos;
+  private long nextPollNanos;
+  private long nextAttemptNanos;
 
-  /** Since when no lineage has been found; see {@link #TURN_NANOS}. */
-  private long unfoundSinceNanos;
+  /** Since when no lineage has been found; see {@link #STAGGER_NANOS}. */
+  private long noLineageSinceNanos;
 
-  private boolean unfound;
+  private boolean noLineage;
   private boolean failing;
-  private long nextWordNanos;
+  private long nextWarningNanos;
 
   /**
-   * @param line shared with the agent that takes backups
+   * @param coordination shared with the agent that takes backups
    */
   public ArchiveAgent(
       ArchivePlan plan,
       Environment environment,
       ArchiveMetrics metrics,
       ArchiveSource member,
-      BackupCoordination line) {
+      BackupCoordination coordination) {
     this.plan = plan;
     this.environment = environment;
     this.metrics = metrics;
     this.member = member;
-    this.line = line;
-    line.expect();
+    this.coordination = coordination;
+    coordination.expect();
     this.directory = new ArchiveDirectory(ArchiveDirectory.disk(environment), plan.directory());
     this.log = new MemberLogReader(environment.disk(), plan.log());
     this.random = environment.random("archive");
-    this.joiner = new LogSegmentMerger(directory, member.memberId());
-    this.nextLookNanos = environment.clock().nanoTime();
-    this.nextTryNanos = nextLookNanos;
+    this.merger = new LogSegmentMerger(directory, member.memberId());
+    this.nextPollNanos = environment.clock().nanoTime();
+    this.nextAttemptNanos = nextPollNanos;
   }
 
   @Override
@@ -116,33 +116,33 @@ public final class ArchiveAgent implements Agent {
 
   @Override
   public int doWork(long nowNanos) {
-    if (nowNanos - nextLookNanos < 0) {
+    if (nowNanos - nextPollNanos < 0) {
       return 0;
     }
-    nextLookNanos = nowNanos + Math.min(POLL_NANOS_MAX, plan.lagNanos() / 20);
+    nextPollNanos = nowNanos + Math.min(MAX_POLL_NANOS, plan.lagNanos() / 20);
     long applied = member.index();
     marks.note(applied, nowNanos, environment.clock().wallMillis());
-    if (nowNanos - nextTryNanos < 0) {
-      tellLag(nowNanos);
+    if (nowNanos - nextAttemptNanos < 0) {
+      updateLagMetric(nowNanos);
       return 0;
     }
     try {
-      if (line.id() == 0) {
+      if (coordination.id() == 0) {
         find(nowNanos, applied);
-      } else if (isDue(nowNanos) || !line.fresh().isEmpty()) {
+      } else if (isDue(nowNanos) || !coordination.fresh().isEmpty()) {
         readArchivedIndex();
-        if (isDue(nowNanos) || !line.fresh().isEmpty()) {
+        if (isDue(nowNanos) || !coordination.fresh().isEmpty()) {
           write(applied);
         }
-        if (!based && nowNanos - unbasedSinceNanos >= UNBASED_NANOS) {
-          line.wantBackup();
+        if (!hasBaseBackup && nowNanos - noBaseBackupSinceNanos >= BASE_BACKUP_TIMEOUT_NANOS) {
+          coordination.wantBackup();
         }
       }
       recovered();
     } catch (IOException | RuntimeException e) {
       failed(nowNanos, e);
     }
-    tellLag(nowNanos);
+    updateLagMetric(nowNanos);
     return 0;
   }
 
@@ -161,11 +161,11 @@ public final class ArchiveAgent implements Agent {
     if (found != null) {
       archived = found.lastIndex();
       link = found.link();
-      based = found.based();
+      hasBaseBackup = found.based();
       wroteLast = false;
       // The member that started a lineage takes its first backup, unless it has stopped since.
-      line.follows(found.line(), !based && found.writer() == member.memberId());
-      unbasedSinceNanos = nowNanos;
+      coordination.follows(found.line(), !hasBaseBackup && found.writer() == member.memberId());
+      noBaseBackupSinceNanos = nowNanos;
       LOG.info("resuming log archive", "directory", plan.directory(), "index", archived);
     } else if (isTurn(nowNanos, search.isAhead())) {
       begin(applied);
@@ -173,25 +173,25 @@ public final class ArchiveAgent implements Agent {
   }
 
   private boolean isTurn(long nowNanos, boolean othersAreAhead) {
-    if (!unfound) {
-      unfound = true;
-      unfoundSinceNanos = nowNanos;
+    if (!noLineage) {
+      noLineage = true;
+      noLineageSinceNanos = nowNanos;
     }
-    long patience = member.place() * TURN_NANOS + (othersAreAhead ? plan.lagNanos() / 2 : 0);
-    return nowNanos - unfoundSinceNanos >= patience;
+    long delayNanos = member.place() * STAGGER_NANOS + (othersAreAhead ? plan.lagNanos() / 2 : 0);
+    return nowNanos - noLineageSinceNanos >= delayNanos;
   }
 
   /** Starts a new lineage. It needs a backup, because the log before it may not be archived. */
   private void begin(long applied) throws IOException {
-    archived = Math.max(0, applied - TAKEN_ALONG);
+    archived = Math.max(0, applied - OVERLAP_ENTRIES);
     while (archived < applied && !log.startAfter(archived)) {
       archived++;
     }
     long id = random.nextLong();
     link = null;
-    based = false;
-    line.follows(id == 0 ? 1 : id, true);
-    metrics.begun.inc();
+    hasBaseBackup = false;
+    coordination.follows(id == 0 ? 1 : id, true);
+    metrics.started.inc();
     LOG.info("starting new log archive", "directory", plan.directory(), "index", archived);
     write(applied);
   }
@@ -199,7 +199,7 @@ public final class ArchiveAgent implements Agent {
   /** Archives all missing entries. */
   private void write(long applied) throws IOException {
     plan.mount().check();
-    while (applied > archived || !line.fresh().isEmpty()) {
+    while (applied > archived || !coordination.fresh().isEmpty()) {
       List<Entry> entries;
       try {
         if (!log.startAfter(archived)) {
@@ -210,20 +210,20 @@ public final class ArchiveAgent implements Agent {
         startOver(e);
         return;
       }
-      if (entries.isEmpty() && line.fresh().isEmpty()) {
+      if (entries.isEmpty() && coordination.fresh().isEmpty()) {
         return;
       }
       write(entries);
     }
     removeOld();
-    joiner.join(line, Instant.ofEpochMilli(environment.clock().wallMillis()));
+    merger.merge(coordination, Instant.ofEpochMilli(environment.clock().wallMillis()));
   }
 
   /** Updates the archived index with what other members have written. */
   private void readArchivedIndex() throws IOException {
     LogSegmentName newest = null;
     for (LogSegmentName each : directory.segments()) {
-      if (each.line() == line.id() && each.lastIndex() > archived) {
+      if (each.line() == coordination.id() && each.lastIndex() > archived) {
         archived = each.lastIndex();
         newest = each;
       }
@@ -232,14 +232,14 @@ public final class ArchiveAgent implements Agent {
       List<ChunkHeader> chunks = directory.headers(newest);
       ChunkHeader end = chunks.get(chunks.size() - 1);
       link = end.link();
-      based |= end.based();
+      hasBaseBackup |= end.based();
       wroteLast = false;
       marks.forget(archived);
     }
   }
 
   private void write(List<Entry> entries) throws IOException {
-    List<ChunkHeader.Backup> backups = line.fresh();
+    List<ChunkHeader.Backup> backups = coordination.fresh();
     long last = archived + entries.size();
     for (Entry entry : entries) {
       ChunkHeader.Link next = MemberLogReader.linkOf(entry);
@@ -259,50 +259,50 @@ public final class ArchiveAgent implements Agent {
             last,
             times,
             link,
-            based || !backups.isEmpty(),
+            hasBaseBackup || !backups.isEmpty(),
             backups,
             !plan.recipients().isEmpty());
     Instant newest = Instant.ofEpochMilli(times.get(times.size() - 1).wallMillis());
     // A segment that mentions a backup is dated by the present time, because it is kept as long as
     // the backup.
     Instant at = backups.isEmpty() ? newest : Instant.ofEpochMilli(nowMillis);
-    LogSegmentName name = new LogSegmentName(line.id(), at, archived + 1, last);
+    LogSegmentName name = new LogSegmentName(coordination.id(), at, archived + 1, last);
     byte[] body = Chunk.pack(entries);
     if (header.sealed()) {
       body = plan.recipients().seal(body);
     }
     long size = directory.write(name, member.memberId(), List.of(new Chunk(header, body)));
     archived = last;
-    based = header.based();
+    hasBaseBackup = header.based();
     wroteLast = true;
     marks.forget(last);
-    line.known(backups);
+    coordination.known(backups);
     metrics.segments.inc();
     metrics.bytes.inc((double) size);
     metrics.newestTimestampSeconds.set((double) newest.getEpochSecond());
   }
 
-  private void startOver(MemberLogReader.GapException why) throws IOException {
+  private void startOver(MemberLogReader.GapException cause) throws IOException {
     LOG.warn(
         "log archive has a gap; starting a new archive with a fresh backup",
         "reason",
-        why.getMessage(),
+        cause.getMessage(),
         "directory",
         plan.directory());
     log.close();
-    line.follows(0, false);
-    unfound = false;
+    coordination.follows(0, false);
+    noLineage = false;
   }
 
   /** Removes the log that precedes the oldest backup. */
   private void removeOld() throws IOException {
-    for (LogSegmentName each : line.unneeded()) {
+    for (LogSegmentName each : coordination.unneeded()) {
       directory.delete(each);
     }
-    line.unneeded(List.of());
+    coordination.unneeded(List.of());
   }
 
-  private void tellLag(long nowNanos) {
+  private void updateLagMetric(long nowNanos) {
     metrics.lagSeconds.set(marks.waitedNanos(archived, nowNanos) / NANOS_PER_SECOND);
   }
 
@@ -314,20 +314,20 @@ public final class ArchiveAgent implements Agent {
     }
   }
 
-  private void failed(long nowNanos, Exception why) {
+  private void failed(long nowNanos, Exception cause) {
     metrics.failed.inc();
     metrics.failing.set(1);
-    nextTryNanos = nowNanos + plan.lagNanos() / 2;
-    if (!failing || nowNanos - nextWordNanos >= 0) {
+    nextAttemptNanos = nowNanos + plan.lagNanos() / 2;
+    if (!failing || nowNanos - nextWarningNanos >= 0) {
       failing = true;
-      nextWordNanos = nowNanos + TELL_NANOS;
-      LOG.error("failed to archive the log; will retry", why, "directory", plan.directory());
+      nextWarningNanos = nowNanos + WARN_INTERVAL_NANOS;
+      LOG.error("failed to archive the log; will retry", cause, "directory", plan.directory());
     }
   }
 
   @Override
   public long deadlineNanos() {
-    return nextLookNanos;
+    return nextPollNanos;
   }
 
   @Override
@@ -343,7 +343,9 @@ public final class ArchiveAgent implements Agent {
   public void onClose() {
     try (log) {
       long applied = member.index();
-      if (line.id() != 0 && !failing && (applied > archived || !line.fresh().isEmpty())) {
+      if (coordination.id() != 0
+          && !failing
+          && (applied > archived || !coordination.fresh().isEmpty())) {
         marks.note(applied, environment.clock().nanoTime(), environment.clock().wallMillis());
         readArchivedIndex();
         write(applied);

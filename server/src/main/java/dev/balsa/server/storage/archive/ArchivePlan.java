@@ -14,10 +14,10 @@ import java.nio.file.Path;
 public record ArchivePlan(
     Path directory, Path log, long lagNanos, Recipients recipients, BackupMount mount) {
 
-  private static final long LAG_NANOS_MIN = 1_000_000_000L;
+  private static final long MIN_LAG_NANOS = 1_000_000_000L;
 
   /** Raises a lag that is too short to the shortest one. */
   public ArchivePlan {
-    lagNanos = Math.max(LAG_NANOS_MIN, lagNanos);
+    lagNanos = Math.max(MIN_LAG_NANOS, lagNanos);
   }
 }

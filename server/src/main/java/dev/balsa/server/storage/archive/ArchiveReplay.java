@@ -23,7 +23,7 @@ import java.util.function.BiConsumer;
  */
 public final class ArchiveReplay {
 
-  private static final int ENTRIES_A_BATCH = 512;
+  private static final int ENTRIES_PER_BATCH = 512;
   private static final int COMPACTION_STEP = 10_000;
 
   /** The learner limit only affects membership, which is not restored. */
@@ -39,7 +39,7 @@ public final class ArchiveReplay {
   private long wallMillis;
 
   private final long lastRevision;
-  private final BiConsumer<Long, AppliedEntry> witness;
+  private final BiConsumer<Long, AppliedEntry> listener;
   private long index;
   private boolean compacted;
 
@@ -48,18 +48,18 @@ public final class ArchiveReplay {
    * @param origin the origin of the log
    * @param index of the last entry that is in the state
    * @param lastRevision after which nothing is applied
-   * @param witness called for every entry, with its index
+   * @param listener called for every entry, with its index
    */
   public ArchiveReplay(
       Store store,
       ChunkHeader.Origin origin,
       long index,
       long lastRevision,
-      BiConsumer<Long, AppliedEntry> witness) {
+      BiConsumer<Long, AppliedEntry> listener) {
     this.store = store;
     this.index = index;
     this.lastRevision = lastRevision;
-    this.witness = witness;
+    this.listener = listener;
     ClusterState cluster = ClusterState.load(store);
     this.etcdMode =
         EtcdMode.of(
@@ -93,7 +93,9 @@ public final class ArchiveReplay {
     while (at < entries.size() && entries.get(at).index() <= lastIndex && !isDone()) {
       store.beginBatch();
       Entry last = null;
-      for (int i = 0; i < ENTRIES_A_BATCH && at < entries.size() && !isDone() && !compacted; i++) {
+      for (int i = 0;
+          i < ENTRIES_PER_BATCH && at < entries.size() && !isDone() && !compacted;
+          i++) {
         Entry next = entries.get(at);
         if (next.index() > lastIndex) {
           break;
@@ -120,7 +122,7 @@ public final class ArchiveReplay {
       AppliedEntry applied = applier.apply(index, next.data());
       record(applied, auth.snapshot().isEnabled() ? next.data() : null);
       compacted = applied.kind() == CommandKind.COMPACTION;
-      witness.accept(index, applied);
+      listener.accept(index, applied);
     }
   }
 

@@ -32,7 +32,7 @@ public final class BackupCommand implements BackupUploader.FileUploader, AutoClo
 
   private static final long SLICE_MILLIS = 100;
 
-  private final List<String> words;
+  private final List<String> arguments;
   private final long limitNanos;
   private final Clock clock;
 
@@ -48,26 +48,26 @@ public final class BackupCommand implements BackupUploader.FileUploader, AutoClo
    */
   public BackupCommand(String command, long limitNanos, Clock clock) {
     this.clock = clock;
-    this.words = split(command);
+    this.arguments = split(command);
     this.limitNanos = limitNanos;
   }
 
   /** Splits a command into its words; quotation marks keep words together. */
   public static List<String> split(String command) {
-    List<String> words = new ArrayList<>();
+    List<String> arguments = new ArrayList<>();
     Matcher word = WORD.matcher(command);
     while (word.find()) {
       String quoted = word.group(1) == null ? word.group(2) : word.group(1);
-      words.add(quoted == null ? word.group(3) : quoted);
+      arguments.add(quoted == null ? word.group(3) : quoted);
     }
-    return words;
+    return arguments;
   }
 
   /** The command line for a file. */
-  List<String> wordsFor(Path file) {
+  List<String> argumentsFor(Path file) {
     List<String> full = new ArrayList<>();
     boolean named = false;
-    for (String word : words) {
+    for (String word : arguments) {
       named |= word.contains(FILE);
       full.add(word.replace(FILE, file.toString()));
     }
@@ -82,7 +82,7 @@ public final class BackupCommand implements BackupUploader.FileUploader, AutoClo
     Path output = Files.createTempFile("balsa-backup-command", ".log");
     try {
       Process process =
-          UserEnvironment.restore(new ProcessBuilder(wordsFor(file)))
+          UserEnvironment.restore(new ProcessBuilder(argumentsFor(file)))
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();
@@ -93,13 +93,14 @@ public final class BackupCommand implements BackupUploader.FileUploader, AutoClo
         if (now - begin > limitNanos || (ends && now - endNanos > 0)) {
           process.descendants().forEach(ProcessHandle::destroyForcibly);
           process.destroyForcibly();
-          throw new IOException("%s timed out for %s and was killed".formatted(words.get(0), file));
+          throw new IOException(
+              "%s timed out for %s and was killed".formatted(arguments.get(0), file));
         }
       }
       if (process.exitValue() != 0) {
         throw new IOException(
             "%s exited with status %d for %s: %s"
-                .formatted(words.get(0), process.exitValue(), file, lastOf(output)));
+                .formatted(arguments.get(0), process.exitValue(), file, lastOf(output)));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -22,8 +22,8 @@ public final class BackupCoordination {
   /**
    * Sets the action that wakes the backup agent when a backup is wanted. It is also called at once.
    */
-  public synchronized void onBackupWanted(Runnable whoTakesThem) {
-    whenWanted = whoTakesThem;
+  public synchronized void onBackupWanted(Runnable action) {
+    whenWanted = action;
     whenWanted.run();
   }
 
@@ -82,8 +82,8 @@ public final class BackupCoordination {
     return List.copyOf(fresh);
   }
 
-  synchronized void known(List<ChunkHeader.Backup> told) {
-    fresh.removeAll(told);
+  synchronized void known(List<ChunkHeader.Backup> backups) {
+    fresh.removeAll(backups);
   }
 
   /**
@@ -97,13 +97,13 @@ public final class BackupCoordination {
   }
 
   /** Whether a segment may be merged: it has been uploaded, or uploads are off. */
-  synchronized boolean mayMerge(LogSegmentName piece) {
-    return !delivers || delivered.stream().anyMatch(last -> !piece.isBehind(last));
+  synchronized boolean mayMerge(LogSegmentName segment) {
+    return !delivers || delivered.stream().anyMatch(last -> !segment.isBehind(last));
   }
 
   /** Sets the segments that can be removed, because they precede all backups. */
-  public synchronized void unneeded(List<LogSegmentName> pieces) {
-    unneeded = List.copyOf(pieces);
+  public synchronized void unneeded(List<LogSegmentName> segments) {
+    unneeded = List.copyOf(segments);
   }
 
   synchronized List<LogSegmentName> unneeded() {

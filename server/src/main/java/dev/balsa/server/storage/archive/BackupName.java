@@ -28,12 +28,12 @@ public record BackupName(long memberId, Instant at, long revision, boolean seale
   static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private static final Pattern SHAPE =
+  private static final Pattern PATTERN =
       Pattern.compile("balsa-([0-9a-f]{1,16})-(\\d{8}T\\d{6}Z)-r(\\d{1,19})\\.db(\\.age)?");
 
   /** Parses a file name; empty if it is not that of a backup. */
   public static Optional<BackupName> parse(String name) {
-    Matcher parts = SHAPE.matcher(name);
+    Matcher parts = PATTERN.matcher(name);
     if (!parts.matches()) {
       return Optional.empty();
     }
@@ -44,7 +44,7 @@ public record BackupName(long memberId, Instant at, long revision, boolean seale
               Instant.from(TIME.parse(parts.group(2))),
               Long.parseLong(parts.group(3)),
               parts.group(4) != null));
-    } catch (DateTimeException | NumberFormatException notOurs) {
+    } catch (DateTimeException | NumberFormatException ignored) {
       return Optional.empty();
     }
   }

@@ -20,8 +20,8 @@ import java.util.List;
 public final class BackupUploader implements Agent {
 
   private static final Log LOG = Log.of(BackupUploader.class);
-  private static final long LOOK_NANOS = 1_000_000_000L;
-  private static final long RETRY_NANOS_MAX = 60_000_000_000L;
+  private static final long POLL_NANOS = 1_000_000_000L;
+  private static final long MAX_RETRY_NANOS = 60_000_000_000L;
 
   /** Maximum number of files to upload during shutdown. */
   private static final int LAST_FILES = 4;
@@ -29,14 +29,14 @@ public final class BackupUploader implements Agent {
   private final Environment environment;
   private final ArchiveMetrics metrics;
   private final long memberId;
-  private final FileUploader carrier;
-  private final BackupCoordination line;
+  private final FileUploader uploader;
+  private final BackupCoordination coordination;
   private final ArchiveDirectory directory;
-  private final UploadRecord note;
+  private final UploadRecord uploads;
 
   private boolean known;
   private long nextNanos;
-  private long retryNanos = LOOK_NANOS;
+  private long retryNanos = POLL_NANOS;
 
   /** Uploads a file. */
   @FunctionalInterface
@@ -52,7 +52,7 @@ public final class BackupUploader implements Agent {
   /**
    * @param target the directory of the files
    * @param record the file in which this member records what it has uploaded
-   * @param line shared with the agent that archives the log
+   * @param coordination shared with the agent that archives the log
    */
   public BackupUploader(
       Environment environment,
@@ -60,20 +60,20 @@ public final class BackupUploader implements Agent {
       long memberId,
       Path target,
       Path record,
-      FileUploader carrier,
-      BackupCoordination line) {
+      FileUploader uploader,
+      BackupCoordination coordination) {
     this.environment = environment;
     this.metrics = metrics;
     this.memberId = memberId;
-    this.carrier = carrier;
-    this.line = line;
+    this.uploader = uploader;
+    this.coordination = coordination;
     Disk disk = ArchiveDirectory.disk(environment);
     this.directory = new ArchiveDirectory(disk, target);
-    this.note =
+    this.uploads =
         new UploadRecord(
             disk, record, target.resolve("balsa-" + Long.toHexString(memberId) + ".delivered"));
     this.nextNanos = environment.clock().nanoTime();
-    line.requireUpload(List.of());
+    coordination.requireUpload(List.of());
   }
 
   @Override
@@ -88,17 +88,17 @@ public final class BackupUploader implements Agent {
     }
     try {
       if (!known) {
-        note.load(directory, Instant.ofEpochMilli(environment.clock().wallMillis()));
-        line.requireUpload(note.ends());
+        uploads.load(directory, Instant.ofEpochMilli(environment.clock().wallMillis()));
+        coordination.requireUpload(uploads.ends());
         known = true;
       }
       boolean more = deliverNext();
-      retryNanos = LOOK_NANOS;
+      retryNanos = POLL_NANOS;
       metrics.deliveryFailing.set(0);
-      nextNanos = environment.clock().nanoTime() + (more ? 0 : LOOK_NANOS);
+      nextNanos = environment.clock().nanoTime() + (more ? 0 : POLL_NANOS);
       return more ? 1 : 0;
     } catch (IOException | RuntimeException e) {
-      metrics.undeliverable.inc();
+      metrics.deliveryFailed.inc();
       metrics.deliveryFailing.set(1);
       nextNanos = environment.clock().nanoTime() + retryNanos;
       LOG.error(
@@ -106,8 +106,8 @@ public final class BackupUploader implements Agent {
           "error",
           e.getMessage(),
           "next-attempt-in",
-          retryNanos / LOOK_NANOS + "s");
-      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+          retryNanos / POLL_NANOS + "s");
+      retryNanos = Math.min(2 * retryNanos, MAX_RETRY_NANOS);
       return 0;
     }
   }
@@ -116,27 +116,27 @@ public final class BackupUploader implements Agent {
   private boolean deliverNext() throws IOException {
     List<BackupName> backups = new ArrayList<>(directory.backups());
     backups.sort(Comparator.comparingLong(BackupName::revision).thenComparing(BackupName::at));
-    List<LogSegmentName> pieces = directory.segments();
+    List<LogSegmentName> segments = directory.segments();
     for (BackupName each : backups) {
-      if (each.memberId() == memberId && !note.has(each)) {
-        carrier.upload(directory.file(each));
+      if (each.memberId() == memberId && !uploads.has(each)) {
+        uploader.upload(directory.file(each));
         metrics.delivered.inc();
-        note.add(each);
-        note.save(backups, pieces);
+        uploads.add(each);
+        uploads.save(backups, segments);
         return true;
       }
     }
-    LogSegmentName next = nextOf(pieces);
+    LogSegmentName next = nextOf(segments);
     if (next == null) {
       return false;
     }
     if (isOwn(next)) {
-      carrier.upload(directory.file(next));
+      uploader.upload(directory.file(next));
       metrics.delivered.inc();
     }
-    note.add(next);
-    note.save(backups, pieces);
-    line.requireUpload(note.ends());
+    uploads.add(next);
+    uploads.save(backups, segments);
+    coordination.requireUpload(uploads.ends());
     return true;
   }
 
@@ -144,25 +144,25 @@ public final class BackupUploader implements Agent {
    * Whether this member wrote a segment. A damaged segment is skipped, so that it does not block
    * the following ones.
    */
-  private boolean isOwn(LogSegmentName piece) throws IOException {
+  private boolean isOwn(LogSegmentName segment) throws IOException {
     try {
-      return directory.headers(piece).get(0).origin().memberId() == memberId;
+      return directory.headers(segment).get(0).origin().memberId() == memberId;
     } catch (Chunk.DamagedException e) {
-      metrics.undeliverable.inc();
+      metrics.deliveryFailed.inc();
       LOG.error("skipping upload of damaged log segment", "reason", e.getMessage());
       return false;
     }
   }
 
   /** The next segment to upload; those of a lineage are uploaded in log order. */
-  private LogSegmentName nextOf(List<LogSegmentName> pieces) {
-    return pieces.stream()
-        .filter(piece -> !note.has(piece))
+  private LogSegmentName nextOf(List<LogSegmentName> segments) {
+    return segments.stream()
+        .filter(segment -> !uploads.has(segment))
         .findFirst()
         .flatMap(
             first ->
-                pieces.stream()
-                    .filter(piece -> piece.line() == first.line() && !note.has(piece))
+                segments.stream()
+                    .filter(segment -> segment.line() == first.line() && !uploads.has(segment))
                     .min(
                         Comparator.comparingLong(LogSegmentName::lastIndex)
                             .thenComparing(LogSegmentName::firstIndex)

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  */
 final class ClusterGrouping {
 
-  private static final long CLOCKS_DIFFER_MILLIS = Duration.ofMinutes(1).toMillis();
+  private static final long MAX_CLOCK_SKEW_MILLIS = Duration.ofMinutes(1).toMillis();
 
   /** The result of comparing two logs. */
   private enum Overlap {
@@ -32,7 +32,7 @@ final class ClusterGrouping {
     private final long clusterId;
     private final Set<Long> memberIds = new TreeSet<>();
     private final Set<Long> lines = new TreeSet<>();
-    private final List<Archive.RestorePath> ways = new ArrayList<>();
+    private final List<Archive.RestorePath> restorePaths = new ArrayList<>();
 
     Group(long clusterId) {
       this.clusterId = clusterId;
@@ -58,8 +58,8 @@ final class ClusterGrouping {
   }
 
   private void add(long line) throws IOException {
-    List<Archive.LogSegment> pieces = lines.get(line);
-    long clusterId = pieces.get(0).chunks().get(0).origin().clusterId();
+    List<Archive.LogSegment> segments = lines.get(line);
+    long clusterId = segments.get(0).chunks().get(0).origin().clusterId();
     Group found = null;
     for (Group group : groups) {
       if (found == null && group.clusterId == clusterId && isSameLog(line, group.lines)) {
@@ -71,8 +71,8 @@ final class ClusterGrouping {
       groups.add(found);
     }
     found.lines.add(line);
-    for (Archive.LogSegment piece : pieces) {
-      for (ChunkHeader chunk : piece.chunks()) {
+    for (Archive.LogSegment segment : segments) {
+      for (ChunkHeader chunk : segment.chunks()) {
         found.memberIds.add(chunk.origin().memberId());
       }
     }
@@ -107,11 +107,12 @@ final class ClusterGrouping {
     return Overlap.UNKNOWN;
   }
 
-  private Overlap find(ChunkHeader.Link link, List<Archive.LogSegment> pieces) throws IOException {
-    for (Archive.LogSegment piece : pieces) {
-      if (piece.chunks().stream().anyMatch(chunk -> covers(chunk, link))) {
+  private Overlap find(ChunkHeader.Link link, List<Archive.LogSegment> segments)
+      throws IOException {
+    for (Archive.LogSegment segment : segments) {
+      if (segment.chunks().stream().anyMatch(chunk -> covers(chunk, link))) {
         try {
-          return has(piece.name(), link) ? Overlap.SAME : Overlap.DIFFERENT;
+          return has(segment.name(), link) ? Overlap.SAME : Overlap.DIFFERENT;
         } catch (Chunk.DamagedException | NoSuchFileException unreadable) {
           return Overlap.UNKNOWN; // a restore that needs this segment reports the damage
         }
@@ -126,8 +127,8 @@ final class ClusterGrouping {
         && directory.canOpen(chunk);
   }
 
-  private boolean has(LogSegmentName piece, ChunkHeader.Link link) throws IOException {
-    for (Chunk chunk : directory.read(piece)) {
+  private boolean has(LogSegmentName segment, ChunkHeader.Link link) throws IOException {
+    for (Chunk chunk : directory.read(segment)) {
       if (covers(chunk.header(), link)) {
         int at = (int) (link.index() - chunk.header().firstIndex());
         return link.equals(MemberLogReader.linkOf(directory.entries(chunk).get(at)));
@@ -141,11 +142,11 @@ final class ClusterGrouping {
    */
   private static boolean agreeInTime(
       List<Archive.LogSegment> some, List<Archive.LogSegment> others) {
-    for (Archive.LogSegment piece : some) {
+    for (Archive.LogSegment segment : some) {
       for (Archive.LogSegment other : others) {
-        long later = piece.lastMillis() - other.lastMillis();
-        int order = Long.compare(piece.name().lastIndex(), other.name().lastIndex());
-        if (Math.abs(later) > CLOCKS_DIFFER_MILLIS && order == -Long.signum(later)) {
+        long later = segment.lastMillis() - other.lastMillis();
+        int order = Long.compare(segment.name().lastIndex(), other.name().lastIndex());
+        if (Math.abs(later) > MAX_CLOCK_SKEW_MILLIS && order == -Long.signum(later)) {
           return false;
         }
       }
@@ -154,11 +155,11 @@ final class ClusterGrouping {
   }
 
   /** Adds a backup that is followed by an archived log. */
-  void add(Archive.RestorePath way, long line) {
+  void add(Archive.RestorePath restorePath, long line) {
     for (Group group : groups) {
       if (group.lines.contains(line)) {
-        group.memberIds.add(way.backup().memberId());
-        group.ways.add(way);
+        group.memberIds.add(restorePath.backup().memberId());
+        group.restorePaths.add(restorePath);
       }
     }
   }
@@ -168,13 +169,14 @@ final class ClusterGrouping {
    *
    * @param now the wall-clock time; names with a later time are wrong
    */
-  void add(Archive.RestorePath way, Archive.MemberLookup lookup, Instant now) throws IOException {
-    Set<Long> members = new TreeSet<>(lookup.membersIn(way.backup()));
-    members.add(way.backup().memberId());
+  void add(Archive.RestorePath restorePath, Archive.MemberLookup lookup, Instant now)
+      throws IOException {
+    Set<Long> members = new TreeSet<>(lookup.membersIn(restorePath.backup()));
+    members.add(restorePath.backup().memberId());
     Group found = null;
     for (Group group : groups) {
       boolean related = group.memberIds.stream().anyMatch(members::contains);
-      if (found == null && related && follows(way.backup(), group, now)) {
+      if (found == null && related && follows(restorePath.backup(), group, now)) {
         found = group;
       }
     }
@@ -183,12 +185,12 @@ final class ClusterGrouping {
       groups.add(found);
     }
     found.memberIds.addAll(members);
-    found.ways.add(way);
+    found.restorePaths.add(restorePath);
   }
 
   /** Whether a backup can belong to a group: the revisions of a member never decrease. */
   private static boolean follows(BackupName backup, Group group, Instant now) {
-    return group.ways.stream()
+    return group.restorePaths.stream()
         .map(Archive.RestorePath::backup)
         .filter(other -> other.memberId() == backup.memberId())
         .filter(other -> !other.at().isAfter(now) && !backup.at().isAfter(now))
@@ -209,7 +211,10 @@ final class ClusterGrouping {
         .map(
             group ->
                 new ArchivedCluster(
-                    group.clusterId, group.memberIds, group.lines, inOrder(group.ways, now)))
+                    group.clusterId,
+                    group.memberIds,
+                    group.lines,
+                    inOrder(group.restorePaths, now)))
         .toList();
   }
 
@@ -217,18 +222,22 @@ final class ClusterGrouping {
    * Sorts backups by revision. If the time in a name is in the future, the time of the next backup
    * is used.
    */
-  private static List<Archive.RestorePath> inOrder(List<Archive.RestorePath> ways, Instant now) {
-    List<Archive.RestorePath> ordered = new ArrayList<>(ways);
+  private static List<Archive.RestorePath> inOrder(
+      List<Archive.RestorePath> restorePaths, Instant now) {
+    List<Archive.RestorePath> ordered = new ArrayList<>(restorePaths);
     ordered.sort(
-        Comparator.comparing((Archive.RestorePath way) -> way.backup().revision())
-            .thenComparing(way -> way.backup().at()));
+        Comparator.comparing((Archive.RestorePath restorePath) -> restorePath.backup().revision())
+            .thenComparing(restorePath -> restorePath.backup().at()));
     long next = now.toEpochMilli();
     for (int i = ordered.size() - 1; i >= 0; i--) {
-      Archive.RestorePath way = ordered.get(i);
-      if (way.backup().at().isAfter(now)) {
-        ordered.set(i, way.endingAt(way.pieces().isEmpty() ? next : way.lastPieceMillis()));
+      Archive.RestorePath restorePath = ordered.get(i);
+      if (restorePath.backup().at().isAfter(now)) {
+        ordered.set(
+            i,
+            restorePath.endingAt(
+                restorePath.pieces().isEmpty() ? next : restorePath.lastSegmentMillis()));
       } else {
-        next = way.backup().at().toEpochMilli();
+        next = restorePath.backup().at().toEpochMilli();
       }
     }
     return ordered;

@@ -47,7 +47,7 @@ final class LineageSearch {
     for (int i = all.size() - 1; i >= 0 && seen.size() < MAX_LINES; i--) {
       LogSegmentName newest = all.get(i);
       if (seen.add(newest.line())) {
-        Found found = look(newest, applied);
+        Found found = inspect(newest, applied);
         if (found != null) {
           return found;
         }
@@ -56,7 +56,7 @@ final class LineageSearch {
     return null;
   }
 
-  private Found look(LogSegmentName newest, long applied) throws IOException {
+  private Found inspect(LogSegmentName newest, long applied) throws IOException {
     List<ChunkHeader> chunks;
     try {
       chunks = directory.headers(newest);

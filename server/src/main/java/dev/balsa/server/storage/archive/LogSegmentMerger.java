@@ -36,18 +36,18 @@ final class LogSegmentMerger {
   /**
    * Merges the segments of one past hour, if there is one that was not checked yet.
    *
-   * @param line the lineage of the segments
+   * @param coordination the lineage of the segments
    * @param now the wall-clock time
    */
-  void join(BackupCoordination line, Instant now) throws IOException {
+  void merge(BackupCoordination coordination, Instant now) throws IOException {
     Instant present = now.truncatedTo(ChronoUnit.HOURS);
     if (!done.isBefore(present)) {
       return;
     }
     List<LogSegmentName> past =
         directory.segments().stream()
-            .filter(piece -> piece.line() == line.id())
-            .filter(piece -> !piece.at().isBefore(done) && piece.at().isBefore(present))
+            .filter(segment -> segment.line() == coordination.id())
+            .filter(segment -> !segment.at().isBefore(done) && segment.at().isBefore(present))
             .toList();
     if (past.isEmpty()) {
       done = present;
@@ -55,18 +55,18 @@ final class LogSegmentMerger {
     }
     Instant hour = past.get(0).at().truncatedTo(ChronoUnit.HOURS);
     Instant next = hour.plus(1, ChronoUnit.HOURS);
-    List<LogSegmentName> pieces =
+    List<LogSegmentName> segments =
         past.stream()
-            .filter(piece -> piece.at().isBefore(next))
+            .filter(segment -> segment.at().isBefore(next))
             .sorted(
                 Comparator.comparingLong(LogSegmentName::firstIndex)
                     .thenComparing(LogSegmentName::lastIndex, Comparator.reverseOrder()))
             .toList();
-    if (!pieces.stream().allMatch(line::mayMerge)) {
+    if (!segments.stream().allMatch(coordination::mayMerge)) {
       return;
     }
     try {
-      join(pieces);
+      merge(segments);
     } catch (Chunk.DamagedException e) {
       LOG.warn(
           "failed to merge archived log segments; leaving them unmerged", "reason", e.getMessage());
@@ -74,19 +74,19 @@ final class LogSegmentMerger {
     done = next;
   }
 
-  private void join(List<LogSegmentName> pieces) throws IOException {
+  private void merge(List<LogSegmentName> segments) throws IOException {
     List<LogSegmentName> group = new ArrayList<>();
     long bytes = 0;
-    for (LogSegmentName piece : pieces) {
+    for (LogSegmentName segment : segments) {
       long last = group.isEmpty() ? 0 : group.get(group.size() - 1).lastIndex();
-      boolean follows = group.isEmpty() || piece.firstIndex() <= last + 1;
-      long size = directory.size(piece);
+      boolean follows = group.isEmpty() || segment.firstIndex() <= last + 1;
+      long size = directory.size(segment);
       if (!follows || bytes + size > MAX_BYTES) {
         write(group);
         group.clear();
         bytes = 0;
       }
-      group.add(piece);
+      group.add(segment);
       bytes += size;
     }
     write(group);
@@ -100,21 +100,21 @@ final class LogSegmentMerger {
     LogSegmentName first = group.get(0);
     LogSegmentName newest = first;
     long last = 0;
-    for (LogSegmentName piece : group) {
-      boolean adds = piece.lastIndex() > last;
-      for (Chunk chunk : directory.read(piece)) {
+    for (LogSegmentName segment : group) {
+      boolean adds = segment.lastIndex() > last;
+      for (Chunk chunk : directory.read(segment)) {
         if (adds || !chunk.header().backups().isEmpty()) {
           chunks.add(chunk);
         }
       }
-      last = Math.max(last, piece.lastIndex());
-      newest = piece.at().isAfter(newest.at()) ? piece : newest;
+      last = Math.max(last, segment.lastIndex());
+      newest = segment.at().isAfter(newest.at()) ? segment : newest;
     }
-    LogSegmentName joined = new LogSegmentName(first.line(), newest.at(), first.firstIndex(), last);
-    directory.write(joined, memberId, chunks);
-    for (LogSegmentName piece : group) {
-      if (!piece.equals(joined)) {
-        directory.delete(piece);
+    LogSegmentName merged = new LogSegmentName(first.line(), newest.at(), first.firstIndex(), last);
+    directory.write(merged, memberId, chunks);
+    for (LogSegmentName segment : group) {
+      if (!segment.equals(merged)) {
+        directory.delete(segment);
       }
     }
   }

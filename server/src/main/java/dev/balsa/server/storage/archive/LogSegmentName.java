@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  */
 public record LogSegmentName(long line, Instant at, long firstIndex, long lastIndex) {
 
-  private static final Pattern SHAPE =
+  private static final Pattern PATTERN =
       Pattern.compile(
           "balsa-log-([0-9a-f]{16})-(\\d{8}T\\d{6}Z)-([1-9]\\d{0,18})-(\\d{1,19})\\.seg");
 
@@ -30,7 +30,7 @@ public record LogSegmentName(long line, Instant at, long firstIndex, long lastIn
 
   /** Parses a file name; empty if it is not that of a log segment. */
   public static Optional<LogSegmentName> parse(String name) {
-    Matcher parts = SHAPE.matcher(name);
+    Matcher parts = PATTERN.matcher(name);
     if (!parts.matches()) {
       return Optional.empty();
     }
@@ -41,7 +41,7 @@ public record LogSegmentName(long line, Instant at, long firstIndex, long lastIn
               Instant.from(BackupName.TIME.parse(parts.group(2))),
               Long.parseLong(parts.group(3)),
               Long.parseLong(parts.group(4))));
-    } catch (DateTimeException | NumberFormatException notOurs) {
+    } catch (DateTimeException | NumberFormatException ignored) {
       return Optional.empty();
     }
   }

@@ -14,25 +14,25 @@ import java.time.Instant;
 public final class TimestampSearch {
 
   /** Maximum clock difference between a leader and the archiving member. */
-  private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   private final ArchiveDirectory directory;
-  private final Archive.RestorePath way;
+  private final Archive.RestorePath restorePath;
 
-  public TimestampSearch(ArchiveDirectory directory, Archive.RestorePath way) {
+  public TimestampSearch(ArchiveDirectory directory, Archive.RestorePath restorePath) {
     this.directory = directory;
-    this.way = way;
+    this.restorePath = restorePath;
   }
 
   /** The index of the last entry before the given second; at least that of the backup. */
   public long lastBefore(Instant moment) throws IOException {
-    long from = way.indexAt(moment.minus(CLOCKS_DIFFER).toEpochMilli());
+    long from = restorePath.indexAt(moment.minus(MAX_CLOCK_SKEW).toEpochMilli());
     boolean told = false;
-    for (Archive.LogSegment piece : way.pieces()) {
-      if (piece.name().lastIndex() <= from) {
+    for (Archive.LogSegment segment : restorePath.pieces()) {
+      if (segment.name().lastIndex() <= from) {
         continue;
       }
-      for (Chunk chunk : directory.read(piece.name())) {
+      for (Chunk chunk : directory.read(segment.name())) {
         for (Entry entry : directory.entries(chunk)) {
           long second = entry.index() > from ? EntryTime.of(entry.data()) : 0;
           if (second >= moment.getEpochSecond()) {
@@ -41,10 +41,10 @@ public final class TimestampSearch {
           told |= second != 0;
         }
       }
-      if (!told && piece.lastMillis() > moment.plus(CLOCKS_DIFFER).toEpochMilli()) {
-        return way.indexAt(moment.toEpochMilli());
+      if (!told && segment.lastMillis() > moment.plus(MAX_CLOCK_SKEW).toEpochMilli()) {
+        return restorePath.indexAt(moment.toEpochMilli());
       }
     }
-    return told ? way.lastIndex() : way.indexAt(moment.toEpochMilli());
+    return told ? restorePath.lastIndex() : restorePath.indexAt(moment.toEpochMilli());
   }
 }

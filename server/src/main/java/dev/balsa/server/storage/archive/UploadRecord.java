@@ -63,9 +63,9 @@ final class UploadRecord {
       return;
     }
     List<String> lines;
-    try (DiskFile note = disk.open(found, Disk.Access.READ)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) note.sizeBytes());
-      note.read(bytes, 0);
+    try (DiskFile input = disk.open(found, Disk.Access.READ)) {
+      ByteBuffer bytes = ByteBuffer.allocate((int) input.sizeBytes());
+      input.read(bytes, 0);
       lines =
           new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).lines().toList();
     }
@@ -107,9 +107,9 @@ final class UploadRecord {
     return backups.contains(backup.text());
   }
 
-  boolean has(LogSegmentName piece) {
-    LogSegmentName end = ends.get(piece.line());
-    return end != null && !piece.isBehind(end);
+  boolean has(LogSegmentName segment) {
+    LogSegmentName end = ends.get(segment.line());
+    return end != null && !segment.isBehind(end);
   }
 
   /** The last uploaded segment of each lineage. */
@@ -122,19 +122,19 @@ final class UploadRecord {
     backups.add(lastBackup);
   }
 
-  void add(LogSegmentName piece) {
-    lastSegment = piece.text();
-    ends.put(piece.line(), piece);
+  void add(LogSegmentName segment) {
+    lastSegment = segment.text();
+    ends.put(segment.line(), segment);
   }
 
   /** Writes the file, without entries for removed files. */
-  void save(List<BackupName> presentBackups, List<LogSegmentName> presentPieces)
+  void save(List<BackupName> presentBackups, List<LogSegmentName> presentSegments)
       throws IOException {
     backups.retainAll(presentBackups.stream().map(BackupName::text).toList());
-    ends.keySet().retainAll(presentPieces.stream().map(LogSegmentName::line).toList());
+    ends.keySet().retainAll(presentSegments.stream().map(LogSegmentName::line).toList());
     StringBuilder text = new StringBuilder(lastBackup + "\n" + lastSegment + "\n");
     backups.forEach(name -> text.append(name).append('\n'));
-    ends.values().forEach(piece -> text.append(piece.text()).append('\n'));
+    ends.values().forEach(segment -> text.append(segment.text()).append('\n'));
     if (backups.isEmpty() && ends.isEmpty()) {
       text.append('\n');
     }
@@ -142,9 +142,9 @@ final class UploadRecord {
     if (disk.exists(unfinished)) {
       disk.delete(unfinished);
     }
-    try (DiskFile note = disk.open(unfinished, Disk.Access.CREATE)) {
-      note.write(ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8)), 0);
-      note.sync();
+    try (DiskFile input = disk.open(unfinished, Disk.Access.CREATE)) {
+      input.write(ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8)), 0);
+      input.sync();
     }
     disk.rename(unfinished, file);
   }

@@ -14,13 +14,13 @@ package dev.balsa.server.storage.backup;
 public final class BackgroundThrottle {
 
   /** The length of a rest as a multiple of the work before it. */
-  static final int REST_PER_WORK = 2;
+  static final int PAUSE_FACTOR = 2;
 
   /** Shorter rests are accumulated, because waking a thread has a cost too. */
-  static final long MIN_REST_NANOS = 1_000_000L;
+  static final long MIN_PAUSE_NANOS = 1_000_000L;
 
   /** Maximum length of a rest. */
-  static final long MAX_REST_NANOS = 100_000_000L;
+  static final long MAX_PAUSE_NANOS = 100_000_000L;
 
   private long owedNanos;
 
@@ -30,12 +30,12 @@ public final class BackgroundThrottle {
    * @return how long to rest before the next step; 0 to continue at once
    */
   public long worked(long nanos) {
-    owedNanos += REST_PER_WORK * nanos;
-    if (owedNanos < MIN_REST_NANOS) {
+    owedNanos += PAUSE_FACTOR * nanos;
+    if (owedNanos < MIN_PAUSE_NANOS) {
       return 0;
     }
-    long rest = Math.min(owedNanos, MAX_REST_NANOS);
+    long pause = Math.min(owedNanos, MAX_PAUSE_NANOS);
     owedNanos = 0;
-    return rest;
+    return pause;
   }
 }

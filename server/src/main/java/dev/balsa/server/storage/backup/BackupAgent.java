@@ -45,43 +45,43 @@ public final class BackupAgent implements Agent {
   private final long memberId;
   private final Supplier<BackendSnapshot> pin;
   private final LongSupplier revision;
-  private final BackupCoordination line;
+  private final BackupCoordination coordination;
   private final BackupDirectory directory;
 
   private long dueNanos;
-  private boolean planned;
+  private boolean scheduled;
 
   /** Null between two backups. */
-  private BackupWriter writing;
+  private BackupWriter writer;
 
   private BackupName name;
 
   /**
-   * The lineage that was archived when {@link #writing} started; below, index and term of the
+   * The lineage that was archived when {@link #writer} started; below, index and term of the
    * backup.
    */
-  private long lineOfWriting;
+  private long backupLineage;
 
-  private long indexOfWriting;
+  private long backupIndex;
 
-  private long termOfWriting;
+  private long backupTerm;
 
-  /** The members that had been removed from the cluster when {@link #writing} started. */
+  /** The members that had been removed from the cluster when {@link #writer} started. */
   private Set<Long> removedMembers = Set.of();
 
   /** The earliest time of the next attempt after a failure. */
   private long notBeforeNanos;
 
   /** Backups are never urgent, so they are always throttled. */
-  private final BackgroundThrottle pace = new BackgroundThrottle();
+  private final BackgroundThrottle throttle = new BackgroundThrottle();
 
   /** When the running backup continues after a rest. */
-  private long restedNanos;
+  private long resumeNanos;
 
   /**
    * @param pin pins the current state; the caller closes it
    * @param revision the current revision of the key space
-   * @param line shared with the agent that archives the log
+   * @param coordination shared with the agent that archives the log
    */
   public BackupAgent(
       BackupPlan plan,
@@ -90,8 +90,8 @@ public final class BackupAgent implements Agent {
       long memberId,
       Supplier<BackendSnapshot> pin,
       LongSupplier revision,
-      BackupCoordination line) {
-    this.line = line;
+      BackupCoordination coordination) {
+    this.coordination = coordination;
     this.plan = plan;
     this.environment = environment;
     this.metrics = metrics;
@@ -110,17 +110,17 @@ public final class BackupAgent implements Agent {
   @Override
   public int doWork(long nowNanos) {
     try {
-      if (!planned) {
+      if (!scheduled) {
         notBeforeNanos = nowNanos;
-        dueNanos = nowNanos + Math.max(untilFirst(), line.isExpected() ? ARCHIVE_NANOS : 0);
-        planned = true;
+        dueNanos = nowNanos + Math.max(untilFirst(), coordination.isExpected() ? ARCHIVE_NANOS : 0);
+        scheduled = true;
       }
       if (nowNanos - deadlineNanos() < 0) {
         return 0;
       }
       work(nowNanos);
       long endNanos = environment.clock().nanoTime();
-      restedNanos = endNanos + pace.worked(endNanos - nowNanos);
+      resumeNanos = endNanos + throttle.worked(endNanos - nowNanos);
     } catch (IOException | RuntimeException e) {
       failed(nowNanos, e);
     }
@@ -142,7 +142,7 @@ public final class BackupAgent implements Agent {
   }
 
   private void work(long nowNanos) throws IOException {
-    if (writing == null) {
+    if (writer == null) {
       dueNanos = nowNanos + plan.intervalNanos();
       // The pinned state may be newer than the revision in the name, but never older.
       Instant at = Instant.ofEpochMilli(environment.clock().wallMillis());
@@ -152,31 +152,31 @@ public final class BackupAgent implements Agent {
               revision.getAsLong(),
               !plan.recipients().isEmpty());
       begin();
-    } else if (!writing.step()) {
+    } else if (!writer.step()) {
       finished();
     }
   }
 
   private void begin() throws IOException {
     plan.mount().check();
-    lineOfWriting = line.id();
-    BackendSnapshot moment = pin.get();
-    indexOfWriting = number(moment, "consistent_index");
-    termOfWriting = number(moment, "term");
-    removedMembers = removedMembers(moment);
-    StateFile state = new StateFile(moment, plan.version());
+    backupLineage = coordination.id();
+    BackendSnapshot snapshot = pin.get();
+    backupIndex = number(snapshot, "consistent_index");
+    backupTerm = number(snapshot, "term");
+    removedMembers = removedMembers(snapshot);
+    StateFile state = new StateFile(snapshot, plan.version());
     try {
-      writing = directory.begin(name, state, plan.recipients());
+      writer = directory.begin(name, state, plan.recipients());
     } finally {
-      if (writing == null) {
+      if (writer == null) {
         state.close();
       }
     }
   }
 
-  private static Set<Long> removedMembers(BackendSnapshot moment) {
+  private static Set<Long> removedMembers(BackendSnapshot snapshot) {
     Set<Long> ids = new TreeSet<>();
-    try (BackendSnapshot.Cursor cursor = moment.cursor(Space.MEMBERS_REMOVED)) {
+    try (BackendSnapshot.Cursor cursor = snapshot.cursor(Space.MEMBERS_REMOVED)) {
       while (cursor.next()) {
         ids.add(Long.parseUnsignedLong(new String(cursor.key(), StandardCharsets.US_ASCII), 16));
       }
@@ -184,18 +184,18 @@ public final class BackupAgent implements Agent {
     return ids;
   }
 
-  private static long number(BackendSnapshot moment, String record) {
-    byte[] value = moment.get(Space.META, record.getBytes(StandardCharsets.US_ASCII));
+  private static long number(BackendSnapshot snapshot, String record) {
+    byte[] value = snapshot.get(Space.META, record.getBytes(StandardCharsets.US_ASCII));
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
   private void finished() throws IOException {
-    long size = writing.sizeBytes();
-    line.taken(
-        lineOfWriting,
-        new ChunkHeader.Backup(name.text(), indexOfWriting, termOfWriting, writing.sealedSha256()));
-    writing.close();
-    writing = null;
+    long size = writer.sizeBytes();
+    coordination.taken(
+        backupLineage,
+        new ChunkHeader.Backup(name.text(), backupIndex, backupTerm, writer.sealedSha256()));
+    writer.close();
+    writer = null;
     metrics.taken.inc();
     metrics.failing.set(0);
     metrics.newestSizeBytes.set((double) size);
@@ -218,9 +218,9 @@ public final class BackupAgent implements Agent {
           new BackupRetention(
                   environment.disk(), plan.directory(), memberId, plan.retention(), removedMembers)
               .run(
-                  new BackupRetention.Taken(name, lineOfWriting, indexOfWriting),
+                  new BackupRetention.Taken(name, backupLineage, backupIndex),
                   name.at().minusNanos(2 * plan.intervalNanos()));
-      line.unneeded(result.unneeded());
+      coordination.unneeded(result.unneeded());
       return result.removed();
     } catch (IOException e) {
       LOG.warn("failed to scan for old backups to delete", e, "directory", plan.directory());
@@ -228,16 +228,16 @@ public final class BackupAgent implements Agent {
     }
   }
 
-  private void failed(long nowNanos, Exception why) {
+  private void failed(long nowNanos, Exception cause) {
     long retry = Math.min(RETRY_NANOS, plan.intervalNanos());
     dueNanos = nowNanos + retry;
     notBeforeNanos = dueNanos;
-    planned = true;
+    scheduled = true;
     metrics.failed.inc();
     metrics.failing.set(1);
     LOG.error(
         "backup failed; will retry",
-        why,
+        cause,
         "directory",
         plan.directory(),
         "next-attempt-in",
@@ -246,11 +246,11 @@ public final class BackupAgent implements Agent {
   }
 
   private void abandon() {
-    if (writing == null) {
+    if (writer == null) {
       return;
     }
     try {
-      writing.abandon();
+      writer.abandon();
     } catch (IOException e) {
       LOG.warn(
           "failed to delete incomplete backup; will retry at next backup",
@@ -258,17 +258,17 @@ public final class BackupAgent implements Agent {
           "directory",
           plan.directory());
     } finally {
-      writing.close();
-      writing = null;
+      writer.close();
+      writer = null;
     }
   }
 
   @Override
   public long deadlineNanos() {
-    if (writing != null) {
-      return restedNanos;
+    if (writer != null) {
+      return resumeNanos;
     }
-    return planned && line.wantsBackup() ? Math.min(notBeforeNanos, dueNanos) : dueNanos;
+    return scheduled && coordination.wantsBackup() ? Math.min(notBeforeNanos, dueNanos) : dueNanos;
   }
 
   @Override

@@ -22,10 +22,10 @@ public record BackupPlan(
     Recipients recipients,
     BackupMount mount) {
 
-  private static final long INTERVAL_NANOS_MIN = 1_000_000_000L;
+  private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
 
   /** Raises an interval that is too short to the shortest one. */
   public BackupPlan {
-    intervalNanos = Math.max(INTERVAL_NANOS_MIN, intervalNanos);
+    intervalNanos = Math.max(MIN_INTERVAL_NANOS, intervalNanos);
   }
 }

@@ -64,7 +64,7 @@ record BackupRetention(
             .findFirst()
             .orElse(own.size() == 1 ? own.get(0) : null);
     if (cluster == null) {
-      tellThatAllStay(own);
+      logWhyAllAreKept(own);
       return new Result(List.of(), List.of());
     }
     List<BackupName> backups = new ArrayList<>();
@@ -120,7 +120,7 @@ record BackupRetention(
   }
 
   /** Logs why no backup is removed, if there are more than this member should keep. */
-  private void tellThatAllStay(List<ArchivedCluster> clusters) {
+  private void logWhyAllAreKept(List<ArchivedCluster> clusters) {
     long present =
         clusters.stream()
             .flatMap(cluster -> cluster.ways().stream())

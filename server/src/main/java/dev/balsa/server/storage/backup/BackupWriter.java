@@ -22,7 +22,7 @@ import java.util.HexFormat;
 final class BackupWriter implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 256 << 10;
-  private static final int RECORDS_A_STEP = 2_000;
+  private static final int RECORDS_PER_STEP = 2_000;
 
   private final Disk disk;
   private final Path target;
@@ -61,7 +61,7 @@ final class BackupWriter implements AutoCloseable {
   /** Does the next step; false when the backup is complete and durable. */
   boolean step() throws IOException {
     if (!measured) {
-      measured = !state.measure(RECORDS_A_STEP);
+      measured = !state.measure(RECORDS_PER_STEP);
       return true;
     }
     if (file == null) {

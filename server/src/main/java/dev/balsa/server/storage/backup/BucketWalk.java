@@ -27,14 +27,14 @@ final class BucketWalk implements AutoCloseable {
           .sorted(Comparator.comparing(Space::bucketName, Arrays::compareUnsigned))
           .toList();
 
-  private final BackendSnapshot moment;
+  private final BackendSnapshot snapshot;
   private final String version;
   private final Visitor visitor;
   private final Iterator<Space> spaces = IN_ORDER.iterator();
   private BackendSnapshot.Cursor cursor;
 
-  BucketWalk(BackendSnapshot moment, String version, Visitor visitor) {
-    this.moment = moment;
+  BucketWalk(BackendSnapshot snapshot, String version, Visitor visitor) {
+    this.snapshot = snapshot;
     this.version = version;
     this.visitor = visitor;
   }
@@ -58,9 +58,9 @@ final class BucketWalk implements AutoCloseable {
 
   private BackendSnapshot.Cursor open(Space space) {
     return switch (space) {
-      case META -> new Few(EtcdMeta.meta(moment, version).entrySet().iterator());
-      case CLUSTER -> new Few(EtcdMeta.cluster(moment, version).entrySet().iterator());
-      default -> moment.cursor(space);
+      case META -> new Few(EtcdMeta.meta(snapshot, version).entrySet().iterator());
+      case CLUSTER -> new Few(EtcdMeta.cluster(snapshot, version).entrySet().iterator());
+      default -> snapshot.cursor(space);
     };
   }
 

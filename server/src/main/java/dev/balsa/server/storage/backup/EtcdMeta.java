@@ -36,15 +36,15 @@ final class EtcdMeta {
   private EtcdMeta() {}
 
   /** The records of {@code meta}. */
-  static SortedMap<byte[], byte[]> meta(BackendSnapshot moment, String version) {
+  static SortedMap<byte[], byte[]> meta(BackendSnapshot snapshot, String version) {
     SortedMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
     for (String name : COPIED) {
-      byte[] value = moment.get(Space.META, bytes(name));
+      byte[] value = snapshot.get(Space.META, bytes(name));
       if (value != null) {
         records.put(bytes(name), value);
       }
     }
-    records.put(bytes("confState"), bytes(confState(members(moment))));
+    records.put(bytes("confState"), bytes(confState(members(snapshot))));
     if (minor(version) >= FIRST_MINOR_WITH_STORAGE_VERSION || major(version) > 3) {
       records.put(bytes("storageVersion"), bytes(minorRelease(version)));
     }
@@ -52,9 +52,9 @@ final class EtcdMeta {
   }
 
   /** The records of {@code cluster}. */
-  static SortedMap<byte[], byte[]> cluster(BackendSnapshot moment, String version) {
+  static SortedMap<byte[], byte[]> cluster(BackendSnapshot snapshot, String version) {
     SortedMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
-    try (BackendSnapshot.Cursor cursor = moment.cursor(Space.CLUSTER)) {
+    try (BackendSnapshot.Cursor cursor = snapshot.cursor(Space.CLUSTER)) {
       while (cursor.next()) {
         records.put(cursor.key(), cursor.value());
       }
@@ -69,9 +69,9 @@ final class EtcdMeta {
     return records;
   }
 
-  private static List<MemberInfo> members(BackendSnapshot moment) {
+  private static List<MemberInfo> members(BackendSnapshot snapshot) {
     List<MemberInfo> members = new ArrayList<>();
-    try (BackendSnapshot.Cursor cursor = moment.cursor(Space.MEMBERS)) {
+    try (BackendSnapshot.Cursor cursor = snapshot.cursor(Space.MEMBERS)) {
       while (cursor.next()) {
         members.add(MemberJson.decode(cursor.value()).member());
       }

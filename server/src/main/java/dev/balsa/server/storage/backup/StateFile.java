@@ -26,7 +26,7 @@ import java.util.Deque;
  */
 public final class StateFile implements AutoCloseable {
 
-  private final BackendSnapshot moment;
+  private final BackendSnapshot snapshot;
   private final String version;
 
   private final BoltLayout layout = new BoltLayout();
@@ -46,13 +46,13 @@ public final class StateFile implements AutoCloseable {
   private int readOfFirst;
 
   /**
-   * @param moment the state to write; closed together with this object
+   * @param snapshot the state to write; closed together with this object
    * @param version the etcd version that must be able to restore the file, such as 3.7.0
    */
-  public StateFile(BackendSnapshot moment, String version) {
-    this.moment = moment;
+  public StateFile(BackendSnapshot snapshot, String version) {
+    this.snapshot = snapshot;
     this.version = version;
-    this.measuring = new BucketWalk(moment, version, new Measure());
+    this.measuring = new BucketWalk(snapshot, version, new Measure());
   }
 
   /** Measures the next records; false when all have been measured and the size is known. */
@@ -117,7 +117,7 @@ public final class StateFile implements AutoCloseable {
                 pending.add(pages);
                 pendingBytes += pages.length;
               });
-      writing = new BucketWalk(moment, version, new Write());
+      writing = new BucketWalk(snapshot, version, new Write());
     }
   }
 
@@ -127,7 +127,7 @@ public final class StateFile implements AutoCloseable {
     if (writing != null) {
       writing.close();
     }
-    moment.close();
+    snapshot.close();
   }
 
   private final class Measure implements BucketWalk.Visitor {

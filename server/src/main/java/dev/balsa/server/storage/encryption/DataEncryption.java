@@ -274,8 +274,8 @@ public final class DataEncryption implements FileKeys {
   /** Stores the ring in both directories, each of which can then be read alone. */
   private void store(KeyRing next) throws IOException {
     for (Path directory : List.of(memberDir, walDir)) {
-      KeyRing there = KeyRing.readIntact(plainDisk, directory);
-      if (there == null || there.generation() != next.generation()) {
+      KeyRing existing = KeyRing.readIntact(plainDisk, directory);
+      if (existing == null || existing.generation() != next.generation()) {
         Directories.createDurably(plainDisk, directory);
         next.write(plainDisk, directory);
       }

@@ -39,20 +39,20 @@ final class KeyCommand implements KeyWrapper {
   /** 32 bytes in base64, which a traced script prints to its standard error. */
   private static final Pattern DATA_KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
-  private final List<String> words;
+  private final List<String> arguments;
   private final String id;
 
   /**
    * @param command a program with arguments; quotation marks keep words together
    */
   KeyCommand(String command) throws KeyException {
-    this.words = BackupCommand.split(command);
-    if (words.isEmpty()) {
+    this.arguments = BackupCommand.split(command);
+    if (arguments.isEmpty()) {
       throw new KeyException("the encryption command is empty");
     }
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      byte[] hash = digest.digest(String.join("\0", words).getBytes(StandardCharsets.UTF_8));
+      byte[] hash = digest.digest(String.join("\0", arguments).getBytes(StandardCharsets.UTF_8));
       this.id = "command:" + HexFormat.of().formatHex(hash, 0, 8);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("SHA-256 is not available in this JVM", e);
@@ -69,7 +69,7 @@ final class KeyCommand implements KeyWrapper {
     String text = Base64.getEncoder().encodeToString(dataKey) + "\n";
     byte[] wrapped = run("wrap", text.getBytes(StandardCharsets.US_ASCII));
     if (new String(wrapped, StandardCharsets.ISO_8859_1).isBlank()) {
-      throw new KeyException(words.get(0) + " wrap wrote nothing to its standard output");
+      throw new KeyException(arguments.get(0) + " wrap wrote nothing to its standard output");
     }
     return wrapped;
   }
@@ -81,20 +81,20 @@ final class KeyCommand implements KeyWrapper {
     try {
       dataKey = Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new KeyException(words.get(0) + " unwrap did not write a key in base64", e);
+      throw new KeyException(arguments.get(0) + " unwrap did not write a key in base64", e);
     }
     if (dataKey.length != KeyFile.KEY_BYTES) {
       throw new KeyException(
           "%s unwrap wrote a key of %d bytes instead of %d"
-              .formatted(words.get(0), dataKey.length, KeyFile.KEY_BYTES));
+              .formatted(arguments.get(0), dataKey.length, KeyFile.KEY_BYTES));
     }
     return dataKey;
   }
 
   private byte[] run(String action, byte[] input) throws KeyException {
-    List<String> line = new ArrayList<>(words);
+    List<String> line = new ArrayList<>(arguments);
     line.add(action);
-    String name = words.get(0) + " " + action;
+    String name = arguments.get(0) + " " + action;
     try {
       Process process = UserEnvironment.restore(new ProcessBuilder(line)).start();
       try {

@@ -33,7 +33,7 @@ final class KeyFile implements KeyWrapper {
   /** No key file is longer; another file was named by mistake. */
   private static final int MAX_BYTES = 10_000;
 
-  private static final String MAKE = "; generate a key with: openssl rand -base64 32";
+  private static final String GENERATE_HINT = "; generate a key with: openssl rand -base64 32";
   private static final Log LOG = Log.of(KeyFile.class);
 
   private final Path file;
@@ -59,7 +59,8 @@ final class KeyFile implements KeyWrapper {
         throw new KeyException("the encryption key file " + file + " is a directory");
       }
       if (Files.size(file) > MAX_BYTES) {
-        throw new KeyException("the encryption key file " + file + " is too long for a key" + MAKE);
+        throw new KeyException(
+            "the encryption key file " + file + " is too long for a key" + GENERATE_HINT);
       }
       content = Files.readAllBytes(file);
       warnIfReadable(file);
@@ -91,17 +92,17 @@ final class KeyFile implements KeyWrapper {
     if (text == null) {
       throw new KeyException(
           "the encryption key file %s has %d bytes of binary data; a key has %d%s"
-              .formatted(file, content.length, KEY_BYTES, MAKE));
+              .formatted(file, content.length, KEY_BYTES, GENERATE_HINT));
     }
     List<String> lines =
         text.lines().map(String::strip).filter(l -> !l.isEmpty() && !l.startsWith("#")).toList();
     if (lines.isEmpty()) {
-      throw new KeyException("the encryption key file " + file + " is empty" + MAKE);
+      throw new KeyException("the encryption key file " + file + " is empty" + GENERATE_HINT);
     }
     if (lines.size() > 1) {
       throw new KeyException(
           "the encryption key file %s has %d lines; a key has one%s"
-              .formatted(file, lines.size(), MAKE));
+              .formatted(file, lines.size(), GENERATE_HINT));
     }
     byte[] key = decode(lines.get(0));
     if (key == null) {
@@ -109,11 +110,12 @@ final class KeyFile implements KeyWrapper {
           "the encryption key file "
               + file
               + " contains neither base64 nor hexadecimal digits"
-              + MAKE);
+              + GENERATE_HINT);
     }
     if (key.length != KEY_BYTES) {
       throw new KeyException(
-          "the key in %s has %d bits, not %d%s".formatted(file, 8 * key.length, 256, MAKE));
+          "the key in %s has %d bits, not %d%s"
+              .formatted(file, 8 * key.length, 256, GENERATE_HINT));
     }
     return key;
   }
@@ -135,14 +137,14 @@ final class KeyFile implements KeyWrapper {
     }
   }
 
-  private static byte[] decode(String typed) {
-    String digits = typed.replace(" ", "").replace(":", "");
+  private static byte[] decode(String input) {
+    String digits = input.replace(" ", "").replace(":", "");
     if (digits.matches("(?i)(0x)?([0-9a-f]{2}){16,}")) {
       String hex = digits.toLowerCase(Locale.ROOT);
       return HexFormat.of().parseHex(hex.startsWith("0x") ? hex.substring(2) : hex);
     }
     try {
-      return Base64.getDecoder().decode(typed.replace('-', '+').replace('_', '/'));
+      return Base64.getDecoder().decode(input.replace('-', '+').replace('_', '/'));
     } catch (IllegalArgumentException e) {
       return null;
     }

@@ -38,7 +38,7 @@ import java.util.zip.CRC32C;
 record KeyRing(long generation, int current, boolean plainText, List<Wrapped> keys, byte[] check) {
 
   static final String NAME = "encryption-keys";
-  private static final String FRESH = NAME + ".new";
+  private static final String TEMP_NAME = NAME + ".new";
 
   private static final int MAX_BYTES = 10 << 20;
   private static final String TITLE =
@@ -94,15 +94,15 @@ record KeyRing(long generation, int current, boolean plainText, List<Wrapped> ke
             + Base64.getEncoder().encodeToString(check)
             + "\n";
     byte[] bytes = (text + "crc " + crc(text) + "\n").getBytes(StandardCharsets.US_ASCII);
-    Path fresh = directory.resolve(FRESH);
-    if (disk.exists(fresh)) {
-      disk.delete(fresh);
+    Path temporary = directory.resolve(TEMP_NAME);
+    if (disk.exists(temporary)) {
+      disk.delete(temporary);
     }
-    try (DiskFile file = disk.open(fresh, Disk.Access.CREATE)) {
+    try (DiskFile file = disk.open(temporary, Disk.Access.CREATE)) {
       file.write(ByteBuffer.wrap(bytes), 0);
       file.sync();
     }
-    disk.rename(fresh, directory.resolve(NAME));
+    disk.rename(temporary, directory.resolve(NAME));
     disk.syncDirectory(directory);
   }
 

@@ -32,7 +32,7 @@ public final class DataDirectories {
   private static final String UNFINISHED_MARK = "THIS-DIRECTORY-IS-INCOMPLETE";
 
   /** Names that need no warning: certificates made by a member, and the file system's own. */
-  private static final Set<String> USUAL = Set.of(MEMBER, "fixtures", "lost+found");
+  private static final Set<String> EXPECTED_NAMES = Set.of(MEMBER, "fixtures", "lost+found");
 
   private static final Log LOG = Log.of(DataDirectories.class);
 
@@ -70,7 +70,9 @@ public final class DataDirectories {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(dataDir)) {
       for (Path entry : entries) {
         String name = entry.getFileName().toString();
-        if (!USUAL.contains(name) && !name.startsWith(".") && !leadsToOneOf(expected, entry)) {
+        if (!EXPECTED_NAMES.contains(name)
+            && !name.startsWith(".")
+            && !leadsToOneOf(expected, entry)) {
           others.add(name);
         }
       }

@@ -81,15 +81,15 @@ final class EtcdImport {
     to.flush();
   }
 
-  private void put(ClusterSnapshot facts) {
-    for (MemberInfo member : facts.members()) {
+  private void put(ClusterSnapshot cluster) {
+    for (MemberInfo member : cluster.members()) {
       batch.put(Space.MEMBERS, bytes(Long.toHexString(member.id())), MemberJson.encode(member));
     }
-    for (long id : facts.removed()) {
+    for (long id : cluster.removed()) {
       batch.put(Space.MEMBERS_REMOVED, bytes(Long.toHexString(id)), REMOVED);
     }
-    if (facts.version() != null) {
-      batch.put(Space.CLUSTER, bytes("clusterVersion"), bytes(facts.version()));
+    if (cluster.version() != null) {
+      batch.put(Space.CLUSTER, bytes("clusterVersion"), bytes(cluster.version()));
     }
   }
 

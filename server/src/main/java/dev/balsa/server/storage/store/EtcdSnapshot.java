@@ -18,51 +18,51 @@ import java.util.List;
  * A snapshot of this member's store for an etcd member: a bbolt file that is generated while it is
  * sent.
  */
-public record EtcdSnapshot(StateFile file, SnapshotMetadata mark, ClusterSnapshot facts)
+public record EtcdSnapshot(StateFile file, SnapshotMetadata mark, ClusterSnapshot cluster)
     implements StoreLocation.Outgoing {
 
-  private static final int RECORDS_A_STEP = 10_000;
+  private static final int RECORDS_PER_STEP = 10_000;
 
   /**
    * Creates a snapshot. Reads the whole store once to compute the size, which may take long.
    *
-   * @param moment closed with the snapshot
+   * @param snapshot closed with the snapshot
    * @param version the version of the receiving etcd
    */
-  public static EtcdSnapshot of(BackendSnapshot moment, String version) {
-    StateFile file = new StateFile(moment, version);
+  public static EtcdSnapshot of(BackendSnapshot snapshot, String version) {
+    StateFile file = new StateFile(snapshot, version);
     try {
-      ClusterSnapshot facts = factsOf(moment);
+      ClusterSnapshot cluster = clusterOf(snapshot);
       SnapshotMetadata mark =
           new SnapshotMetadata(
-              number(moment, "consistent_index"),
-              number(moment, "term"),
-              MemberRegistry.of(facts).configuration());
+              number(snapshot, "consistent_index"),
+              number(snapshot, "term"),
+              MemberRegistry.of(cluster).configuration());
       boolean more = true;
       while (more) {
-        more = file.measure(RECORDS_A_STEP);
+        more = file.measure(RECORDS_PER_STEP);
       }
-      return new EtcdSnapshot(file, mark, facts);
+      return new EtcdSnapshot(file, mark, cluster);
     } catch (RuntimeException e) {
       file.close();
       throw e;
     }
   }
 
-  private static ClusterSnapshot factsOf(BackendSnapshot moment) {
+  private static ClusterSnapshot clusterOf(BackendSnapshot snapshot) {
     List<MemberInfo> members = new ArrayList<>();
-    try (BackendSnapshot.Cursor cursor = moment.cursor(Space.MEMBERS)) {
+    try (BackendSnapshot.Cursor cursor = snapshot.cursor(Space.MEMBERS)) {
       while (cursor.next()) {
         members.add(MemberJson.decode(cursor.value()).member());
       }
     }
     List<Long> removed = new ArrayList<>();
-    try (BackendSnapshot.Cursor cursor = moment.cursor(Space.MEMBERS_REMOVED)) {
+    try (BackendSnapshot.Cursor cursor = snapshot.cursor(Space.MEMBERS_REMOVED)) {
       while (cursor.next()) {
         removed.add(Long.parseUnsignedLong(new String(cursor.key(), StandardCharsets.UTF_8), 16));
       }
     }
-    byte[] version = moment.get(Space.CLUSTER, bytes("clusterVersion"));
+    byte[] version = snapshot.get(Space.CLUSTER, bytes("clusterVersion"));
     return new ClusterSnapshot(
         members,
         removed,
@@ -70,8 +70,8 @@ public record EtcdSnapshot(StateFile file, SnapshotMetadata mark, ClusterSnapsho
         version == null ? null : new String(version, StandardCharsets.UTF_8));
   }
 
-  private static long number(BackendSnapshot moment, String name) {
-    return ByteBuffer.wrap(moment.get(Space.META, bytes(name))).getLong();
+  private static long number(BackendSnapshot snapshot, String name) {
+    return ByteBuffer.wrap(snapshot.get(Space.META, bytes(name))).getLong();
   }
 
   private static byte[] bytes(String text) {

@@ -46,7 +46,7 @@ public final class EtcdStub {
           .getBytes(StandardCharsets.UTF_8);
 
   /** Snapshots, and the copies of the store that an interrupted defrag or transfer leaves. */
-  private static final Pattern ETCDS_FILES =
+  private static final Pattern ETCD_FILES =
       Pattern.compile(
           "[0-9a-f]{16}(-[0-9a-f]{16}\\.snap(\\.broken)?|\\.snap\\.db)"
               + "|db\\.tmp(\\.[0-9]+)?|tmp([0-9]+|-db|-balsa)");
@@ -128,7 +128,7 @@ public final class EtcdStub {
     Path snap = directoryIn(memberDir);
     if (disk.exists(snap)) {
       for (String name : disk.list(snap)) {
-        if (ETCDS_FILES.matcher(name).matches()) {
+        if (ETCD_FILES.matcher(name).matches()) {
           disk.delete(snap.resolve(name));
         }
       }

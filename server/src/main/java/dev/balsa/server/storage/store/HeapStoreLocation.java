@@ -24,7 +24,7 @@ public final class HeapStoreLocation extends MemoryStoreLocation {
 
   @Override
   public synchronized HeapStoreLocation crashed() {
-    return leave(new HeapStoreLocation(backend().crashed()));
+    return closeInto(new HeapStoreLocation(backend().crashed()));
   }
 
   @Override

@@ -52,7 +52,7 @@ public final class ImportedStore {
     StoreGenerations generations = new StoreGenerations(disk, memberDir);
     generations.removeAll();
     String name = StoreGenerations.incoming(at.index());
-    Path directory = generations.makeEmpty(name);
+    Path directory = generations.createEmpty(name);
     long revision;
     Backend backend =
         cipher.isEmpty()

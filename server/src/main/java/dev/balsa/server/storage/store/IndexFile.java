@@ -27,7 +27,7 @@ import java.nio.file.Path;
 final class IndexFile implements SavedIndex {
 
   static final String NAME = "key-index";
-  static final String FRESH = "key-index.new";
+  static final String TEMP_NAME = "key-index.new";
 
   /** Fewer records than this are read in a tenth of a second at the start. */
   static final long MIN_RECORDS = 50_000;
@@ -129,25 +129,25 @@ final class IndexFile implements SavedIndex {
    */
   void save(Store store) throws IOException {
     removeUnfinished();
-    Path fresh = directory.resolve(FRESH);
+    Path temporary = directory.resolve(TEMP_NAME);
     long versions = store.view().versionCount();
     long revision;
-    try (DiskFile file = disk.open(fresh, Disk.Access.CREATE)) {
+    try (DiskFile file = disk.open(temporary, Disk.Access.CREATE)) {
       OutputStream out = new BufferedOutputStream(new DiskOutputStream(file), BUFFER_BYTES);
       revision = store.saveIndex(Channels.newChannel(out));
       out.flush();
       file.sync();
     }
-    disk.rename(fresh, directory.resolve(NAME));
+    disk.rename(temporary, directory.resolve(NAME));
     disk.syncDirectory(directory);
     savedRevision = revision;
     savedVersions = versions;
   }
 
   private void removeUnfinished() throws IOException {
-    Path fresh = directory.resolve(FRESH);
-    if (disk.exists(fresh)) {
-      disk.delete(fresh);
+    Path temporary = directory.resolve(TEMP_NAME);
+    if (disk.exists(temporary)) {
+      disk.delete(temporary);
     }
   }
 }

@@ -44,14 +44,14 @@ public class MemoryStoreLocation implements StoreLocation {
    * completely received snapshot. Closes this location.
    */
   public synchronized MemoryStoreLocation crashed() {
-    return leave(new MemoryStoreLocation(backend.crashed()));
+    return closeInto(new MemoryStoreLocation(backend.crashed()));
   }
 
   /** Closes this location, and passes a received snapshot on to its successor. */
-  protected final synchronized <H extends MemoryStoreLocation> H leave(H survivor) {
+  protected final synchronized <H extends MemoryStoreLocation> H closeInto(H successor) {
     closed = true;
-    ((MemoryStoreLocation) survivor).received = received == null ? null : received.crashed();
-    return survivor;
+    ((MemoryStoreLocation) successor).received = received == null ? null : received.crashed();
+    return successor;
   }
 
   /** The data of the store. */
@@ -60,7 +60,7 @@ public class MemoryStoreLocation implements StoreLocation {
   }
 
   /** Whether the location is closed, or a received snapshot is about to replace the store. */
-  protected final synchronized boolean isOver() {
+  protected final synchronized boolean isDone() {
     return closed || received != null;
   }
 

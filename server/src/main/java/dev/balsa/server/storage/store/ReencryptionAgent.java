@@ -16,20 +16,20 @@ import java.util.function.LongConsumer;
 public final class ReencryptionAgent implements Agent {
 
   private static final Log LOG = Log.of(ReencryptionAgent.class);
-  private static final int REST = 4;
+  private static final int PAUSE_FACTOR = 4;
   private static final long LOG_NANOS = 10_000_000_000L;
   private static final long WAIT_NANOS = 1_000_000_000L;
 
   /** After an error, such as a full disk. */
   private static final long RETRY_NANOS = 30_000_000_000L;
 
-  private final StoreDirectory home;
+  private final StoreDirectory directory;
   private final BooleanSupplier mayRewrite;
   private final LongConsumer remaining;
   private final Clock clock;
   private long nextNanos;
   private long logNanos;
-  private boolean isOver;
+  private boolean isDone;
 
   /**
    * @param mayRewrite see {@link StoreDirectory#hasRoomToRewrite}
@@ -37,8 +37,8 @@ public final class ReencryptionAgent implements Agent {
    *     keys are forgotten
    */
   public ReencryptionAgent(
-      StoreDirectory home, BooleanSupplier mayRewrite, LongConsumer remaining, Clock clock) {
-    this.home = home;
+      StoreDirectory directory, BooleanSupplier mayRewrite, LongConsumer remaining, Clock clock) {
+    this.directory = directory;
     this.mayRewrite = mayRewrite;
     this.remaining = remaining;
     this.clock = clock;
@@ -53,10 +53,10 @@ public final class ReencryptionAgent implements Agent {
 
   @Override
   public int doWork(long nowNanos) {
-    if (isOver || nowNanos - nextNanos < 0) {
+    if (isDone || nowNanos - nextNanos < 0) {
       return 0;
     }
-    Reencryption work = home.reencryption().orElseThrow();
+    Reencryption work = directory.reencryption().orElseThrow();
     try {
       if (!mayRewrite.getAsBoolean()) {
         nextNanos = nowNanos + WAIT_NANOS;
@@ -67,11 +67,12 @@ public final class ReencryptionAgent implements Agent {
         return 1;
       }
       Progress progress = work.step();
-      isOver = progress == Progress.DONE;
-      remaining.accept(isOver ? 0 : Math.max(1, home.revision() - work.revision()));
-      long took = clock.nanoTime() - nowNanos;
-      nextNanos = nowNanos + took + (progress == Progress.WAITING ? WAIT_NANOS : REST * took);
-      if (!isOver) {
+      isDone = progress == Progress.DONE;
+      remaining.accept(isDone ? 0 : Math.max(1, directory.revision() - work.revision()));
+      long elapsed = clock.nanoTime() - nowNanos;
+      nextNanos =
+          nowNanos + elapsed + (progress == Progress.WAITING ? WAIT_NANOS : PAUSE_FACTOR * elapsed);
+      if (!isDone) {
         report(
             nowNanos,
             progress == Progress.WAITING
@@ -81,7 +82,7 @@ public final class ReencryptionAgent implements Agent {
             work);
       }
     } catch (MvccException e) {
-      isOver = e.kind() == MvccException.Kind.CLOSED || e.kind() == MvccException.Kind.CORRUPT;
+      isDone = e.kind() == MvccException.Kind.CLOSED || e.kind() == MvccException.Kind.CORRUPT;
       nextNanos = nowNanos + RETRY_NANOS;
       if (e.kind() != MvccException.Kind.CLOSED) {
         LOG.warn("failed to rewrite the store with the current encryption settings", e);
@@ -93,13 +94,13 @@ public final class ReencryptionAgent implements Agent {
   private void report(long nowNanos, String message, Reencryption work) {
     if (nowNanos - logNanos >= 0) {
       logNanos = nowNanos + LOG_NANOS;
-      LOG.info(message, "revision", work.revision(), "of", home.revision());
+      LOG.info(message, "revision", work.revision(), "of", directory.revision());
     }
   }
 
   @Override
   public long deadlineNanos() {
-    return isOver ? Long.MAX_VALUE : nextNanos;
+    return isDone ? Long.MAX_VALUE : nextNanos;
   }
 
   @Override

@@ -101,7 +101,7 @@ final class SnapshotFileStream implements StoreLocation.Outgoing {
   @Override
   public byte[] next(int maxBytes) throws IOException {
     ByteBuffer part = ByteBuffer.allocate(maxBytes);
-    while (part.hasRemaining() && !isOver()) {
+    while (part.hasRemaining() && !isDone()) {
       if (header.hasRemaining()) {
         int count = Math.min(header.remaining(), part.remaining());
         part.put(header.slice().limit(count));
@@ -115,7 +115,7 @@ final class SnapshotFileStream implements StoreLocation.Outgoing {
     return part.position() == 0 ? null : Arrays.copyOf(part.array(), part.position());
   }
 
-  private boolean isOver() {
+  private boolean isDone() {
     return ended && !header.hasRemaining();
   }
 

@@ -38,9 +38,9 @@ public final class StoreDirectory implements StoreLocation {
    * Free space that rewriting a store needs beside its size. A large store needs less than its
    * size, because it is compacted in parts.
    */
-  private static final long REWRITING_BYTES_MIN = 16L << 20;
+  private static final long MIN_REWRITING_BYTES = 16L << 20;
 
-  private static final long REWRITING_BYTES_MAX = 4L << 30;
+  private static final long MAX_REWRITING_BYTES = 4L << 30;
 
   private final Path dataDir;
   private final Path memberDir;
@@ -168,7 +168,7 @@ public final class StoreDirectory implements StoreLocation {
   public Store open(long logMarkIndex) throws IOException {
     DataDirectories.check(dataDir, expected);
     disk.createDirectories(memberDir);
-    generations.settle(logMarkIndex);
+    generations.recover(logMarkIndex);
     Path directory = generations.path(StoreGenerations.STORE);
     if (!disk.exists(directory.resolve("CURRENT"))) {
       Directories.createDurably(disk, directory);
@@ -223,7 +223,7 @@ public final class StoreDirectory implements StoreLocation {
     }
     try {
       long usable = disk.usableBytes(memberDir);
-      return usable >= REWRITING_BYTES_MIN + Math.min(stored, REWRITING_BYTES_MAX)
+      return usable >= MIN_REWRITING_BYTES + Math.min(stored, MAX_REWRITING_BYTES)
           && !generations.hasCopies();
     } catch (IOException e) {
       return false;
@@ -311,7 +311,7 @@ public final class StoreDirectory implements StoreLocation {
               + " are usable");
     }
     String name = StoreGenerations.incoming(mark.index());
-    Path directory = generations.makeEmpty(name);
+    Path directory = generations.createEmpty(name);
     ReceivedFiles files =
         backends.areEncrypted()
             ? ReceivedFiles.intoStore(backends.open(directory))
@@ -326,7 +326,7 @@ public final class StoreDirectory implements StoreLocation {
       requireOpen();
     }
     String name = StoreGenerations.incoming(mark.index());
-    Path unused = generations.makeEmpty(name);
+    Path unused = generations.createEmpty(name);
     return new ReceivedEtcdFile(disk, generations, name, mark, () -> prepare(name, mark.index()));
   }
 

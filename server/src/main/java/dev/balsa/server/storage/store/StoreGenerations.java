@@ -28,17 +28,17 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   private static final String COPY = "copy-";
   private static final String REMOVED = "removed-";
 
-  private static final String A_STORE = "store(-[0-9a-f]{16})?";
-  private static final String A_COPY = "incoming-[0-9a-f]{16}|copy-[0-9]+";
+  private static final String STORE_PATTERN = "store(-[0-9a-f]{16})?";
+  private static final String COPY_PATTERN = "incoming-[0-9a-f]{16}|copy-[0-9]+";
 
   /**
    * Only these names are ours; other files in the directory belong to the operator and are never
    * touched.
    */
-  private static final Pattern STORES = Pattern.compile(A_STORE);
+  private static final Pattern STORES = Pattern.compile(STORE_PATTERN);
 
-  private static final Pattern LEFT_OVERS =
-      Pattern.compile(A_COPY + "|removed-(" + A_STORE + "|" + A_COPY + ")");
+  private static final Pattern LEFTOVERS =
+      Pattern.compile(COPY_PATTERN + "|removed-(" + STORE_PATTERN + "|" + COPY_PATTERN + ")");
 
   Path path(String name) {
     return parent.resolve(name);
@@ -63,10 +63,10 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
    * <p>The store in use has reached every mark of its own, because it is flushed before the log is
    * marked. A mark that it has not reached belongs to a received snapshot.
    */
-  void settle(long logMarkIndex) throws IOException {
+  void recover(long logMarkIndex) throws IOException {
     List<String> stores = new ArrayList<>();
     for (String name : disk.list(parent)) {
-      if (LEFT_OVERS.matcher(name).matches()) {
+      if (LEFTOVERS.matcher(name).matches()) {
         removeTree(disk, path(name));
       } else if (STORES.matcher(name).matches()) {
         stores.add(name); // sorted: the plain name first, then by index
@@ -123,14 +123,14 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   /** Removes all stores and all unfinished directories. */
   void removeAll() throws IOException {
     for (String name : disk.list(parent)) {
-      if (LEFT_OVERS.matcher(name).matches() || STORES.matcher(name).matches()) {
+      if (LEFTOVERS.matcher(name).matches() || STORES.matcher(name).matches()) {
         remove(name);
       }
     }
   }
 
   /** Creates an empty directory; removes an existing one of that name. */
-  Path makeEmpty(String name) throws IOException {
+  Path createEmpty(String name) throws IOException {
     Path directory = path(name);
     if (disk.exists(directory)) {
       removeTree(disk, directory);

@@ -149,7 +149,7 @@ class FrameFloodLimitTest {
       assertFalse(channel.config().isAutoRead());
       connection.remote().createStream(id, false).close(); // was in the buffer already
       id += 2;
-      channel.advanceTimeBy(FrameFloodLimit.MOMENT_MILLIS, TimeUnit.MILLISECONDS);
+      channel.advanceTimeBy(FrameFloodLimit.WINDOW_MILLIS, TimeUnit.MILLISECONDS);
       channel.runScheduledPendingTasks();
     }
     assertTrue(channel.config().isAutoRead());

@@ -50,7 +50,7 @@ class FrameGathererTest {
 
   @Test
   void aLargeBufferPassesUncopiedAndInOrder() {
-    ByteBuf large = piece(FrameGatherer.MAX_PIECE_BYTES + 1, 3);
+    ByteBuf large = piece(FrameGatherer.MAX_CHUNK_BYTES + 1, 3);
     channel.write(piece(5, 1));
     channel.write(large);
     channel.write(piece(6, 2));

@@ -27,13 +27,13 @@ class LargeResponseTest {
     ByteBuf message = Unpooled.buffer(bytes, bytes).writerIndex(bytes);
     turns.add(
         new LargeResponse(
-            turns, List.of(message), piece -> write(name, piece), () -> written.add(name + "end")));
+            turns, List.of(message), chunk -> write(name, chunk), () -> written.add(name + "end")));
     return message;
   }
 
-  private Future<?> write(String name, ByteBuf piece) {
-    written.add(name + piece.readableBytes() / PIECE);
-    piece.release();
+  private Future<?> write(String name, ByteBuf chunk) {
+    written.add(name + chunk.readableBytes() / PIECE);
+    chunk.release();
     unsent.add(ImmediateEventExecutor.INSTANCE.newPromise());
     return unsent.getLast();
   }

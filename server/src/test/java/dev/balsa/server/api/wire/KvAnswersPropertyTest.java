@@ -41,17 +41,17 @@ class KvAnswersPropertyTest {
     long term = random.nextInt(2) * random.nextLong();
     ResponseHeaderBytes header =
         new ResponseHeaderBytes(IDENTITY.toByteArray(), result.revision(), term);
-    WireMessage answer = KvResponses.of(header, result);
+    WireMessage response = KvResponses.of(header, result);
     MessageLite expected =
         expected(
             result, IDENTITY.toBuilder().setRevision(result.revision()).setRaftTerm(term).build());
-    assertArrayEquals(expected.toByteArray(), WireOutput.toBytes(answer));
-    assertEquals(expected.getSerializedSize(), answer.size());
+    assertArrayEquals(expected.toByteArray(), WireOutput.toBytes(response));
+    assertEquals(expected.getSerializedSize(), response.size());
     ByteArrayOutputStream drained = new ByteArrayOutputStream();
-    new MessageMarshallers.ResponseStream(answer).drainTo(drained);
+    new MessageMarshallers.ResponseStream(response).drainTo(drained);
     assertArrayEquals(expected.toByteArray(), drained.toByteArray());
     assertArrayEquals(
-        expected.toByteArray(), new MessageMarshallers.ResponseStream(answer).readAllBytes());
+        expected.toByteArray(), new MessageMarshallers.ResponseStream(response).readAllBytes());
   }
 
   @Property(tries = 100)

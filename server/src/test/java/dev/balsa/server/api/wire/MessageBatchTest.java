@@ -26,10 +26,10 @@ class MessageBatchTest {
   @Property(tries = 200)
   void framesEachMessageSeparately(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
-    MessageBatch bundle = new MessageBatch();
+    MessageBatch batch = new MessageBatch();
     for (int use = 0; use < 3; use++) {
-      bundle.clear();
-      isEveryMessage(random, bundle);
+      batch.clear();
+      isEveryMessage(random, batch);
     }
   }
 
@@ -37,7 +37,7 @@ class MessageBatchTest {
   @Property(tries = 200)
   void holdsMessagesOfEventsAsTheirReadersKnowThem(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
-    MessageBatch bundle = new MessageBatch();
+    MessageBatch batch = new MessageBatch();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream expected = new DataOutputStream(bytes);
     int messages = 1 + random.nextInt(100);
@@ -52,16 +52,16 @@ class MessageBatchTest {
               .setWatchId(watchId)
               .build();
       int size = response.getSerializedSize();
-      int limit = bytes.size() + MessageBatch.FRAME_HEAD_BYTES + size;
-      assertFalse(bundle.addEvents(header.field(), watchId, events, limit - 1));
-      assertTrue(bundle.addEvents(header.field(), watchId, events, limit));
+      int limit = bytes.size() + MessageBatch.FRAME_HEADER_BYTES + size;
+      assertFalse(batch.addEvents(header.field(), watchId, events, limit - 1));
+      assertTrue(batch.addEvents(header.field(), watchId, events, limit));
       expected.writeByte(0);
       expected.writeInt(size);
       response.writeTo(expected);
     }
     assertArrayEquals(
-        bytes.toByteArray(), new MessageMarshallers.ResponseStream(bundle).readAllBytes());
-    assertEquals(messages, bundle.messages());
+        bytes.toByteArray(), new MessageMarshallers.ResponseStream(batch).readAllBytes());
+    assertEquals(messages, batch.messages());
   }
 
   private static WatchResponse events(Random random) {
@@ -75,7 +75,7 @@ class MessageBatchTest {
     return events.build();
   }
 
-  private static void isEveryMessage(Random random, MessageBatch bundle) throws IOException {
+  private static void isEveryMessage(Random random, MessageBatch batch) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream expected = new DataOutputStream(bytes);
     int messages = 1 + random.nextInt(300);
@@ -85,21 +85,21 @@ class MessageBatchTest {
       random.nextBytes(value);
       WireMessage message =
           new WireMessage.Encoded(new ResponseHeaderBytes(IDENTITY, random.nextLong(), 3), value);
-      int limit = bytes.size() + MessageBatch.FRAME_HEAD_BYTES + (int) message.size();
-      assertTrue(bundle.fits(message, limit));
-      assertFalse(bundle.fits(message, limit - 1));
-      bundle.add(message);
+      int limit = bytes.size() + MessageBatch.FRAME_HEADER_BYTES + (int) message.size();
+      assertTrue(batch.fits(message, limit));
+      assertFalse(batch.fits(message, limit - 1));
+      batch.add(message);
       expected.writeByte(0);
       expected.writeInt((int) message.size());
       expected.write(WireOutput.toBytes(message));
       contentBytes += (int) message.size();
     }
     ByteArrayOutputStream drained = new ByteArrayOutputStream();
-    assertEquals(bytes.size(), new MessageMarshallers.ResponseStream(bundle).drainTo(drained));
+    assertEquals(bytes.size(), new MessageMarshallers.ResponseStream(batch).drainTo(drained));
     assertArrayEquals(bytes.toByteArray(), drained.toByteArray());
     assertArrayEquals(
-        bytes.toByteArray(), new MessageMarshallers.ResponseStream(bundle).readAllBytes());
-    assertEquals(messages, bundle.messages());
-    assertEquals(contentBytes, bundle.contentBytes());
+        bytes.toByteArray(), new MessageMarshallers.ResponseStream(batch).readAllBytes());
+    assertEquals(messages, batch.messages());
+    assertEquals(contentBytes, batch.contentBytes());
   }
 }

@@ -110,8 +110,8 @@ final class DamagedSnapshotTest {
         }
 
         @Override
-        public void abort(String why) {
-          aborted = why;
+        public void abort(String reason) {
+          aborted = reason;
         }
 
         @Override
@@ -173,16 +173,16 @@ final class DamagedSnapshotTest {
   }
 
   private static PeerMethods.SnapshotPart last(byte[] copy) {
-    CRC32C whole = new CRC32C();
-    whole.update(copy);
-    return PeerMethods.SnapshotPart.last(whole);
+    CRC32C checksum = new CRC32C();
+    checksum.update(copy);
+    return PeerMethods.SnapshotPart.last(checksum);
   }
 
-  private void assertRefused(String why, PeerMethods.SnapshotPart... parts) {
+  private void assertRefused(String reason, PeerMethods.SnapshotPart... parts) {
     Status end = send(parts).join();
     assertEquals(Status.Code.ABORTED, end.getCode());
-    assertEquals(why, end.getDescription());
-    assertEquals(why, b.aborted);
+    assertEquals(reason, end.getDescription());
+    assertEquals(reason, b.aborted);
     assertFalse(b.finished);
   }
 

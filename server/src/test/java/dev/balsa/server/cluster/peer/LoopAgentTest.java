@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class LoopAgentTest {
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private final SystemEnvironment environment = new SystemEnvironment("test");
   private final Clock clock = environment.clock();
@@ -78,7 +78,7 @@ final class LoopAgentTest {
     }
 
     private void awaitTurns(int count) throws InterruptedException {
-      assertTrue(turns.tryAcquire(count, PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertTrue(turns.tryAcquire(count, TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
   }
 
@@ -87,7 +87,7 @@ final class LoopAgentTest {
     for (int i = 0; i < 3; i++) {
       CountDownLatch passed = new CountDownLatch(1);
       loop.execute(passed::countDown);
-      assertTrue(passed.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertTrue(passed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
   }
 
@@ -102,7 +102,7 @@ final class LoopAgentTest {
           }
           busy.countDown();
         });
-    assertTrue(busy.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(busy.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     agent.awaitTurns(1);
     settle();
     assertEquals(0, agent.turns.availablePermits());

@@ -13,7 +13,7 @@ class NoOpCall<Q, A> extends ClientCall<Q, A> {
   public void request(int count) {}
 
   @Override
-  public void cancel(String why, Throwable cause) {}
+  public void cancel(String reason, Throwable cause) {}
 
   @Override
   public void halfClose() {}

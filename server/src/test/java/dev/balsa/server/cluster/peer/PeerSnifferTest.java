@@ -38,7 +38,7 @@ class PeerSnifferTest {
     for (String sent : new String[] {"", "PR", "GET /members HTTP/1.1\r\n"}) {
       EmbeddedChannel connection = connection();
       send(connection, sent);
-      pass(connection, PeerSniffer.DECIDE_MILLIS - 1);
+      pass(connection, PeerSniffer.DETECTION_TIMEOUT_MILLIS - 1);
       assertTrue(connection.isOpen(), sent);
       pass(connection, 1);
       assertFalse(connection.isOpen(), sent);
@@ -50,7 +50,7 @@ class PeerSnifferTest {
     EmbeddedChannel connection = connection();
     connection.pipeline().fireUserEventTriggered("negotiation");
     send(connection, "PRI * HTTP/2.0\r\n");
-    pass(connection, 100 * PeerSniffer.DECIDE_MILLIS);
+    pass(connection, 100 * PeerSniffer.DETECTION_TIMEOUT_MILLIS);
     assertTrue(connection.isOpen());
     connection.finishAndReleaseAll();
   }

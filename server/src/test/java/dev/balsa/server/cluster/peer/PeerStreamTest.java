@@ -201,7 +201,7 @@ class PeerStreamTest {
       for (int tick = 0; tick < 1_000; tick++) {
         reverse.offered(new ByteRelay(new Silent()));
         if (stream.tick()) {
-          stream.giveUp();
+          stream.closeAsDead();
         }
       }
       stream.close();

@@ -24,7 +24,7 @@ class CertificateMakerTest {
   void theKeyEndsWithThePointThatTheCertificateNames() throws Exception {
     Path certificate = directory.resolve("cert.pem");
     Path key = directory.resolve("key.pem");
-    CertificateMaker.make(certificate, key, List.of("localhost"), 1, Instant.now());
+    CertificateMaker.generate(certificate, key, List.of("localhost"), 1, Instant.now());
     KeyPairFiles read = KeyPairFiles.read(certificate, key);
     assertArrayEquals(
         end(read.chain().get(0).getPublicKey().getEncoded()), end(read.key().getEncoded()));
@@ -35,7 +35,7 @@ class CertificateMakerTest {
   void keyDirectoriesAreOwnerOnly() throws Exception {
     Path data = directory.resolve("data");
     Path certificate = data.resolve("fixtures/cert.pem");
-    CertificateMaker.make(
+    CertificateMaker.generate(
         certificate, certificate.resolveSibling("key.pem"), List.of("a"), 1, Instant.now());
     for (Path each : List.of(data, certificate.getParent())) {
       assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(each)));

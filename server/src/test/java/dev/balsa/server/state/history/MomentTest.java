@@ -163,10 +163,10 @@ class MomentTest {
         continue;
       }
       String text = DateTimeFormatter.ofPattern(patterns.get(which), Locale.US).format(there);
-      String typed =
+      String input =
           random.nextBoolean() ? text.toUpperCase(Locale.ROOT) : " " + text.replace(" ", "  ");
       assertEquals(
-          new Moment.Time(moment), Moment.parse(typed, NOW), "seed " + seed + ": " + typed);
+          new Moment.Time(moment), Moment.parse(input, NOW), "seed " + seed + ": " + input);
     }
   }
 

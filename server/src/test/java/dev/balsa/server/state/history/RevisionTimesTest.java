@@ -163,7 +163,7 @@ class RevisionTimesTest {
       RevisionTimes times = new RevisionTimes(new FixedClock(START + end));
       for (int second = 0; second < end; second++) {
         boolean wrong = second >= from && second < from + length;
-        times.note(2 + second, START + second + (wrong ? error : 0));
+        times.add(2 + second, START + second + (wrong ? error : 0));
       }
       for (int i = 0; i < 100; i++) {
         int moment = random.nextInt(end);

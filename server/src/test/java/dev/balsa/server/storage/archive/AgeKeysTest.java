@@ -43,8 +43,8 @@ class AgeKeysTest {
         Recipients.parse(new String(right.getPublic().getEncoded(), US_ASCII)).seal(PLAIN);
     assertArrayEquals(PLAIN, identities(right).open(sealed));
     Identities wrong = identities(pair());
-    String why = assertThrows(IOException.class, () -> wrong.open(sealed)).getMessage();
-    assertTrue(why.contains("encrypted to a different key"), why);
+    String reason = assertThrows(IOException.class, () -> wrong.open(sealed)).getMessage();
+    assertTrue(reason.contains("encrypted to a different key"), reason);
   }
 
   @Test

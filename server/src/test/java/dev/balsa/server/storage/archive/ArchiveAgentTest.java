@@ -61,7 +61,7 @@ class ArchiveAgentTest {
     private Wal wal;
     private long written;
     private boolean leader;
-    private BackupCoordination line;
+    private BackupCoordination coordination;
     private ArchiveAgent agent;
     private int backups;
 
@@ -75,14 +75,14 @@ class ArchiveAgentTest {
 
     private void start() throws IOException {
       wal = Wal.open(environment.disk(), LOG, config).wal();
-      line = new BackupCoordination();
+      coordination = new BackupCoordination();
       agent =
           new ArchiveAgent(
               new ArchivePlan(BACKUPS, LOG, LAG_NANOS, Recipients.NONE, this::findDrive),
               environment,
               new Metrics().archive,
               this,
-              line);
+              coordination);
     }
 
     private void findDrive() throws IOException {
@@ -129,14 +129,15 @@ class ArchiveAgentTest {
 
     /** Acts as the agent that takes backups. */
     private void takeBackup() throws IOException {
-      if (line.wantsBackup() && !unreachable) {
+      if (coordination.wantsBackup() && !unreachable) {
         long at = environment.clock().wallMillis();
         BackupName name =
             new BackupName(id, Instant.ofEpochMilli(at + 1_000L * ++backups), index(), false);
         shared.createDirectories(BACKUPS);
         shared.open(BACKUPS.resolve(name.text()), Disk.Access.CREATE).close();
         long term = committed.get((int) index() - 1).term();
-        line.taken(line.id(), new ChunkHeader.Backup(name.text(), index(), term, ""));
+        coordination.taken(
+            coordination.id(), new ChunkHeader.Backup(name.text(), index(), term, ""));
       }
     }
 
@@ -199,10 +200,10 @@ class ArchiveAgentTest {
     Archive archive = Archive.of(directory);
     int clusters = archive.clusters(Archive.MemberLookup.NONE, Instant.EPOCH).size();
     assertTrue(clusters <= 1, seed + ": one cluster is taken for " + clusters);
-    for (Archive.RestorePath way : archive.restorePaths()) {
-      long index = way.firstIndex();
-      for (Archive.LogSegment piece : way.pieces()) {
-        for (Chunk chunk : directory.read(piece.name())) {
+    for (Archive.RestorePath restorePath : archive.restorePaths()) {
+      long index = restorePath.firstIndex();
+      for (Archive.LogSegment segment : restorePath.pieces()) {
+        for (Chunk chunk : directory.read(segment.name())) {
           for (Entry entry : directory.entries(chunk)) {
             assertEquals(committed.get((int) entry.index() - 1), entry, seed);
             assertTrue(entry.index() <= index + 1, seed);
@@ -210,7 +211,7 @@ class ArchiveAgentTest {
           }
         }
       }
-      assertEquals(way.lastIndex(), index, seed);
+      assertEquals(restorePath.lastIndex(), index, seed);
       last = Math.max(last, index);
     }
     return last;
@@ -299,8 +300,8 @@ class ArchiveAgentTest {
     ArchiveDirectory directory = new ArchiveDirectory(shared, BACKUPS);
     List<LogSegmentName> pieces = directory.segments();
     assertFalse(pieces.isEmpty());
-    for (LogSegmentName piece : pieces) {
-      assertEquals(2, directory.headers(piece).get(0).origin().memberId(), piece.text());
+    for (LogSegmentName segment : pieces) {
+      assertEquals(2, directory.headers(segment).get(0).origin().memberId(), segment.text());
     }
   }
 
@@ -316,7 +317,7 @@ class ArchiveAgentTest {
         shared.delete(BACKUPS.resolve(first));
       }
     }
-    machine.line.wantBackup();
+    machine.coordination.wantBackup();
     machine.takeBackup();
     removeUnneeded(machine);
     work(machine, 300);
@@ -357,9 +358,9 @@ class ArchiveAgentTest {
     Instant now = Instant.ofEpochMilli(machine.environment.clock().wallMillis());
     ArchivedCluster cluster = archive.clusters(Archive.MemberLookup.NONE, now).get(0);
     List<LogSegmentName> unneeded =
-        archive.unneeded(cluster, Set.of(), machine.line.id(), machine.index());
+        archive.unneeded(cluster, Set.of(), machine.coordination.id(), machine.index());
     assertFalse(unneeded.isEmpty());
-    machine.line.unneeded(unneeded);
+    machine.coordination.unneeded(unneeded);
   }
 
   private static void work(Machine machine, int steps) throws IOException {

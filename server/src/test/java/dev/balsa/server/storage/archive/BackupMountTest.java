@@ -34,8 +34,8 @@ class BackupMountTest {
     Path backups = drive.resolve("backups");
     Files.writeString(note, backups + "\n" + drive + "\n");
     BackupMount mount = BackupMount.of(backups, data);
-    String why = assertThrows(IOException.class, mount::check).getMessage();
-    assertTrue(why.startsWith("no drive is mounted at " + drive), why);
+    String reason = assertThrows(IOException.class, mount::check).getMessage();
+    assertTrue(reason.startsWith("no drive is mounted at " + drive), reason);
     Files.delete(note);
     mount.check();
   }

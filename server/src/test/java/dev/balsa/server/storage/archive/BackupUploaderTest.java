@@ -27,11 +27,11 @@ class BackupUploaderTest {
   private final ArchiveDirectory directory = new ArchiveDirectory(disk, BACKUPS);
   private final ManualEnvironment environment = new ManualEnvironment(disk, 1);
 
-  private LogSegmentName piece(long index) throws IOException {
-    return piece(1, index, Instant.ofEpochSecond(index));
+  private LogSegmentName segment(long index) throws IOException {
+    return segment(1, index, Instant.ofEpochSecond(index));
   }
 
-  private LogSegmentName piece(long line, long index, Instant at) throws IOException {
+  private LogSegmentName segment(long line, long index, Instant at) throws IOException {
     LogSegmentName name = new LogSegmentName(line, at, index, index - 1);
     ChunkHeader header =
         new ChunkHeader(
@@ -49,9 +49,9 @@ class BackupUploaderTest {
 
   @Test
   void aDamagedSegmentDoesNotBlockLaterUploads() throws IOException {
-    LogSegmentName first = piece(1);
-    LogSegmentName damaged = piece(2);
-    LogSegmentName last = piece(3);
+    LogSegmentName first = segment(1);
+    LogSegmentName damaged = segment(2);
+    LogSegmentName last = segment(3);
     try (DiskFile file = disk.open(directory.file(damaged), Disk.Access.WRITE)) {
       file.write(ByteBuffer.wrap(new byte[8]), 0);
     }
@@ -93,11 +93,11 @@ class BackupUploaderTest {
   @Test
   void aClockThatWasAheadDoesNotBlockLaterUploads() throws IOException {
     Path ahead = backup("20990101T000000Z", 1);
-    Path logAhead = directory.file(piece(1, 1, Instant.parse("2099-01-01T00:00:00Z")));
+    Path logAhead = directory.file(segment(1, 1, Instant.parse("2099-01-01T00:00:00Z")));
     assertEquals(List.of(ahead, logAhead), deliver());
     Path next = backup("20300102T000000Z", 2);
     Path sameRevision = backup("20300103T000000Z", 2);
-    Path otherLog = directory.file(piece(2, 1, Instant.parse("2030-01-02T00:00:00Z")));
+    Path otherLog = directory.file(segment(2, 1, Instant.parse("2030-01-02T00:00:00Z")));
     assertEquals(List.of(next, sameRevision, otherLog), deliver());
     assertEquals(List.of(), deliver());
   }
@@ -116,8 +116,8 @@ class BackupUploaderTest {
     backup("20300101T000000Z", 1);
     Path ahead = backup("20990101T000000Z", 2);
     Path passedOver = backup("20300102T000000Z", 3);
-    LogSegmentName delivered = piece(1);
-    Path next = directory.file(piece(2));
+    LogSegmentName delivered = segment(1);
+    Path next = directory.file(segment(2));
     String note = ahead.getFileName() + "\n" + delivered.text() + "\n";
     try (DiskFile file = disk.open(BACKUPS.resolve("balsa-7.delivered"), Disk.Access.CREATE)) {
       file.write(ByteBuffer.wrap(note.getBytes(StandardCharsets.UTF_8)), 0);

@@ -8,24 +8,24 @@ import org.junit.jupiter.api.Test;
 class BackgroundThrottleTest {
   private static final long MILLI = 1_000_000;
 
-  private final BackgroundThrottle pace = new BackgroundThrottle();
+  private final BackgroundThrottle throttle = new BackgroundThrottle();
 
   @Test
   void pausesTwiceAsLongAsItWorked() {
-    assertEquals(10 * MILLI, pace.worked(5 * MILLI));
-    assertEquals(6 * MILLI, pace.worked(3 * MILLI));
+    assertEquals(10 * MILLI, throttle.worked(5 * MILLI));
+    assertEquals(6 * MILLI, throttle.worked(3 * MILLI));
   }
 
   @Test
   void accumulatesShortPauses() {
-    assertEquals(0, pace.worked(MILLI / 4));
-    assertEquals(MILLI, pace.worked(MILLI / 4));
-    assertEquals(0, pace.worked(MILLI / 4));
+    assertEquals(0, throttle.worked(MILLI / 4));
+    assertEquals(MILLI, throttle.worked(MILLI / 4));
+    assertEquals(0, throttle.worked(MILLI / 4));
   }
 
   @Test
   void aStepThatWasHeldUpDoesNotStopTheWorkForLong() {
-    assertEquals(BackgroundThrottle.MAX_REST_NANOS, pace.worked(60_000 * MILLI));
-    assertEquals(0, pace.worked(0));
+    assertEquals(BackgroundThrottle.MAX_PAUSE_NANOS, throttle.worked(60_000 * MILLI));
+    assertEquals(0, throttle.worked(0));
   }
 }

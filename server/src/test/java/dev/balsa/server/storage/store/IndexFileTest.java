@@ -103,7 +103,7 @@ class IndexFileTest {
         assertEquals(null, saved.refusal, where);
         fresh += saved.usedRevision == 1 + KEYS + KEYS / 2 ? 1 : 0;
         assertTrue(saved.usedRevision >= 1 + KEYS, where);
-        assertFalse(disk.exists(DIRECTORY.resolve(IndexFile.FRESH)), where);
+        assertFalse(disk.exists(DIRECTORY.resolve(IndexFile.TEMP_NAME)), where);
         assertEquals(KEYS, survivor.view().keyCount(), where);
         file(disk).save(survivor);
       }

@@ -34,7 +34,7 @@ class StoreDirectoryTest {
   private StoreDirectory leader;
   private Store leaderStore;
 
-  private StoreDirectory home(String name, FailingDisk disk) {
+  private StoreDirectory directory(String name, FailingDisk disk) {
     BalsaConfig config =
         BalsaConfig.builder().set(MemberSettings.DATA_DIR, root.resolve(name).toString()).build();
     return new StoreDirectory(config, disk);
@@ -64,7 +64,7 @@ class StoreDirectoryTest {
 
   @BeforeEach
   void aLeaderWithAStore() throws IOException {
-    leader = home("leader", new FailingDisk(Long.MAX_VALUE));
+    leader = directory("leader", new FailingDisk(Long.MAX_VALUE));
     leaderStore = leader.open(0);
     leaderStore.beginBatch();
     addMember(leaderStore, 1, false);
@@ -115,7 +115,7 @@ class StoreDirectoryTest {
 
   @Test
   void aSnapshotReplacesTheStoreAndIsRenamedAtTheNextStart() throws IOException {
-    StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
+    StoreDirectory follower = directory("follower", new FailingDisk(Long.MAX_VALUE));
     Store store = follower.open(0);
     putUpTo(store, 5);
     PreparedStore copy = transfer(leader, follower);
@@ -127,7 +127,7 @@ class StoreDirectoryTest {
     putUpTo(leaderStore, COPY_INDEX + 3);
     assertEquals(leaderStore.view().stateHash(), store.view().stateHash());
     follower.close();
-    StoreDirectory again = home("follower", new FailingDisk(Long.MAX_VALUE));
+    StoreDirectory again = directory("follower", new FailingDisk(Long.MAX_VALUE));
     Store opened = again.open(COPY_INDEX);
     assertEquals(leaderStore.view().hashKv(0), opened.view().hashKv(0));
     assertEquals(List.of("store"), directories("follower"));
@@ -136,7 +136,7 @@ class StoreDirectoryTest {
 
   @Test
   void deletesAnUnusedSnapshot() throws IOException {
-    StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
+    StoreDirectory follower = directory("follower", new FailingDisk(Long.MAX_VALUE));
     Store store = follower.open(0);
     putUpTo(store, 5);
     follower.discard(transfer(leader, follower));
@@ -148,7 +148,7 @@ class StoreDirectoryTest {
   @Test
   void aFullDiskIsReportedAndLeavesNothingBehind() throws IOException {
     FailingDisk disk = new FailingDisk(Long.MAX_VALUE);
-    StoreDirectory follower = home("follower", disk);
+    StoreDirectory follower = directory("follower", disk);
     Store store = follower.open(0);
     putUpTo(store, 5);
     disk.fillUp();
@@ -161,7 +161,7 @@ class StoreDirectoryTest {
 
   @Test
   void rejectsInvalidSnapshotData() throws IOException {
-    StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
+    StoreDirectory follower = directory("follower", new FailingDisk(Long.MAX_VALUE));
     putUpTo(follower.open(0), 5);
     try (StoreLocation.Outgoing copy = leader.copy();
         StoreLocation.Incoming incoming = follower.receive(copy.mark(), 20)) {
@@ -183,12 +183,12 @@ class StoreDirectoryTest {
 
   @Test
   void failsIfNoStoreHasReachedTheLogsSnapshotIndex() throws IOException {
-    StoreDirectory follower = home("follower", new FailingDisk(Long.MAX_VALUE));
+    StoreDirectory follower = directory("follower", new FailingDisk(Long.MAX_VALUE));
     putUpTo(follower.open(0), 5);
     PreparedStore unused = transfer(leader, follower);
     follower.close();
     unused.close();
-    StoreDirectory again = home("follower", new FailingDisk(Long.MAX_VALUE));
+    StoreDirectory again = directory("follower", new FailingDisk(Long.MAX_VALUE));
     assertThrows(StartException.class, () -> again.open(COPY_INDEX + 1));
     again.close();
   }
@@ -204,25 +204,25 @@ class StoreDirectoryTest {
     for (long operations = 0; ; operations++) {
       String name = "follower-" + operations;
       FailingDisk disk = new FailingDisk(Long.MAX_VALUE);
-      StoreDirectory follower = home(name, disk);
+      StoreDirectory follower = directory(name, disk);
       Store store = follower.open(0);
       putUpTo(store, 5);
       store.flush();
       disk.killAfter(operations);
       long mark = 0;
-      boolean over = false;
+      boolean done = false;
       try {
         PreparedStore copy = transfer(leader, follower);
         mark = COPY_INDEX;
         store.install(copy);
         follower.installed();
-        over = true;
+        done = true;
       } catch (FailingDisk.Killed expected) {
         killed++;
       }
       follower.close(); // only what the operating system would do, and RocksDB's flush
       checkNextStart(name, mark);
-      if (over) {
+      if (done) {
         break;
       }
     }
@@ -231,7 +231,7 @@ class StoreDirectoryTest {
 
   private void checkNextStart(String name, long mark) throws IOException {
     killedWhileSettling(name, mark);
-    StoreDirectory next = home(name, new FailingDisk(Long.MAX_VALUE));
+    StoreDirectory next = directory(name, new FailingDisk(Long.MAX_VALUE));
     try {
       Store store = next.open(mark);
       assertEquals(Math.max(5, mark), store.appliedIndex());
@@ -248,7 +248,7 @@ class StoreDirectoryTest {
       StoreGenerations generations =
           new StoreGenerations(new FailingDisk(operations), root.resolve(name).resolve("member"));
       try {
-        generations.settle(mark);
+        generations.recover(mark);
         killed = false;
       } catch (FailingDisk.Killed expected) {
         killed = true;
@@ -277,8 +277,8 @@ class StoreDirectoryTest {
       Files.writeString(other, "of " + other);
     }
     for (long index = 1; index < 4; index++) {
-      try (StoreDirectory home = home("shared", new FailingDisk(Long.MAX_VALUE))) {
-        putUpTo(home.open(0), index);
+      try (StoreDirectory directory = directory("shared", new FailingDisk(Long.MAX_VALUE))) {
+        putUpTo(directory.open(0), index);
       }
     }
     for (Path other : others) {
@@ -298,8 +298,8 @@ class StoreDirectoryTest {
   }
 
   private void assertRefused(String name, String wayOut) {
-    try (StoreDirectory home = home(name, new FailingDisk(Long.MAX_VALUE))) {
-      StartException refusal = assertThrows(StartException.class, () -> home.open(0));
+    try (StoreDirectory directory = directory(name, new FailingDisk(Long.MAX_VALUE))) {
+      StartException refusal = assertThrows(StartException.class, () -> directory.open(0));
       assertTrue(refusal.getMessage().contains(wayOut), refusal.getMessage());
     }
   }
