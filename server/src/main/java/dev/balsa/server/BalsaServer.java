@@ -41,22 +41,22 @@ public final class BalsaServer implements AutoCloseable {
    * The longest that a stopping leader waits for another member to take over. Raft gives up by
    * itself after an election timeout, which is usually shorter.
    */
-  private static final long HAND_OVER_MILLIS = 3_000;
+  private static final long LEADER_TRANSFER_MILLIS = 3_000;
 
   /** How often a stopping member extends the grace period of calls while writes are pending. */
   private static final int MAX_DRAIN_EXTENSIONS = 10;
 
-  private final ServerComponents parts;
+  private final ServerComponents components;
   private final Member member;
   private final ClientEndpoints clientEndpoints;
 
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
-  private BalsaServer(ServerComponents parts) {
-    this.parts = parts;
-    this.member = parts.member();
-    this.clientEndpoints = parts.clientEndpoints();
+  private BalsaServer(ServerComponents components) {
+    this.components = components;
+    this.member = components.member();
+    this.clientEndpoints = components.clientEndpoints();
     CompletableFuture<Void> unused = member.failure().thenAccept(this::stopBecauseOf);
   }
 
@@ -86,13 +86,13 @@ public final class BalsaServer implements AutoCloseable {
   /**
    * Starts a member, with a way to cancel the start while it waits for a majority.
    *
-   * @param givenUp completes when the caller cancels the start
+   * @param cancelled completes when the caller cancels the start
    * @throws StartException if the start was cancelled
    */
   public static BalsaServer start(
-      BalsaConfig config, ServerPlatform platform, CompletableFuture<Void> givenUp)
+      BalsaConfig config, ServerPlatform platform, CompletableFuture<Void> cancelled)
       throws IOException {
-    return start(config, platform, givenUp, false);
+    return start(config, platform, cancelled, false);
   }
 
   /** Starts the member of a process, which answers on its peer port even if it has no peers. */
@@ -104,17 +104,17 @@ public final class BalsaServer implements AutoCloseable {
   private static BalsaServer start(
       BalsaConfig config,
       ServerPlatform platform,
-      CompletableFuture<Void> givenUp,
+      CompletableFuture<Void> cancelled,
       boolean standalone)
       throws IOException {
-    ServerComponents parts = new ServerComponents(platform, givenUp);
+    ServerComponents components = new ServerComponents(platform, cancelled);
     try {
-      parts.start(config, standalone);
-      return new BalsaServer(parts);
+      components.start(config, standalone);
+      return new BalsaServer(components);
     } catch (IOException | RuntimeException | Error e) {
-      closeAfter(e, parts);
+      closeAfter(e, components);
       if (e instanceof MemberRemovedException) {
-        tellRemoved(e);
+        logRemoval(e);
       }
       if (e instanceof MvccException damage) {
         throw new StartException(damage.getMessage(), damage);
@@ -123,9 +123,9 @@ public final class BalsaServer implements AutoCloseable {
     }
   }
 
-  private static void closeAfter(Throwable failure, ServerComponents parts) {
+  private static void closeAfter(Throwable failure, ServerComponents components) {
     try {
-      parts.close();
+      components.close();
     } catch (RuntimeException e) {
       failure.addSuppressed(e);
     }
@@ -138,7 +138,7 @@ public final class BalsaServer implements AutoCloseable {
 
   /** Returns the addresses that serve only metrics and health checks; empty if there are none. */
   public List<InetSocketAddress> monitoringAddresses() {
-    return parts.monitoringAddresses();
+    return components.monitoringAddresses();
   }
 
   /** Returns the addresses that serve only HTTP; empty if HTTP is served on the client port. */
@@ -185,7 +185,7 @@ public final class BalsaServer implements AutoCloseable {
   }
 
   /** Logs the removal of this member in etcd's words. */
-  private static void tellRemoved(Throwable cause) {
+  private static void logRemoval(Throwable cause) {
     LOG.warn("server error", "error", cause.getMessage());
     LOG.warn("data-dir used by this member must be removed");
   }
@@ -197,9 +197,9 @@ public final class BalsaServer implements AutoCloseable {
 
   private void stopBecauseOf(Throwable cause) {
     if (cause instanceof MemberRemovedException) {
-      tellRemoved(cause);
+      logRemoval(cause);
     } else {
-      LOG.error("this member cannot go on and stops; what was acknowledged is safe", cause);
+      LOG.error("fatal error; stopping member (acknowledged writes are safe)", cause);
     }
     // The failed agent reports on its own thread, which close() waits for, so another thread has to
     // close.
@@ -217,11 +217,11 @@ public final class BalsaServer implements AutoCloseable {
       return;
     }
     try {
-      member.handOver().get(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
+      member.handOver().get(LEADER_TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("closing without having handed leadership over");
+      LOG.warn("leadership transfer failed; stopping anyway");
     }
   }
 
@@ -257,13 +257,13 @@ public final class BalsaServer implements AutoCloseable {
   /**
    * Stops like a killed process: client connections break without a response.
    *
-   * @param whenUnheard called after the client connections are closed and before the member stops
+   * @param afterDisconnect called after the client connections are closed and before the member stops
    */
-  public void abort(Runnable whenUnheard) {
+  public void abort(Runnable afterDisconnect) {
     close(
         () -> {
           clientEndpoints.abort();
-          whenUnheard.run();
+          afterDisconnect.run();
         });
   }
 
@@ -272,14 +272,14 @@ public final class BalsaServer implements AutoCloseable {
     return ended.isDone();
   }
 
-  private void close(Runnable farewell) {
+  private void close(Runnable beforeClose) {
     if (!closing.compareAndSet(false, true)) {
       ended.join();
       return;
     }
-    parts.stopping();
-    try (parts) {
-      farewell.run();
+    components.stopping();
+    try (components) {
+      beforeClose.run();
     } finally {
       ended.complete(null);
     }

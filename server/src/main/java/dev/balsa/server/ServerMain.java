@@ -82,9 +82,9 @@ public final class ServerMain {
    * here makes the JDK search every jar.
    */
   private static void disableDnsCache() {
-    for (String memory : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
-      if (!"0".equals(Security.getProperty(memory))) {
-        Security.setProperty(memory, "0");
+    for (String property : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
+      if (!"0".equals(Security.getProperty(property))) {
+        Security.setProperty(property, "0");
       }
     }
   }
@@ -133,17 +133,17 @@ public final class ServerMain {
           .fatal("cannot write the log: " + FileErrors.say(e), "outputs", config.logOutputs());
       return EXIT_FAILED;
     }
-    Optional<StartupBanner> welcome = StartupBanner.of(config, StartupBanner.command());
+    Optional<StartupBanner> banner = StartupBanner.of(config, StartupBanner.command());
     ServerLogging logging =
         ServerLogging.install(
             config.get(LoggingSettings.LOG_LEVEL),
-            welcome.isPresent() ? LineFormat.TERMINAL : formatOf(config),
+            banner.isPresent() ? LineFormat.TERMINAL : formatOf(config),
             targets);
-    welcome.ifPresent(words -> logging.print(words.beginning()));
+    banner.ifPresent(text -> logging.print(text.beginning()));
     Log log = Log.of(ServerMain.class);
     commandLine.warnings().forEach(warning -> log.warn(warning));
     config.notices().forEach(notice -> log.warn(notice));
-    if (welcome.isEmpty()) {
+    if (banner.isEmpty()) {
       EtcdStartupLog.settings(config);
     }
     EtcdStartupLog.withoutEffect(config);
@@ -164,14 +164,14 @@ public final class ServerMain {
       logging.fatal("cannot start: " + e);
       return EXIT_FAILED;
     }
-    if (welcome.isEmpty()) {
+    if (banner.isEmpty()) {
       EtcdStartupLog.serving(server.endpoints());
     }
     ServiceManager manager = ServiceManager.of(System.getenv());
     Shutdown shutdown = Shutdown.install(server::close, logging, manager);
     manager.report(ServiceManager.READY);
-    welcome.ifPresent(words -> logging.print(words.ready(server.endpoints())));
-    tellOfClassArchive();
+    banner.ifPresent(text -> logging.print(text.ready(server.endpoints())));
+    checkClassArchive();
     server.awaitTermination();
     if (shutdown.isRequested()) {
       shutdown.awaitEnd();
@@ -179,16 +179,16 @@ public final class ServerMain {
       logging.close();
       return EXIT_REMOVED;
     } else {
-      logging.fatal("the server stopped by itself");
+      logging.fatal("the server stopped after a fatal error");
     }
     return EXIT_FAILED;
   }
 
-  private static void tellOfClassArchive() {
+  private static void checkClassArchive() {
     try {
       ClassArchive.logIfUnused();
     } catch (IOException e) {
-      Log.of(ServerMain.class).debug("cannot tell whether classes come from an archive", e);
+      Log.of(ServerMain.class).debug("cannot check the class archive", e);
     }
   }
 
@@ -205,11 +205,11 @@ public final class ServerMain {
   }
 
   private static String messageOf(Throwable e) {
-    Throwable told = e instanceof UncheckedIOException ? e.getCause() : e;
-    if (told instanceof IOException file) {
+    Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
+    if (cause instanceof IOException file) {
       return FileErrors.say(file);
     }
-    return told.getMessage() == null ? told.toString() : told.getMessage();
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
   private static void print(String text) {

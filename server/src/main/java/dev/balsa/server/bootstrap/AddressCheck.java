@@ -20,18 +20,18 @@ public record AddressCheck(BalsaConfig config, ClusterView cluster) {
   /** Compares the URLs of all members, for a member that finds no leader. */
   public void withoutLeader() {
     for (MemberInfo member : cluster.members()) {
-      List<String> flagged = flagged(member);
-      if (differ(flagged, member)) {
+      List<String> configured = configured(member);
+      if (differ(configured, member)) {
         LOG.warn(
-            "the flags name other peer URLs than the stored member list, and only the list counts;"
-                + " if the addresses have changed, run member update, or without a majority see"
-                + " 'Change the addresses of all members' in operations.md",
+            "the peer URLs in the flags differ from the stored member list, and only the list"
++ " counts; if the addresses have changed, run member update, or without a quorum "
++ "see 'Change the addresses of all members' in operations.md",
             "member",
             member.name(),
             "stored",
             String.join(",", member.peerUrls()),
             "flags",
-            String.join(",", flagged));
+            String.join(",", configured));
       }
     }
   }
@@ -39,7 +39,7 @@ public record AddressCheck(BalsaConfig config, ClusterView cluster) {
   /** Compares this member's own URLs, once its member list is up to date. */
   void whenReady() {
     for (MemberInfo member : cluster.members()) {
-      if (member.id() == cluster.memberId() && differ(flagged(member), member)) {
+      if (member.id() == cluster.memberId() && differ(configured(member), member)) {
         LOG.warn(
             (config.get(UnsafeSettings.FORCE_NEW_CLUSTER)
                     ? "--force-new-cluster keeps the stored peer URLs"
@@ -50,13 +50,13 @@ public record AddressCheck(BalsaConfig config, ClusterView cluster) {
             String.join(",", member.peerUrls()),
             "command",
             "balsactl member update %x --peer-urls %s"
-                .formatted(member.id(), String.join(",", flagged(member))));
+                .formatted(member.id(), String.join(",", configured(member))));
       }
     }
   }
 
   /** The URLs that the flags give a member; empty if they give none. */
-  private List<String> flagged(MemberInfo member) {
+  private List<String> configured(MemberInfo member) {
     List<URI> urls = List.of();
     if (member.id() == cluster.memberId()) {
       if (config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)) {
@@ -68,7 +68,7 @@ public record AddressCheck(BalsaConfig config, ClusterView cluster) {
     return urls.stream().map(URI::toString).toList();
   }
 
-  private static boolean differ(List<String> flagged, MemberInfo member) {
-    return !flagged.isEmpty() && !PeerUrls.same(flagged, member.peerUrls());
+  private static boolean differ(List<String> configured, MemberInfo member) {
+    return !configured.isEmpty() && !PeerUrls.same(configured, member.peerUrls());
   }
 }

@@ -19,7 +19,7 @@ import java.util.List;
 /** Opens the audit log, and sets up the rotation of log files, according to the settings. */
 public final class AuditLogFactory {
 
-  private static final long BYTES_A_MEGABYTE = 1 << 20;
+  private static final long BYTES_PER_MEGABYTE = 1 << 20;
 
   private AuditLogFactory() {}
 
@@ -60,12 +60,12 @@ public final class AuditLogFactory {
   }
 
   /** Converts the rotation settings, which are the same as for the server's log files. */
-  public static Rotation rotation(LogRotation when) {
+  public static Rotation rotation(LogRotation settings) {
     return new Rotation(
-        when.maxSizeMegabytes() * BYTES_A_MEGABYTE,
-        when.maxAgeDays(),
-        when.maxBackups(),
-        when.localTime(),
-        when.compress());
+        settings.maxSizeMegabytes() * BYTES_PER_MEGABYTE,
+        settings.maxAgeDays(),
+        settings.maxBackups(),
+        settings.localTime(),
+        settings.compress());
   }
 }

@@ -45,10 +45,10 @@ public final class BackupSetup implements AutoCloseable {
       BalsaConfig config, Environment environment, Metrics metrics, MemberApi memberApi) {
     Path target = Path.of(config.get(BackupSettings.DIRECTORY));
     BackupMount mount = BackupMount.of(target, config.dataDir());
-    tellWhere(target, config);
+    warnAboutLocation(target, config);
     warnIfUnencrypted(config);
     Recipients recipients = recipients(config);
-    BackupPlan plan =
+    BackupPlan backupConfig =
         new BackupPlan(
             target,
             config.get(BackupSettings.INTERVAL).toNanos(),
@@ -56,7 +56,7 @@ public final class BackupSetup implements AutoCloseable {
             config.apiVersion(),
             recipients,
             mount);
-    BackupCoordination line = new BackupCoordination();
+    BackupCoordination coordination = new BackupCoordination();
     ArchiveAgent archive =
         new ArchiveAgent(
             new ArchivePlan(
@@ -67,19 +67,19 @@ public final class BackupSetup implements AutoCloseable {
                 mount),
             environment,
             metrics.archive,
-            new Owner(memberApi),
-            line);
+            new LocalSource(memberApi),
+            coordination);
     AgentHandle backups =
         environment.start(
             new BackupAgent(
-                plan,
+                backupConfig,
                 environment,
                 metrics.backup,
                 memberApi.cluster().memberId(),
                 memberApi.maintenance()::pin,
                 () -> memberApi.reads().view().revision(),
-                line));
-    line.onBackupWanted(backups::wake);
+                coordination));
+    coordination.onBackupWanted(backups::wake);
     List<AgentHandle> agents = new ArrayList<>(List.of(backups, environment.start(archive)));
     String text = config.get(BackupSettings.COMMAND);
     if (text.isBlank()) {
@@ -97,7 +97,7 @@ public final class BackupSetup implements AutoCloseable {
                 target,
                 config.memberDir().resolve("uploaded-backups"),
                 command,
-                line)));
+                coordination)));
     return new BackupSetup(agents, command);
   }
 
@@ -112,12 +112,12 @@ public final class BackupSetup implements AutoCloseable {
     }
   }
 
-  private static void tellWhere(Path target, BalsaConfig config) {
+  private static void warnAboutLocation(Path target, BalsaConfig config) {
     Path place = real(target);
     if (place.startsWith(real(config.dataDir())) || place.startsWith(real(config.walDir()))) {
       LOG.warn(
-          "the backups lie in the data directory and would be lost with it; name a"
-              + " --balsa-backup-dir on another disk",
+          "the backups are in the data directory and would be lost with it; set "
++ "--balsa-backup-dir to a directory on another disk",
           "directory",
           target);
     } else if (!Files.exists(target)) {
@@ -164,7 +164,7 @@ public final class BackupSetup implements AutoCloseable {
   }
 
   /** The member whose log is archived. */
-  private record Owner(MemberApi memberApi) implements ArchiveSource {
+  private record LocalSource(MemberApi memberApi) implements ArchiveSource {
 
     @Override
     public long memberId() {

@@ -32,8 +32,8 @@ public final class ClassArchive {
   static void logIfUnused(String mappings) {
     if (!hasArchive(mappings, ".jsa\n") && !hasArchive(mappings, ".aot\n")) {
       LOG.info(
-          "no class archive fits this Java and these jars; with one, a start takes less than half"
-              + " of the processor time",
+          "no class archive matches this Java version and these jars; an archive halves the"
++ " CPU time of a start",
           "create-with",
           "balsa archive-classes");
     }

@@ -77,7 +77,7 @@ final class ClusterDiscovery {
    */
   static BalsaConfig join(BalsaConfig config, long memberId) throws IOException {
     String token = config.get(DiscoverySettings.DISCOVERY_TOKEN);
-    String members = Registry.join(plan(config), memberId, config.initialCluster().toString());
+    String members = Registry.join(registryConfig(config), memberId, config.initialCluster().toString());
     BalsaConfig all;
     try {
       all = config.discovered(members, token);
@@ -90,7 +90,7 @@ final class ClusterDiscovery {
     return all;
   }
 
-  private static RegistryConfig plan(BalsaConfig config) throws IOException {
+  private static RegistryConfig registryConfig(BalsaConfig config) throws IOException {
     TlsPlan.KeyFiles keys = keys(config);
     Path authorities = path(config, DiscoverySettings.DISCOVERY_CACERT);
     String user = config.get(DiscoverySettings.DISCOVERY_USER);

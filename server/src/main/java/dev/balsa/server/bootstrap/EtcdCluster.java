@@ -25,7 +25,7 @@ final class EtcdCluster {
   private static final int NEWEST_MINOR = 7;
 
   /** How long each member may take to report its release. */
-  private static final long PATIENCE_MILLIS = 10_000;
+  private static final long TIMEOUT_MILLIS = 10_000;
 
   private EtcdCluster() {}
 
@@ -39,7 +39,7 @@ final class EtcdCluster {
   static String oldestRelease(EtcdLink link, List<MemberInfo> others, long self) {
     List<URI> urls =
         others.stream().flatMap(member -> member.peerUrls().stream()).map(URI::create).toList();
-    EtcdLookup.Found found = EtcdLookup.ask(link, urls, PATIENCE_MILLIS, self);
+    EtcdLookup.Found found = EtcdLookup.ask(link, urls, TIMEOUT_MILLIS, self);
     return found == null ? "" : found.release();
   }
 
@@ -64,14 +64,14 @@ final class EtcdCluster {
       int minor = parts.length > 1 && parts[1].matches("\\d{1,4}") ? Integer.parseInt(parts[1]) : 0;
       if (!parts[0].equals("3") || minor < OLDEST_MINOR || minor > NEWEST_MINOR) {
         throw new StartException(
-            "cannot join: a member runs etcd " + release + "; 3.4 to 3.7 are known");
+            "cannot join: a member runs etcd " + release + "; only 3.4 to 3.7 are supported");
       }
     }
     EtcdRelease oldest = EtcdRelease.of(found.release());
     if (found.releases().stream().anyMatch(release -> !EtcdRelease.of(release).equals(oldest))) {
       LOG.warn(
-          "the members run releases that carry out some transactions of users differently: bring"
-              + " them to the same patch first",
+          "the members run etcd releases that apply some authenticated transactions "
++ "differently; upgrade them to the same patch release first",
           "releases",
           String.join(",", found.releases()));
     }

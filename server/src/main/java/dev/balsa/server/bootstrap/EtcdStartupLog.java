@@ -37,14 +37,14 @@ public final class EtcdStartupLog {
       for (Setting<?> setting : group.settings()) {
         if (setting != DiscoverySettings.DISCOVERY_PASSWORD) {
           fields.add(setting.name());
-          fields.add(told(config, setting));
+          fields.add(loggedValue(config, setting));
         }
       }
     }
     LOG.info("starting an etcd server", fields.toArray());
   }
 
-  private static Object told(BalsaConfig config, Setting<?> setting) {
+  private static Object loggedValue(BalsaConfig config, Setting<?> setting) {
     if (setting == LimitSettings.QUOTA_BACKEND_BYTES) {
       return config.quotaBytes(); // 0 stands for the default
     }
@@ -71,8 +71,8 @@ public final class EtcdStartupLog {
     if (address || port) {
       LOG.info("configuring socket options", "reuse-address", address, "reuse-port", port);
     }
-    tellIfGiven(config, IgnoredSettings.BACKEND_BATCH_LIMIT, "batch limit");
-    tellIfGiven(config, IgnoredSettings.BACKEND_BATCH_INTERVAL, "batch interval");
+    logIfGiven(config, IgnoredSettings.BACKEND_BATCH_LIMIT, "batch limit");
+    logIfGiven(config, IgnoredSettings.BACKEND_BATCH_INTERVAL, "batch interval");
     for (Setting<Duration> timeout :
         List.of(IgnoredSettings.RAFT_READ_TIMEOUT, IgnoredSettings.RAFT_WRITE_TIMEOUT)) {
       if (config.get(timeout).compareTo(timeout.defaultValue()) < 0) {
@@ -85,7 +85,7 @@ public final class EtcdStartupLog {
     }
   }
 
-  private static void tellIfGiven(BalsaConfig config, Setting<?> setting, String field) {
+  private static void logIfGiven(BalsaConfig config, Setting<?> setting, String field) {
     if (!config.get(setting).equals(setting.defaultValue())) {
       LOG.info("setting backend " + field, field, config.get(setting));
     }

@@ -85,28 +85,28 @@ final class IdentityResolver {
           "--initial-cluster, --initial-cluster-state, --initial-cluster-token,"
               + " --initial-advertise-peer-urls");
       return MemberConfigFactory.of(config, log)
-          .withOriginCheck(new RestoredDataCheck(config, this::askOthers));
+          .withOriginCheck(new RestoredDataCheck(config, this::queryOthers));
     }
-    return new IdentityResolver(ClusterDiscovery.begin(config), transport, etcd).found(log);
+    return new IdentityResolver(ClusterDiscovery.begin(config), transport, etcd).resolveFirstStart(log);
   }
 
-  private MemberConfig found(WalConfig log) throws IOException {
-    MemberConfig plan = MemberConfigFactory.of(config, log);
+  private MemberConfig resolveFirstStart(WalConfig log) throws IOException {
+    MemberConfig initial = MemberConfigFactory.of(config, log);
     if (joins(config)) {
       config.initialCluster().verifyJoin(config.name());
       if (ClusterDiscovery.registers(config)) {
         throw new StartException(
             "discovery URL should not be set when joining existing initial cluster");
       }
-      return join(plan);
+      return join(initial);
     }
     config
         .initialCluster()
         .verify(config.name(), config.initialAdvertisePeerUrls(), PeerUrls::same);
-    refuseIfFounded(plan);
+    requireNotRunning(initial);
     return ClusterDiscovery.registers(config)
-        ? MemberConfigFactory.of(ClusterDiscovery.join(config, plan.memberId()), log)
-        : plan;
+        ? MemberConfigFactory.of(ClusterDiscovery.join(config, initial.memberId()), log)
+        : initial;
   }
 
   /** Whether the settings ask to join a running cluster. */
@@ -118,36 +118,36 @@ final class IdentityResolver {
     return config.initialCluster().peerUrlsWithout(config.name());
   }
 
-  private List<PeerSurvey.Answer> ask(long timeoutMillis) throws StartException {
+  private List<PeerSurvey.Response> ask(long timeoutMillis) throws StartException {
     return new PeerSurvey(transport, etcd).ask(others(), timeoutMillis);
   }
 
-  private RestoredDataCheck.Cluster askOthers(long timeoutMillis) throws StartException {
+  private RestoredDataCheck.Cluster queryOthers(long timeoutMillis) throws StartException {
     return ask(timeoutMillis).stream()
-        .map(answer -> new RestoredDataCheck.Cluster(answer.clusterId(), answer.members()))
+        .map(response -> new RestoredDataCheck.Cluster(response.clusterId(), response.members()))
         .findFirst()
         .orElse(null);
   }
 
   /** Refuses, before a log is written, to found a cluster that is running already. */
-  private void refuseIfFounded(MemberConfig founder) throws StartException {
-    List<PeerSurvey.Answer> answers = ask(BOOTSTRAP_MILLIS);
+  private void requireNotRunning(MemberConfig founder) throws StartException {
+    List<PeerSurvey.Response> responses = ask(BOOTSTRAP_MILLIS);
     long clusterId =
         MemberIds.clusterId(founder.firstMembers().stream().map(MemberInfo::id).toList());
-    for (PeerSurvey.Answer answer : answers) {
+    for (PeerSurvey.Response response : responses) {
       // Founders have names from the beginning, but client URLs only once they have had a leader.
-      if (answer.members().stream().anyMatch(member -> !member.clientUrls().isEmpty())) {
-        refuseIfKnown(answer, founder.memberId(), clusterId);
+      if (response.members().stream().anyMatch(member -> !member.clientUrls().isEmpty())) {
+        requireNewMember(response, founder.memberId(), clusterId);
       }
     }
-    if (answers.stream().anyMatch(PeerSurvey.Answer::etcdProtocol)) {
+    if (responses.stream().anyMatch(PeerSurvey.Response::etcdProtocol)) {
       LOG.warn(
-          "--initial-cluster seems to name members of etcd that run: to join them, add this one"
-              + " there, and start it with --initial-cluster-state existing");
+          "--initial-cluster seems to name running etcd members; to join them, add this "
++ "member to their cluster and start it with --initial-cluster-state existing");
     }
   }
 
-  private void refuseIfKnown(PeerSurvey.Answer running, long memberId, long clusterId)
+  private void requireNewMember(PeerSurvey.Response running, long memberId, long clusterId)
       throws StartException {
     List<String> own = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
     MemberInfo self =
@@ -178,26 +178,26 @@ final class IdentityResolver {
   /** It has lost its vote and the entries that it acknowledged; etcd may let it in again. */
   private StartException bootstrapped(List<MemberInfo> members, MemberInfo self) {
     LOG.error(
-        "this member has run before, and its data are gone: add it anew",
+        "this member has run before and has lost its data; add it to the cluster again",
         "command",
         RestoredDataCheck.rebuild(members, self));
     return new StartException(
         "member " + Long.toHexString(self.id()) + " has already been bootstrapped");
   }
 
-  private MemberConfig join(MemberConfig plan) throws StartException {
-    List<PeerSurvey.Answer> answers = ask(JOIN_MILLIS);
+  private MemberConfig join(MemberConfig initial) throws StartException {
+    List<PeerSurvey.Response> responses = ask(JOIN_MILLIS);
     ClusterLookup.Found found =
-        answers.stream()
-            .filter(answer -> !answer.etcdProtocol())
-            .map(answer -> new ClusterLookup.Found(answer.clusterId(), answer.members()))
+        responses.stream()
+            .filter(response -> !response.etcdProtocol())
+            .map(response -> new ClusterLookup.Found(response.clusterId(), response.members()))
             .findFirst()
             .orElse(null);
     String release = "";
     if (found == null) {
       // Without any answer all are asked once more, which logs the reason for each.
       List<URI> urls =
-          answers.isEmpty() ? others() : answers.stream().map(PeerSurvey.Answer::url).toList();
+          responses.isEmpty() ? others() : responses.stream().map(PeerSurvey.Response::url).toList();
       EtcdLookup.Found theirs = EtcdLookup.ask(etcd, urls, JOIN_MILLIS);
       if (theirs != null) {
         EtcdCluster.check(theirs, config);
@@ -222,7 +222,7 @@ final class IdentityResolver {
         Long.toHexString(found.clusterId()),
         "learner",
         self.learner());
-    return plan.joining(self.id(), new JoinedCluster(found.clusterId(), release, found.members()));
+    return initial.joining(self.id(), new JoinedCluster(found.clusterId(), release, found.members()));
   }
 
   /**

@@ -46,7 +46,7 @@ final class PeerPortOpener implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param node tells how long members wait for each other
+   * @param node provides the timeouts
    * @throws IOException if a TLS file cannot be used
    */
   PeerPortOpener(BalsaConfig config, NodeConfig node, Environment environment, Metrics metrics)
@@ -80,7 +80,7 @@ final class PeerPortOpener implements AutoCloseable {
           "speaks etcd's peer protocol",
           "etcd-release",
           self.etcdMode().release(),
-          "says-to-run",
+          "reported-version",
           self.version());
       usesEtcdProtocol = true;
       etcd.join(self, joined);

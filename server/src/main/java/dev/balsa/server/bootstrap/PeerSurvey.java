@@ -39,8 +39,8 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
   private static final int TLS_ATTEMPTS = 3;
 
   /** What the member at a URL knows of its cluster. */
-  record Answer(URI url, long clusterId, List<MemberInfo> members, boolean etcdProtocol) {
-    Answer {
+  record Response(URI url, long clusterId, List<MemberInfo> members, boolean etcdProtocol) {
+    Response {
       members = List.copyOf(members);
     }
   }
@@ -51,28 +51,28 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
    * @param timeoutMillis how long to wait for URLs that stay silent while none has answered
    * @throws StartException if the thread is interrupted
    */
-  List<Answer> ask(List<URI> urls, long timeoutMillis) throws StartException {
-    Map<URI, CompletableFuture<Answer>> results = new LinkedHashMap<>();
+  List<Response> ask(List<URI> urls, long timeoutMillis) throws StartException {
+    Map<URI, CompletableFuture<Response>> results = new LinkedHashMap<>();
     for (URI url : urls) {
-      CompletableFuture<Answer> result = new CompletableFuture<>();
+      CompletableFuture<Response> result = new CompletableFuture<>();
       results.put(url, result);
       attempt(url, 0, timeoutMillis, result);
     }
     try {
       for (long waited = 0; waited < timeoutMillis; waited += ROUND_MILLIS) {
-        if (allEndInTime(results.values()) || !answers(results.values()).isEmpty()) {
+        if (awaitRound(results.values()) || !responses(results.values()).isEmpty()) {
           break;
         }
         if (waited == 0) {
           LOG.info(
-              "waiting for peers to say whether their cluster is running",
+              "waiting for peers to report whether their cluster is running",
               "urls",
               urls.stream().filter(url -> !results.get(url).isDone()).toList(),
               "timeout",
               timeoutMillis + "ms");
         }
       }
-      return answers(results.values());
+      return responses(results.values());
     } finally {
       results.values().forEach(result -> result.complete(null));
     }
@@ -80,7 +80,7 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
 
   /** Tries the protocols in turn, until one answers or the result is no longer wanted. */
   @SuppressWarnings("FutureReturnValueIgnored") // the outcome goes to the result
-  private void attempt(URI url, int number, long timeoutMillis, CompletableFuture<Answer> result) {
+  private void attempt(URI url, int number, long timeoutMillis, CompletableFuture<Response> result) {
     boolean etcdProtocol = number % 2 == 1;
     int attempts = 2 * (url.getScheme().endsWith("s") ? TLS_ATTEMPTS : 1); // https and unixs
     CompletableFuture<ClusterLookup.Found> reply =
@@ -91,7 +91,7 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
     reply.thenAccept(
         found -> {
           if (found != null) {
-            result.complete(new Answer(url, found.clusterId(), found.members(), etcdProtocol));
+            result.complete(new Response(url, found.clusterId(), found.members(), etcdProtocol));
           } else if (number + 1 < attempts && !result.isDone()) {
             attempt(url, number + 1, timeoutMillis, result);
           } else {
@@ -100,7 +100,7 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
         });
   }
 
-  private static boolean allEndInTime(Collection<CompletableFuture<Answer>> results)
+  private static boolean awaitRound(Collection<CompletableFuture<Response>> results)
       throws StartException {
     try {
       CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
@@ -109,14 +109,14 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
     } catch (TimeoutException waiting) {
       return false;
     } catch (ExecutionException e) {
-      throw new StartException("cannot ask the other members: " + e.getCause(), e.getCause());
+      throw new StartException("cannot query the other members: " + e.getCause(), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StartException("interrupted while starting", e);
     }
   }
 
-  private static List<Answer> answers(Collection<CompletableFuture<Answer>> results) {
+  private static List<Response> responses(Collection<CompletableFuture<Response>> results) {
     return results.stream().map(result -> result.getNow(null)).filter(Objects::nonNull).toList();
   }
 }

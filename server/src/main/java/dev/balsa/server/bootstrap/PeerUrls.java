@@ -31,29 +31,29 @@ final class PeerUrls {
       return false;
     }
     try {
-      return places(one).equals(places(other));
+      return resolved(one).equals(resolved(other));
     } catch (UnknownHostException e) {
       LOG.warn("cannot resolve a peer address", "error", e.getMessage());
       return false;
     }
   }
 
-  private static Set<String> places(List<String> urls) throws UnknownHostException {
-    TreeSet<String> places = new TreeSet<>();
+  private static Set<String> resolved(List<String> urls) throws UnknownHostException {
+    TreeSet<String> resolved = new TreeSet<>();
     for (String text : urls) {
       URI url = URI.create(text);
-      HostPort place = HostPort.of(url);
-      if (place.host() == null || SocketFiles.isSocketUrl(url)) {
-        places.add(text);
+      HostPort hostPort = HostPort.of(url);
+      if (hostPort.host() == null || SocketFiles.isSocketUrl(url)) {
+        resolved.add(text);
         continue;
       }
       String[] found =
-          Arrays.stream(InetAddress.getAllByName(place.host()))
+          Arrays.stream(InetAddress.getAllByName(hostPort.host()))
               .map(InetAddress::getHostAddress)
               .sorted()
               .toArray(String[]::new);
-      places.add(url.getScheme() + "://" + found[0] + ":" + place.port());
+      resolved.add(url.getScheme() + "://" + found[0] + ":" + hostPort.port());
     }
-    return places;
+    return resolved;
   }
 }

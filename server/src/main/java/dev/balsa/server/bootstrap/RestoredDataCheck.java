@@ -26,10 +26,10 @@ final class RestoredDataCheck implements OriginCheck {
     /**
      * Queries all of them.
      *
-     * @param patienceMillis timeout for each of them
+     * @param timeoutMillis timeout for each of them
      * @return null if none of them answers
      */
-    Cluster ask(long patienceMillis) throws StartException;
+    Cluster ask(long timeoutMillis) throws StartException;
   }
 
   /** A running cluster. */
@@ -40,10 +40,10 @@ final class RestoredDataCheck implements OriginCheck {
   }
 
   /** The first call of a process that has just started can take a second by itself. */
-  private static final long PATIENCE_MILLIS = 3_000;
+  private static final long TIMEOUT_MILLIS = 3_000;
 
   /** Longer after a restore, when only the other members can tell where the data belong. */
-  private static final long RESTORED_MILLIS = 10_000;
+  private static final long RESTORED_TIMEOUT_MILLIS = 10_000;
 
   private final BalsaConfig config;
   private final Others others;
@@ -59,7 +59,7 @@ final class RestoredDataCheck implements OriginCheck {
         || config.initialCluster().peerUrlsWithout(config.name()).isEmpty()) {
       return;
     }
-    Cluster running = others.ask(origin.justRestored() ? RESTORED_MILLIS : PATIENCE_MILLIS);
+    Cluster running = others.ask(origin.justRestored() ? RESTORED_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
     if (running != null && running.id() == origin.clusterId()) {
       return;
     }
@@ -72,7 +72,7 @@ final class RestoredDataCheck implements OriginCheck {
                   origin.clusterId(),
                   running.id(),
                   join(running, expected),
-                  alone()));
+                  standaloneHint()));
     } else if (origin.justRestored()) {
       throw new StartException(
           "the data directory %s was restored for a cluster of one member, but --initial-cluster names %d. To restore it for all of them: %s, and then balsautl snapshot restore BACKUP --data-dir %s --name %s --initial-advertise-peer-urls %s --initial-cluster %s. %s"
@@ -84,7 +84,7 @@ final class RestoredDataCheck implements OriginCheck {
                   config.name(),
                   ownUrls(),
                   config.initialCluster(),
-                  alone()));
+                  standaloneHint()));
     }
   }
 
@@ -122,8 +122,8 @@ final class RestoredDataCheck implements OriginCheck {
     return "mv %s %s.other".formatted(directory, directory);
   }
 
-  private String alone() {
-    return "To serve it as a cluster of its own all the same, start it with --initial-cluster "
+  private String standaloneHint() {
+    return "To serve it as a cluster of its own anyway, start it with --initial-cluster "
         + ownUrlList().stream()
             .map(url -> config.name() + "=" + url)
             .collect(Collectors.joining(","));

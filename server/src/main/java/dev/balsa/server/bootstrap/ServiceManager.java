@@ -32,7 +32,7 @@ public final class ServiceManager {
   static final String STOPPING = "STOPPING=1";
 
   private static final String VARIABLE = "NOTIFY_SOCKET";
-  private static final long PATIENCE_MILLIS = 2_000;
+  private static final long TIMEOUT_MILLIS = 2_000;
   private static final long THREAD_END_MILLIS = 200;
 
   private static final Log LOG = Log.of(ServiceManager.class);
@@ -82,13 +82,13 @@ public final class ServiceManager {
               .channel(EpollDomainDatagramChannel.class)
               .handler(new ChannelInboundHandlerAdapter());
       ChannelFuture connected = bootstrap.connect(address());
-      done(connected);
+      await(connected);
       Channel channel = connected.channel();
-      done(channel.writeAndFlush(Unpooled.copiedBuffer(state, StandardCharsets.UTF_8)));
-      done(channel.close());
+      await(channel.writeAndFlush(Unpooled.copiedBuffer(state, StandardCharsets.UTF_8)));
+      await(channel.close());
     } finally {
       loop.shutdownGracefully(0, THREAD_END_MILLIS, TimeUnit.MILLISECONDS)
-          .awaitUninterruptibly(PATIENCE_MILLIS);
+          .awaitUninterruptibly(TIMEOUT_MILLIS);
     }
   }
 
@@ -96,9 +96,9 @@ public final class ServiceManager {
     return new DomainSocketAddress(socket.startsWith("@") ? '\0' + socket.substring(1) : socket);
   }
 
-  private static void done(ChannelFuture future) throws IOException {
-    if (!future.awaitUninterruptibly(PATIENCE_MILLIS)) {
-      throw new IOException("nothing happened within " + PATIENCE_MILLIS + " ms");
+  private static void await(ChannelFuture future) throws IOException {
+    if (!future.awaitUninterruptibly(TIMEOUT_MILLIS)) {
+      throw new IOException("timed out after " + TIMEOUT_MILLIS + " ms");
     }
     if (!future.isSuccess()) {
       throw new IOException(future.cause().getMessage(), future.cause());

@@ -40,7 +40,7 @@ public final class Shutdown {
       Runtime.getRuntime().addShutdownHook(shutdown.hook);
     } catch (IllegalStateException ending) {
       // A signal came before the hook was installed. Acknowledged writes are on disk.
-      LOG.info("the process was told to end while the server started", "reason", ending);
+      LOG.info("received a shutdown signal during startup", "reason", ending);
     }
     return shutdown;
   }

@@ -27,7 +27,7 @@ public final class StartupBanner {
   /** Values of {@code TERM} for terminals at which no person reads. */
   private static final Set<String> DUMB = Set.of("", "dumb", "unknown", "network");
 
-  private static final String USUAL_ENDPOINT = "http://127.0.0.1:2379";
+  private static final String DEFAULT_ENDPOINT = "http://127.0.0.1:2379";
 
   private final BalsaConfig config;
   private final String command;
@@ -116,7 +116,7 @@ public final class StartupBanner {
 
   private String flags(String endpoint) {
     StringBuilder flags = new StringBuilder();
-    if (!endpoint.equals(USUAL_ENDPOINT)) {
+    if (!endpoint.equals(DEFAULT_ENDPOINT)) {
       flags.append(" --endpoints=").append(endpoint);
     }
     if (endpoint.startsWith("https:")) {

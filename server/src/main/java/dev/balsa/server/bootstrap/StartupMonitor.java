@@ -25,19 +25,19 @@ import java.util.stream.Stream;
 final class StartupMonitor {
 
   private static final Log LOG = Log.of(StartupMonitor.class);
-  private static final long SAY_EVERY_SECONDS = 5;
+  private static final long LOG_INTERVAL_SECONDS = 5;
 
   private final Member member;
   private final AddressCheck addresses;
-  private final CompletableFuture<?> givenUp;
+  private final CompletableFuture<?> cancelled;
 
   /**
-   * @param givenUp completes when the start is cancelled
+   * @param cancelled completes when the start is cancelled
    */
-  StartupMonitor(Member member, AddressCheck addresses, CompletableFuture<?> givenUp) {
+  StartupMonitor(Member member, AddressCheck addresses, CompletableFuture<?> cancelled) {
     this.addresses = addresses;
     this.member = member;
-    this.givenUp = givenUp;
+    this.cancelled = cancelled;
   }
 
   /**
@@ -49,7 +49,7 @@ final class StartupMonitor {
   void untilReady() throws IOException {
     boolean addressesChecked = false;
     try {
-      while (!isOver()) {
+      while (!awaitOutcome()) {
         if (!addressesChecked && !member.api().cluster().status().hasLeader()) {
           addresses.withoutLeader();
           addressesChecked = true;
@@ -92,7 +92,7 @@ final class StartupMonitor {
     List<Long> different;
     try {
       CompletableFuture<List<Long>> compared = StartupHashCheck.of(member.api(), member.peers());
-      CompletableFuture.anyOf(compared, givenUp).get();
+      CompletableFuture.anyOf(compared, cancelled).get();
       if (!compared.isDone()) {
         throw new StartException("given up while starting");
       }
@@ -113,10 +113,10 @@ final class StartupMonitor {
     LOG.info("initial corruption checking passed; no corruption");
   }
 
-  private boolean isOver() throws InterruptedException, ExecutionException {
+  private boolean awaitOutcome() throws InterruptedException, ExecutionException {
     try {
-      CompletableFuture.anyOf(member.ready(), member.failure(), givenUp)
-          .get(SAY_EVERY_SECONDS, TimeUnit.SECONDS);
+      CompletableFuture.anyOf(member.ready(), member.failure(), cancelled)
+          .get(LOG_INTERVAL_SECONDS, TimeUnit.SECONDS);
       return true;
     } catch (TimeoutException waiting) {
       return false;
@@ -135,14 +135,14 @@ final class StartupMonitor {
    * Returns the reason why a member is not ready, as far as it can tell.
    *
    * @param missing members that it cannot reach, or that reject it
-   * @param unheard members that it reaches but that cannot reach it
+   * @param cannotReachUs members that it reaches but that cannot reach it
    * @param advertised the URLs under which the others try to reach it
    */
   static String reason(
       ConsensusStatus status,
       List<MemberInfo> missing,
       Function<MemberInfo, String> refusal,
-      List<MemberInfo> unheard,
+      List<MemberInfo> cannotReachUs,
       String advertised) {
     String unreachable =
         missing.stream()
@@ -155,13 +155,13 @@ final class StartupMonitor {
             .map(each -> "refused by " + named(each) + ": " + refusal.apply(each))
             .collect(Collectors.joining("; "));
     String oneWay =
-        unheard.isEmpty()
+        cannotReachUs.isEmpty()
             ? ""
-            : unheard.stream().map(StartupMonitor::name).collect(Collectors.joining(", "))
+            : cannotReachUs.stream().map(StartupMonitor::name).collect(Collectors.joining(", "))
                 + " cannot reach this member at its advertised peer URL "
                 + advertised;
     String others =
-        missing.isEmpty() && unheard.isEmpty()
+        missing.isEmpty() && cannotReachUs.isEmpty()
             ? "all members can be reached"
             : Stream.of(
                     unreachable.isEmpty() ? "" : "cannot reach " + unreachable, refusing, oneWay)

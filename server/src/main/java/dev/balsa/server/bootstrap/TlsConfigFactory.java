@@ -47,8 +47,8 @@ public final class TlsConfigFactory {
    * @throws IOException if a file cannot be used
    */
   static TlsServer forClients(BalsaConfig config, Clock clock) throws IOException {
-    TlsConfigFactory plans = new TlsConfigFactory(config, clock);
-    List<String> suites = plans.cipherSuites(); // reports an invalid name even if TLS is not used
+    TlsConfigFactory factory = new TlsConfigFactory(config, clock);
+    List<String> suites = factory.cipherSuites(); // reports an invalid name even if TLS is not used
     List<URI> urls = new ArrayList<>(config.listenClientUrls());
     urls.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
     List<URI> all = new ArrayList<>(urls);
@@ -56,7 +56,7 @@ public final class TlsConfigFactory {
     if (all.stream().noneMatch(UrlList::isSecure)) {
       return null;
     }
-    return TlsServer.open(plans.client(urls, suites));
+    return TlsServer.open(factory.client(urls, suites));
   }
 
   /**

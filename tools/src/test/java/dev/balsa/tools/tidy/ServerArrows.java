@@ -21,8 +21,10 @@ final class ServerArrows implements Rule {
           "config",
           "platform");
 
-  /** The deprecated types that BalsaServer returns; they count as part of the root package. */
-  private static final String DEPRECATED = "node";
+  /** Packages that count as part of the root package: deprecated types, and a main class. */
+  private static final List<String> ROOT = List.of("node", "training");
+
+  private static final Pattern ROOT_CLASS = Pattern.compile("\\bdev\\.balsa\\.server\\.[A-Z]\\w*");
 
   private static final Pattern MENTION =
       Pattern.compile("\\bdev\\.balsa\\.server\\.([a-z]\\w*)\\b");
@@ -34,7 +36,7 @@ final class ServerArrows implements Rule {
   public List<Violation> check(SourceFile file) {
     List<Violation> violations = new ArrayList<>();
     Matcher ownGroup = MENTION.matcher(file.packageName());
-    if (!file.isMain() || !ownGroup.find() || ownGroup.group(1).equals(DEPRECATED)) {
+    if (!file.isMain() || !ownGroup.find() || ROOT.contains(ownGroup.group(1))) {
       return violations;
     }
     String own = ownGroup.group(1);
@@ -45,9 +47,12 @@ final class ServerArrows implements Rule {
         violations.add(
             file.violation(matcher.start(), "server." + own + " must not use server." + other));
       }
-    }
-    return violations;
-  }
+}
+Matcher rootClass = ROOT_CLASS.matcher(file.code());
+while (rootClass.find()) {
+violations.add(file.violation(rootClass.start(), "server." + own + " must not use " + rootClass.group()));
+}
+return violations; }
 
   /** The groups that the server's package documentation lists, in its order. */
   static List<String> listedOn(SourceFile page) {

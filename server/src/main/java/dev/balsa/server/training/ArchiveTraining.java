@@ -1,4 +1,4 @@
-package dev.balsa.server.bootstrap.training;
+package dev.balsa.server.training;
 
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerMain;

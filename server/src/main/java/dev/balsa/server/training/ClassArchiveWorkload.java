@@ -1,4 +1,4 @@
-package dev.balsa.server.bootstrap.training;
+package dev.balsa.server.training;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.AlarmRequest;

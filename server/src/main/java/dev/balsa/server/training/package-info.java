@@ -1,2 +1,2 @@
 /** The training run from which {@code balsa archive-classes} creates the class archive. */
-package dev.balsa.server.bootstrap.training;
+package dev.balsa.server.training;
