@@ -257,7 +257,8 @@ public final class BalsaServer implements AutoCloseable {
   /**
    * Stops like a killed process: client connections break without a response.
    *
-   * @param afterDisconnect called after the client connections are closed and before the member stops
+   * @param afterDisconnect called after the client connections are closed and before the member
+   *     stops
    */
   public void abort(Runnable afterDisconnect) {
     close(

@@ -82,7 +82,8 @@ public final class ServerMain {
    * here makes the JDK search every jar.
    */
   private static void disableDnsCache() {
-    for (String property : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
+    for (String property :
+        List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
       if (!"0".equals(Security.getProperty(property))) {
         Security.setProperty(property, "0");
       }

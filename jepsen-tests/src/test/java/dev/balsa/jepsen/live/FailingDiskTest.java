@@ -31,8 +31,7 @@ class FailingDiskTest {
   private static final Path PROGRAM =
       Path.of(System.getProperty("live.server", "../server/bin/balsa"));
 
-  private static final String STOPS =
-      "fatal error; stopping member (acknowledged writes are safe)";
+  private static final String STOPS = "fatal error; stopping member (acknowledged writes are safe)";
   private static final int PATIENCE_SECONDS = 120;
   private static final int BEFORE = 10;
   private static final String VALUE = "\0".repeat(512 << 10);

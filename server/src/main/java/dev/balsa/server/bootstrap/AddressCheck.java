@@ -13,19 +13,19 @@ import java.util.List;
  * Warns where the peer URLs in the flags differ from those in the member list. After the first
  * start only the list counts, which surprises an operator whose machines have new addresses.
  */
-public record AddressCheck(BalsaConfig config, ClusterView cluster) {
+record AddressCheck(BalsaConfig config, ClusterView cluster) {
 
   private static final Log LOG = Log.of(AddressCheck.class);
 
   /** Compares the URLs of all members, for a member that finds no leader. */
-  public void withoutLeader() {
+  void withoutLeader() {
     for (MemberInfo member : cluster.members()) {
       List<String> configured = configured(member);
       if (differ(configured, member)) {
         LOG.warn(
             "the peer URLs in the flags differ from the stored member list, and only the list"
-+ " counts; if the addresses have changed, run member update, or without a quorum "
-+ "see 'Change the addresses of all members' in operations.md",
+                + " counts; if the addresses have changed, run member update, or without a quorum "
+                + "see 'Change the addresses of all members' in operations.md",
             "member",
             member.name(),
             "stored",

@@ -117,7 +117,7 @@ public final class BackupSetup implements AutoCloseable {
     if (place.startsWith(real(config.dataDir())) || place.startsWith(real(config.walDir()))) {
       LOG.warn(
           "the backups are in the data directory and would be lost with it; set "
-+ "--balsa-backup-dir to a directory on another disk",
+              + "--balsa-backup-dir to a directory on another disk",
           "directory",
           target);
     } else if (!Files.exists(target)) {

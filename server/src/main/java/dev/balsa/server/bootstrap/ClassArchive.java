@@ -33,7 +33,7 @@ public final class ClassArchive {
     if (!hasArchive(mappings, ".jsa\n") && !hasArchive(mappings, ".aot\n")) {
       LOG.info(
           "no class archive matches this Java version and these jars; an archive halves the"
-+ " CPU time of a start",
+              + " CPU time of a start",
           "create-with",
           "balsa archive-classes");
     }

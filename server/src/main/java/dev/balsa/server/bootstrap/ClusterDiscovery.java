@@ -77,7 +77,8 @@ final class ClusterDiscovery {
    */
   static BalsaConfig join(BalsaConfig config, long memberId) throws IOException {
     String token = config.get(DiscoverySettings.DISCOVERY_TOKEN);
-    String members = Registry.join(registryConfig(config), memberId, config.initialCluster().toString());
+    String members =
+        Registry.join(registryConfig(config), memberId, config.initialCluster().toString());
     BalsaConfig all;
     try {
       all = config.discovered(members, token);

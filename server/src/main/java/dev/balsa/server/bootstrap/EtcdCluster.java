@@ -71,7 +71,7 @@ final class EtcdCluster {
     if (found.releases().stream().anyMatch(release -> !EtcdRelease.of(release).equals(oldest))) {
       LOG.warn(
           "the members run etcd releases that apply some authenticated transactions "
-+ "differently; upgrade them to the same patch release first",
+              + "differently; upgrade them to the same patch release first",
           "releases",
           String.join(",", found.releases()));
     }

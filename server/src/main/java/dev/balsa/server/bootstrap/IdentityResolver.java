@@ -69,7 +69,7 @@ final class IdentityResolver {
    * @throws IOException in etcd's words, if the cluster does not expect this member, or no member
    *     answers with the member list
    */
-  MemberConfig plan(WalConfig log, boolean hasLog) throws IOException {
+  MemberConfig resolve(WalConfig log, boolean hasLog) throws IOException {
     if (hasLog) {
       if (ClusterDiscovery.registers(config)) {
         LOG.warn(
@@ -87,7 +87,8 @@ final class IdentityResolver {
       return MemberConfigFactory.of(config, log)
           .withOriginCheck(new RestoredDataCheck(config, this::queryOthers));
     }
-    return new IdentityResolver(ClusterDiscovery.begin(config), transport, etcd).resolveFirstStart(log);
+    return new IdentityResolver(ClusterDiscovery.begin(config), transport, etcd)
+        .resolveFirstStart(log);
   }
 
   private MemberConfig resolveFirstStart(WalConfig log) throws IOException {
@@ -143,7 +144,7 @@ final class IdentityResolver {
     if (responses.stream().anyMatch(PeerSurvey.Response::etcdProtocol)) {
       LOG.warn(
           "--initial-cluster seems to name running etcd members; to join them, add this "
-+ "member to their cluster and start it with --initial-cluster-state existing");
+              + "member to their cluster and start it with --initial-cluster-state existing");
     }
   }
 
@@ -197,7 +198,9 @@ final class IdentityResolver {
     if (found == null) {
       // Without any answer all are asked once more, which logs the reason for each.
       List<URI> urls =
-          responses.isEmpty() ? others() : responses.stream().map(PeerSurvey.Response::url).toList();
+          responses.isEmpty()
+              ? others()
+              : responses.stream().map(PeerSurvey.Response::url).toList();
       EtcdLookup.Found theirs = EtcdLookup.ask(etcd, urls, JOIN_MILLIS);
       if (theirs != null) {
         EtcdCluster.check(theirs, config);
@@ -222,7 +225,8 @@ final class IdentityResolver {
         Long.toHexString(found.clusterId()),
         "learner",
         self.learner());
-    return initial.joining(self.id(), new JoinedCluster(found.clusterId(), release, found.members()));
+    return initial.joining(
+        self.id(), new JoinedCluster(found.clusterId(), release, found.members()));
   }
 
   /**

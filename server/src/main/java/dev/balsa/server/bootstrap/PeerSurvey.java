@@ -80,7 +80,8 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
 
   /** Tries the protocols in turn, until one answers or the result is no longer wanted. */
   @SuppressWarnings("FutureReturnValueIgnored") // the outcome goes to the result
-  private void attempt(URI url, int number, long timeoutMillis, CompletableFuture<Response> result) {
+  private void attempt(
+      URI url, int number, long timeoutMillis, CompletableFuture<Response> result) {
     boolean etcdProtocol = number % 2 == 1;
     int attempts = 2 * (url.getScheme().endsWith("s") ? TLS_ATTEMPTS : 1); // https and unixs
     CompletableFuture<ClusterLookup.Found> reply =

@@ -60,7 +60,7 @@ public final class ServerComponents implements AutoCloseable {
   private static final Log LOG = Log.of(ServerComponents.class);
 
   private final MemberPlatform platform;
-  private final CompletableFuture<Void> givenUp;
+  private final CompletableFuture<Void> cancelled;
   private final Environment environment;
 
   /** Whether the start is complete and the stop has not begun. */
@@ -93,9 +93,9 @@ public final class ServerComponents implements AutoCloseable {
   /** Null if auditing is off. */
   private AuditLog audit;
 
-  public ServerComponents(MemberPlatform platform, CompletableFuture<Void> givenUp) {
+  public ServerComponents(MemberPlatform platform, CompletableFuture<Void> cancelled) {
     this.platform = platform;
-    this.givenUp = givenUp;
+    this.cancelled = cancelled;
     this.environment = platform.environment();
   }
 
@@ -140,19 +140,19 @@ public final class ServerComponents implements AutoCloseable {
     ApiSettings settings = apiSettings(config);
     pages =
         new HttpPages(memberApi, settings, metrics, platform.logLevel(), config.showsProfiles());
-    List<Listener> watched = ListenAddresses.forMonitoring(config);
-    if (platform.listens() && !watched.isEmpty()) {
-      monitoring = HttpPort.forMonitoring(watched, tls, pages.forMonitoring(() -> serving));
+    List<Listener> monitored = ListenAddresses.forMonitoring(config);
+    if (platform.listens() && !monitored.isEmpty()) {
+      monitoring = HttpPort.forMonitoring(monitored, tls, pages.forMonitoring(() -> serving));
     }
     member.repairs().forEach(repair -> LOG.warn(repair));
     if (standalone && peerPort != null) {
       openOptionalPeerPort();
     }
-    StartupMonitor wait =
-        new StartupMonitor(member, new AddressCheck(config, memberApi.cluster()), givenUp);
-    wait.untilReady();
+    StartupMonitor startup =
+        new StartupMonitor(member, new AddressCheck(config, memberApi.cluster()), cancelled);
+    startup.untilReady();
     if (config.initialCorruptCheck()) {
-      wait.untilCompared();
+      startup.untilCompared();
     }
 
     ApiServices api =
@@ -175,7 +175,7 @@ public final class ServerComponents implements AutoCloseable {
       backups = BackupSetup.start(config, environment, metrics, memberApi);
     }
     serving = true;
-    tellReady(memberApi);
+    logReady(memberApi);
   }
 
   /** Several single members on one machine often share the default address. */
@@ -183,7 +183,7 @@ public final class ServerComponents implements AutoCloseable {
     try {
       peerPort.open();
     } catch (IOException e) {
-      LOG.warn("no other member could join this one: " + e.getMessage());
+      LOG.warn("cannot open the peer port, so no other member can join:  " + e.getMessage());
     }
   }
 
@@ -210,13 +210,13 @@ public final class ServerComponents implements AutoCloseable {
     if (!config.get(TracingSettings.ENABLE_DISTRIBUTED_TRACING)) {
       return null;
     }
-    TracingConfig plan =
+    TracingConfig tracingConfig =
         new TracingConfig(
             config.get(TracingSettings.DISTRIBUTED_TRACING_ADDRESS),
             config.get(TracingSettings.DISTRIBUTED_TRACING_SERVICE_NAME),
             config.get(TracingSettings.DISTRIBUTED_TRACING_INSTANCE_ID),
             config.get(TracingSettings.DISTRIBUTED_TRACING_SAMPLING_RATE));
-    return TracingSdk.start(plan, environment.clock()::wallMicros);
+    return TracingSdk.start(tracingConfig, environment.clock()::wallMicros);
   }
 
   /** Whether the console is enabled, and the gateway that it needs. */
@@ -243,14 +243,14 @@ public final class ServerComponents implements AutoCloseable {
   }
 
   private void startMember(BalsaConfig config, Metrics metrics) throws IOException {
-    MemberConfig plan = MemberConfigFactory.of(config, platform.log());
+    MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());
     PeerLink.Network network;
     if (platform.peers().isPresent()) {
       ClusterDiscovery.refuse(config);
       prepareFiles(config, (others, self) -> "");
       network = platform.peers().get();
     } else {
-      peerPort = new PeerPortOpener(config, plan.node(), environment, metrics);
+      peerPort = new PeerPortOpener(config, memberConfig.node(), environment, metrics);
       prepareFiles(
           config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
       boolean hasLog = Wal.exists(environment.disk(), config.walDir());
@@ -259,16 +259,16 @@ public final class ServerComponents implements AutoCloseable {
         // silent.
         peerPort.open();
       }
-      plan =
+      memberConfig =
           new IdentityResolver(config, peerPort.transport(), peerPort.etcd())
-              .plan(platform.log(), hasLog);
+              .resolve(platform.log(), hasLog);
       network =
           peerPort.network(
-              plan.membership().joined().map(JoinedCluster::members).orElse(List.of()));
+              memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
     }
     member =
         Member.start(
-            plan,
+            memberConfig,
             environment,
             platform.store(),
             metrics,
@@ -314,25 +314,26 @@ public final class ServerComponents implements AutoCloseable {
 
   /** Rewrites the store in the background if encryption was enabled, re-keyed or disabled. */
   private void startReencryption(Metrics metrics) {
-    if (platform.store() instanceof StoreDirectory home
-        && home.reencryption().map(Reencryption::progress).orElse(Progress.DONE) != Progress.DONE) {
-      metrics.mvcc.revisionsToRewrite.set((double) home.revision());
+    if (platform.store() instanceof StoreDirectory directory
+        && directory.reencryption().map(Reencryption::progress).orElse(Progress.DONE)
+            != Progress.DONE) {
+      metrics.mvcc.revisionsToRewrite.set((double) directory.revision());
       AgentHandle agent =
           environment.start(
               new ReencryptionAgent(
-                  home,
-                  home::hasRoomToRewrite,
+                  directory,
+                  directory::hasRoomToRewrite,
                   metrics.mvcc.revisionsToRewrite::set,
                   environment.clock()));
       stopReencryption =
           () -> {
-            home.stopReencryption();
+            directory.stopReencryption();
             agent.close();
           };
     }
   }
 
-  private void tellReady(MemberApi memberApi) {
+  private void logReady(MemberApi memberApi) {
     String memberId = Long.toHexString(memberApi.cluster().memberId());
     String clusterId = Long.toHexString(memberApi.cluster().clusterId());
     long revision = memberApi.reads().view().revision();

@@ -47,12 +47,15 @@ final class ServerArrows implements Rule {
         violations.add(
             file.violation(matcher.start(), "server." + own + " must not use server." + other));
       }
-}
-Matcher rootClass = ROOT_CLASS.matcher(file.code());
-while (rootClass.find()) {
-violations.add(file.violation(rootClass.start(), "server." + own + " must not use " + rootClass.group()));
-}
-return violations; }
+    }
+    Matcher rootClass = ROOT_CLASS.matcher(file.code());
+    while (rootClass.find()) {
+      violations.add(
+          file.violation(
+              rootClass.start(), "server." + own + " must not use " + rootClass.group()));
+    }
+    return violations;
+  }
 
   /** The groups that the server's package documentation lists, in its order. */
   static List<String> listedOn(SourceFile page) {

@@ -1,4 +1,4 @@
-package dev.balsa.server;
+package dev.balsa.server.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Ports;
+import dev.balsa.server.BalsaServer;
+import dev.balsa.server.ServerPlatform;
 import dev.balsa.server.api.transport.HttpCalls;
-import dev.balsa.server.bootstrap.AddressCheck;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.GuardSettings;
