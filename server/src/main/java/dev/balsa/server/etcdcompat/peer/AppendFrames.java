@@ -1,13 +1,11 @@
 package dev.balsa.server.etcdcompat.peer;
 
-import com.google.protobuf.CodedOutputStream;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
+import dev.balsa.server.state.command.RaftProto;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,8 +54,8 @@ final class AppendFrames implements StreamFrames {
       out.writeByte(ENTRIES);
       out.writeLong(message.entries().size());
       for (Entry entry : message.entries()) {
-        out.writeLong(RaftMessageCodec.sizeOf(entry));
-        write(entry, out);
+        byte[] bytes = RaftMessageCodec.toProto(entry).toByteArray();
+        out.writeLong(bytes.length).writeBytes(bytes);
       }
       out.writeLong(message.commit());
       index += message.entries().size();
@@ -65,16 +63,6 @@ final class AppendFrames implements StreamFrames {
       byte[] bytes = RaftMessageCodec.write(message);
       out.writeByte(WHOLE).writeLong(bytes.length).writeBytes(bytes);
       remember(message);
-    }
-  }
-
-  private static void write(Entry entry, ByteBuf out) {
-    CodedOutputStream into = CodedOutputStream.newInstance(new ByteBufOutputStream(out));
-    try {
-      RaftMessageCodec.write(entry, into);
-      into.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory failed", e);
     }
   }
 
@@ -125,7 +113,7 @@ final class AppendFrames implements StreamFrames {
       if (bytes == null) {
         return false;
       }
-      entries.add(RaftMessageCodec.readEntry(bytes));
+      entries.add(RaftMessageCodec.fromProto(RaftProto.Entry.parseFrom(bytes)));
     }
     if (in.readableBytes() < Long.BYTES) {
       return false;

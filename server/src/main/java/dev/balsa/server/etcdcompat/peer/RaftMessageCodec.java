@@ -1,32 +1,21 @@
 package dev.balsa.server.etcdcompat.peer;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
-import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.etcdcompat.takeover.EtcdSnapshotCodec;
-import dev.balsa.server.state.apply.ProtoBytes;
+import dev.balsa.server.state.command.RaftProto;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Encodes and decodes Raft messages in etcd's format, {@code raftpb.Message}.
- *
- * <pre>
- *    1 type    2 to      3 from    4 term    5 logTerm   6 index   7 entries (repeated)
- *    8 commit  9 snapshot          10 reject             11 rejectHint       12 context (bytes)
- *   entry:     1 Type    2 Term    3 Index   4 Data
- *   snapshot:  1 data    2 metadata:  1 conf_state  2 index  3 term
- *   conf_state:  1 voters  2 learners  3 voters_outgoing  4 learners_next  5 auto_leave
- * </pre>
  *
  * <p>Up to 3.6 etcd writes all fields, and an empty snapshot into each message; later releases omit
  * unset fields. Both are read. Message types that only Balsa has are mapped to one that etcd knows,
@@ -34,21 +23,8 @@ import java.util.List;
  */
 final class RaftMessageCodec {
 
-  private static final int TYPE = 1;
-  private static final int TO = 2;
-  private static final int FROM = 3;
-  private static final int TERM = 4;
-  private static final int LOG_TERM = 5;
-  private static final int INDEX = 6;
-  private static final int ENTRIES = 7;
-  private static final int COMMIT = 8;
-  private static final int SNAPSHOT = 9;
-  private static final int REJECT = 10;
-  private static final int REJECT_HINT = 11;
-  private static final int CONTEXT = 12;
-
   /** The context of a vote request caused by a leadership transfer. */
-  private static final byte[] TRANSFER = "CampaignTransfer".getBytes(StandardCharsets.US_ASCII);
+  private static final ByteString TRANSFER = ByteString.copyFromUtf8("CampaignTransfer");
 
   private static final long FORCED = 1;
   private static final byte[] NOTHING = {};
@@ -102,77 +78,62 @@ final class RaftMessageCodec {
    *     3.7 crash on a snapshot without it
    */
   static byte[] write(Message message, byte[] members) {
-    return ProtoBytes.of(out -> write(message, members, out));
-  }
-
-  private static void write(Message message, byte[] members, CodedOutputStream out)
-      throws IOException {
     MessageType type = message.type();
-    boolean isVoteReply = type == MessageType.VOTE_REPLY || type == MessageType.PRE_VOTE_REPLY;
-    boolean asksForRead = type == MessageType.READ_INDEX || type == MessageType.READ_INDEX_REPLY;
-    out.writeUInt64(TYPE, numberOf(type));
-    out.writeUInt64(TO, message.to());
-    out.writeUInt64(FROM, message.from());
-    out.writeUInt64(TERM, message.term());
-    if (!isVoteReply) {
-      writeIfSet(out, LOG_TERM, message.logTerm());
-      writeIfSet(out, INDEX, message.index());
+    RaftProto.Message.Builder out =
+        RaftProto.Message.newBuilder()
+            .setType(numberOf(type))
+            .setTo(message.to())
+            .setFrom(message.from())
+            .setTerm(message.term());
+    if (type != MessageType.VOTE_REPLY && type != MessageType.PRE_VOTE_REPLY) {
+      ifSet(message.logTerm(), out::setLogTerm);
+      ifSet(message.index(), out::setIndex);
+      ifSet(message.commit(), out::setCommit);
     }
-    if (asksForRead) {
-      writeEntry(new Entry(0, 0, EntryType.NORMAL, context(message.context())), out);
-    }
-    for (Entry entry : message.entries()) {
-      writeEntry(entry, out);
-    }
-    if (!isVoteReply) {
-      writeIfSet(out, COMMIT, message.commit());
-    }
-    if (message.snapshot() != null) {
-      out.writeByteArray(SNAPSHOT, EtcdSnapshotCodec.write(message.snapshot(), members));
-    }
+    ifSet(message.rejectHint(), out::setRejectHint);
     if (message.reject()) {
-      out.writeBool(REJECT, true);
+      out.setReject(true);
     }
-    writeIfSet(out, REJECT_HINT, message.rejectHint());
-    if (type == MessageType.VOTE && message.context() == FORCED) {
-      out.writeByteArray(CONTEXT, TRANSFER);
-    } else if (message.context() != 0 && !asksForRead && type != MessageType.TRANSFER_LEADER) {
-      out.writeByteArray(CONTEXT, context(message.context()));
+    if (isReadIndex(type)) {
+      out.addEntries(toProto(new Entry(0, 0, EntryType.NORMAL, bytesOf(message.context()))));
+    } else if (type == MessageType.VOTE && message.context() == FORCED) {
+      out.setContext(TRANSFER);
+    } else if (message.context() != 0 && type != MessageType.TRANSFER_LEADER) {
+      out.setContext(ByteString.copyFrom(bytesOf(message.context())));
     }
+    message.entries().forEach(entry -> out.addEntries(toProto(entry)));
+    if (message.snapshot() != null) {
+      out.setSnapshot(EtcdSnapshotCodec.toProto(message.snapshot(), members));
+    }
+    return out.build().toByteArray();
   }
 
-  private static void writeIfSet(CodedOutputStream out, int field, long value) throws IOException {
+  /** Whether messages of the type have their context in an entry. */
+  private static boolean isReadIndex(MessageType type) {
+    return type == MessageType.READ_INDEX || type == MessageType.READ_INDEX_REPLY;
+  }
+
+  private static void ifSet(long value, LongConsumer field) {
     if (value != 0) {
-      out.writeUInt64(field, value);
+      field.accept(value);
     }
   }
 
-  private static byte[] context(long number) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+  private static byte[] bytesOf(long context) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(context).array();
   }
 
-  private static void writeEntry(Entry entry, CodedOutputStream out) throws IOException {
-    out.writeTag(ENTRIES, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    out.writeUInt32NoTag(sizeOf(entry));
-    write(entry, out);
-  }
-
-  /** The number of bytes that {@link #write(Entry, CodedOutputStream)} writes. */
-  static int sizeOf(Entry entry) {
-    return CodedOutputStream.computeUInt64Size(1, entry.type().number())
-        + CodedOutputStream.computeUInt64Size(2, entry.term())
-        + CodedOutputStream.computeUInt64Size(3, entry.index())
-        + (entry.sizeBytes() == 0 ? 0 : CodedOutputStream.computeByteArraySize(4, entry.data()));
-  }
-
-  /** Writes an entry without its length. */
-  static void write(Entry entry, CodedOutputStream out) throws IOException {
-    out.writeUInt64(1, entry.type().number());
-    out.writeUInt64(2, entry.term());
-    out.writeUInt64(3, entry.index());
+  /** Converts an entry without copying its data. */
+  static RaftProto.Entry toProto(Entry entry) {
+    RaftProto.Entry.Builder out =
+        RaftProto.Entry.newBuilder()
+            .setType(entry.type().number())
+            .setTerm(entry.term())
+            .setIndex(entry.index());
     if (entry.sizeBytes() > 0) {
-      out.writeByteArray(4, entry.data());
+      out.setData(UnsafeByteOperations.unsafeWrap(entry.data()));
     }
+    return out.build();
   }
 
   /**
@@ -182,98 +143,69 @@ final class RaftMessageCodec {
    * @throws IOException if the bytes are not a valid message
    */
   static Message read(byte[] bytes) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(bytes);
-    long[] numbers = new long[CONTEXT + 1];
-    List<Entry> entries = new ArrayList<>();
-    SnapshotMetadata snapshot = null;
-    byte[] context = NOTHING;
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      int field = WireFormat.getTagFieldNumber(tag);
-      switch (field) {
-        case TYPE, TO, FROM, TERM, LOG_TERM, INDEX, COMMIT, REJECT, REJECT_HINT ->
-            numbers[field] = in.readUInt64();
-        case ENTRIES -> entries.add(readEntry(in.readByteArray()));
-        case SNAPSHOT -> snapshot = EtcdSnapshotCodec.read(in.readByteArray());
-        case CONTEXT -> context = in.readByteArray();
-        default -> in.skipField(tag);
-      }
+    RaftProto.Message in = RaftProto.Message.parseFrom(bytes);
+    MessageType type = typeOf(in.getType());
+    boolean isKeepAlive = in.getFrom() == 0 && in.getTo() == 0;
+    if (type == null || isKeepAlive) {
+      return null;
     }
-    MessageType type = typeOf(numbers[TYPE]);
-    boolean isSignOfLife = numbers[FROM] == 0 && numbers[TO] == 0;
-    return type == null || isSignOfLife ? null : message(type, numbers, entries, snapshot, context);
-  }
-
-  private static Message message(
-      MessageType type,
-      long[] numbers,
-      List<Entry> entries,
-      SnapshotMetadata snapshot,
-      byte[] context)
-      throws IOException {
-    boolean asksForRead = type == MessageType.READ_INDEX || type == MessageType.READ_INDEX_REPLY;
-    long number;
-    if (asksForRead) {
-      if (entries.size() != 1) {
-        throw new IOException("a question for a read with " + entries.size() + " entries");
-      }
-      number = numberIn(entries.get(0).data());
-    } else if (type == MessageType.TRANSFER_LEADER) {
-      number = numbers[FROM];
-    } else if (type == MessageType.VOTE) {
-      number = Arrays.equals(context, TRANSFER) ? FORCED : 0;
-    } else {
-      number = numberIn(context);
+    List<Entry> entries = new ArrayList<>();
+    for (RaftProto.Entry entry : in.getEntriesList()) {
+      entries.add(fromProto(entry));
     }
     return new Message(
         type,
-        numbers[FROM],
-        numbers[TO],
-        numbers[TERM],
-        numbers[LOG_TERM],
-        numbers[INDEX],
-        asksForRead ? List.of() : List.copyOf(entries),
-        numbers[COMMIT],
-        numbers[REJECT] != 0,
-        numbers[REJECT_HINT],
-        number,
-        type == MessageType.SNAPSHOT ? snapshot : null);
+        in.getFrom(),
+        in.getTo(),
+        in.getTerm(),
+        in.getLogTerm(),
+        in.getIndex(),
+        isReadIndex(type) ? List.of() : List.copyOf(entries),
+        in.getCommit(),
+        in.getReject(),
+        in.getRejectHint(),
+        contextOf(type, in),
+        type == MessageType.SNAPSHOT && in.hasSnapshot()
+            ? EtcdSnapshotCodec.fromProto(in.getSnapshot())
+            : null);
+  }
+
+  private static long contextOf(MessageType type, RaftProto.Message in) throws IOException {
+    if (isReadIndex(type)) {
+      if (in.getEntriesCount() != 1) {
+        throw new IOException("a read index message has " + in.getEntriesCount() + " entries");
+      }
+      return numberIn(in.getEntries(0).getData());
+    }
+    return switch (type) {
+      case TRANSFER_LEADER -> in.getFrom();
+      case VOTE -> in.getContext().equals(TRANSFER) ? FORCED : 0;
+      default -> numberIn(in.getContext());
+    };
   }
 
   /**
    * Reads the id of a heartbeat round or read request from a context of eight bytes. An empty
    * context has none.
    */
-  private static long numberIn(byte[] context) throws IOException {
-    if (context.length != 0 && context.length != Long.BYTES) {
-      throw new IOException("a context of " + context.length + " bytes");
+  private static long numberIn(ByteString context) throws IOException {
+    if (!context.isEmpty() && context.size() != Long.BYTES) {
+      throw new IOException("invalid context of " + context.size() + " bytes");
     }
-    return context.length == 0 ? 0 : ByteBuffer.wrap(context).getLong();
+    return context.isEmpty() ? 0 : context.asReadOnlyByteBuffer().getLong();
   }
 
   /**
-   * Reads an entry.
+   * Converts etcd's entry.
    *
-   * @throws IOException if the bytes are not a valid entry
+   * @throws IOException if it is not valid
    */
-  static Entry readEntry(byte[] bytes) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(bytes);
-    long type = 0;
-    long term = 0;
-    long index = 0;
-    byte[] data = NOTHING;
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      switch (WireFormat.getTagFieldNumber(tag)) {
-        case 1 -> type = in.readUInt64();
-        case 2 -> term = in.readUInt64();
-        case 3 -> index = in.readUInt64();
-        case 4 -> data = in.readByteArray();
-        default -> in.skipField(tag);
-      }
-    }
+  static Entry fromProto(RaftProto.Entry in) throws IOException {
     try {
-      return new Entry(term, index, EntryType.of(type), data);
+      return new Entry(
+          in.getTerm(), in.getIndex(), EntryType.of(in.getType()), in.getData().toByteArray());
     } catch (IllegalArgumentException e) {
-      throw new IOException("not an entry", e);
+      throw new IOException("invalid entry", e);
     }
   }
 }

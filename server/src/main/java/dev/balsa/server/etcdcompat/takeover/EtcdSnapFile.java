@@ -1,20 +1,15 @@
 package dev.balsa.server.etcdcompat.takeover;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
+import com.google.protobuf.ByteString;
 import dev.balsa.raft.SnapshotMetadata;
-import dev.balsa.server.state.apply.ProtoBytes;
+import dev.balsa.server.state.command.RaftProto;
+import dev.balsa.server.state.command.SnapProto;
 import java.io.IOException;
 import java.util.zip.CRC32C;
 
 /**
  * Reads and writes etcd's snapshot file {@code TERM-INDEX.snap}, which holds the cluster's members,
  * for the conversion of a data directory from etcd and back.
- *
- * <pre>
- *   1 crc    varint   CRC-32C of the data
- *   2 data   bytes    raftpb.Snapshot, see EtcdSnapshotCodec, with an EtcdMemberTree
- * </pre>
  */
 final class EtcdSnapFile {
 
@@ -31,12 +26,8 @@ final class EtcdSnapFile {
   }
 
   static byte[] write(SnapshotMetadata mark, byte[] members) {
-    byte[] data = EtcdSnapshotCodec.write(mark, members);
-    return ProtoBytes.of(
-        out -> {
-          out.writeUInt32(1, crc(data));
-          out.writeByteArray(2, data);
-        });
+    ByteString data = EtcdSnapshotCodec.toProto(mark, members).toByteString();
+    return SnapProto.Snapshot.newBuilder().setCrc(crc(data)).setData(data).build().toByteArray();
   }
 
   /**
@@ -45,29 +36,21 @@ final class EtcdSnapFile {
    * @throws IOException if it is damaged
    */
   static EtcdMemberTree.Content read(byte[] file) throws IOException {
-    int crc = 0;
-    byte[] data = {};
-    CodedInputStream in = CodedInputStream.newInstance(file);
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      switch (WireFormat.getTagFieldNumber(tag)) {
-        case 1 -> crc = in.readUInt32();
-        case 2 -> data = in.readByteArray();
-        default -> in.skipField(tag);
-      }
-    }
-    if (data.length == 0 || crc != crc(data)) {
+    SnapProto.Snapshot content = SnapProto.Snapshot.parseFrom(file);
+    ByteString data = content.getData();
+    if (data.isEmpty() || content.getCrc() != crc(data)) {
       throw new IOException("its checksum is not that of its content");
     }
     try {
-      return EtcdMemberTree.read(EtcdSnapshotCodec.readData(data));
+      return EtcdMemberTree.read(RaftProto.Snapshot.parseFrom(data).getData().toByteArray());
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  private static int crc(byte[] data) {
+  private static int crc(ByteString data) {
     CRC32C crc = new CRC32C();
-    crc.update(data, 0, data.length);
+    crc.update(data.asReadOnlyByteBuffer());
     return (int) crc.getValue();
   }
 }

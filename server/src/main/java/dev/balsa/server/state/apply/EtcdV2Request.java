@@ -5,13 +5,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import dev.balsa.server.state.command.ClusterMemberAttrSetRequest;
 import dev.balsa.server.state.command.ClusterVersionSetRequest;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import dev.balsa.server.state.command.V2RequestProto.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,9 +32,9 @@ import java.util.Set;
  */
 record EtcdV2Request(long requestId, String method, String path, String value) {
 
-  private static final int METHOD = 2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-  private static final int PATH = 3 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-  private static final int VALUE = 4 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+  private static final byte ID_TAG = Request.ID_FIELD_NUMBER << 3;
+  private static final byte METHOD_TAG =
+      Request.METHOD_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final Set<String> METHODS = Set.of("GET", "PUT", "POST", "DELETE", "QGET", "SYNC");
   private static final String MEMBERS = "/0/members/";
   private static final String ATTRIBUTES = "/attributes";
@@ -48,40 +47,19 @@ record EtcdV2Request(long requestId, String method, String path, String value) {
    * @return null if it is not a v2 request
    */
   static EtcdV2Request read(byte[] data) {
+    if (data.length == 0 || (data[0] != ID_TAG && data[0] != METHOD_TAG)) {
+      return null; // true for most entries, which are not parsed
+    }
+    Request in;
     try {
-      return read(CodedInputStream.newInstance(data));
-    } catch (IOException e) {
+      in = Request.parseFrom(data);
+    } catch (InvalidProtocolBufferException e) {
       return null;
     }
-  }
-
-  private static EtcdV2Request read(CodedInputStream in) throws IOException {
-    int tag = in.readTag();
-    long id = 0;
-    if (tag == 1 << 3) {
-      id = in.readUInt64();
-      tag = in.readTag();
-    }
-    if (tag != METHOD) {
-      return null; // true for most entries, which are not read any further
-    }
-    byte[] content = in.readByteArray();
-    String method = new String(content, StandardCharsets.UTF_8);
-    if (!METHODS.contains(method)) {
-      return content.length == 0
-          ? null
-          : read(content); // older releases wrap the request in field 2
-    }
-    String path = "";
-    String value = "";
-    for (tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      switch (tag) {
-        case PATH -> path = in.readString();
-        case VALUE -> value = in.readString();
-        default -> in.skipField(tag);
-      }
-    }
-    return new EtcdV2Request(id, method, path, value);
+    String method = in.getMethod().toStringUtf8();
+    return METHODS.contains(method)
+        ? new EtcdV2Request(in.getId(), method, in.getPath(), in.getValue())
+        : read(in.getMethod().toByteArray()); // older releases wrap the request in field 2
   }
 
   /**
@@ -111,13 +89,13 @@ record EtcdV2Request(long requestId, String method, String path, String value) {
   }
 
   byte[] encode() {
-    return ProtoBytes.of(
-        out -> {
-          out.writeUInt64(1, requestId);
-          out.writeString(2, method);
-          out.writeString(3, path);
-          out.writeString(4, value);
-        });
+    return Request.newBuilder()
+        .setId(requestId)
+        .setMethod(ByteString.copyFromUtf8(method))
+        .setPath(path)
+        .setValue(value)
+        .build()
+        .toByteArray();
   }
 
   /** Whether this request stores a user's key. */
