@@ -1,12 +1,15 @@
 package dev.balsa.server.state.auth;
 
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.interfaces.ECPublicKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -79,10 +82,26 @@ enum JwtAlgorithm {
     if (family == Family.SECRET) {
       return java.security.MessageDigest.isEqual(mac(key, content), signed);
     }
+    if (key instanceof ECPublicKey ec && !isInRange(signed, ec.getParams().getOrder())) {
+      return false;
+    }
     Signature signature = signature();
     signature.initVerify((PublicKey) key);
     signature.update(content);
     return signature.verify(signed);
+  }
+
+  /** Whether both halves of an ECDSA signature are valid; JDKs before 17.0.3 accept zeros. */
+  static boolean isInRange(byte[] signed, BigInteger order) {
+    int half = signed.length / 2;
+    return Stream.of(new BigInteger(1, signed, 0, half), new BigInteger(1, signed, half, half))
+        .allMatch(number -> number.signum() > 0 && number.compareTo(order) < 0);
+  }
+
+  /** Whether the public key verifies what the private key signs. */
+  boolean isPair(PrivateKey signing, PublicKey verifying) throws GeneralSecurityException {
+    byte[] probe = {1};
+    return verify(verifying, probe, sign(signing, probe));
   }
 
   /** Turns a secret into a key. */

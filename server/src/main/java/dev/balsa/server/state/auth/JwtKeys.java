@@ -3,7 +3,6 @@ package dev.balsa.server.state.auth;
 import dev.balsa.client.pem.PemBlock;
 import dev.balsa.client.pem.PrivateKeys;
 import dev.balsa.client.pem.PublicKeys;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyException;
@@ -16,9 +15,7 @@ import java.util.List;
  *
  * @param signing null for a member that only verifies
  */
-record JwtKeys(Key signing, Key checking) {
-
-  private static final byte[] PROBE = "probe".getBytes(StandardCharsets.US_ASCII);
+record JwtKeys(Key signing, Key verifying) {
 
   /**
    * Parses the contents of the key files.
@@ -38,18 +35,18 @@ record JwtKeys(Key signing, Key checking) {
     }
     try {
       PrivateKey signing = privatePem.length == 0 ? null : signing(algorithm, privatePem);
-      PublicKey checking = publicPem.length == 0 ? null : checking(algorithm, publicPem);
-      if (signing == null && checking == null) {
+      PublicKey verifying = publicPem.length == 0 ? null : verifying(algorithm, publicPem);
+      if (signing == null && verifying == null) {
         throw new IllegalArgumentException("auth: missing key data");
       }
       if (signing != null) {
         PublicKey own = PublicKeyDerivation.of(signing);
-        if (checking != null && !isPair(algorithm, signing, checking)) {
+        if (verifying != null && !algorithm.isPair(signing, verifying)) {
           throw new IllegalArgumentException("auth: public and private keys don't match");
         }
-        checking = own;
+        verifying = own;
       }
-      return new JwtKeys(signing, checking);
+      return new JwtKeys(signing, verifying);
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException(
           "a key for " + algorithm.jwtName() + " cannot be used: " + e.getMessage(), e);
@@ -61,17 +58,17 @@ record JwtKeys(Key signing, Key checking) {
       throws GeneralSecurityException {
     for (PemBlock block : blocks(pem)) {
       if (PrivateKeys.isOne(block)) {
-        return fitting(algorithm, PrivateKeys.read(block));
+        return checkType(algorithm, PrivateKeys.read(block));
       }
     }
     throw new KeyException("invalid key: Key must be a PEM encoded PRIVATE KEY");
   }
 
-  private static PublicKey checking(JwtAlgorithm algorithm, byte[] pem)
+  private static PublicKey verifying(JwtAlgorithm algorithm, byte[] pem)
       throws GeneralSecurityException {
     for (PemBlock block : blocks(pem)) {
       if (PublicKeys.isOne(block)) {
-        return fitting(algorithm, PublicKeys.read(block));
+        return checkType(algorithm, PublicKeys.read(block));
       }
     }
     throw new KeyException("invalid key: Key must be a PEM encoded PUBLIC KEY or CERTIFICATE");
@@ -81,32 +78,27 @@ record JwtKeys(Key signing, Key checking) {
     try {
       return PemBlock.of(pem);
     } catch (IllegalArgumentException e) {
-      throw new KeyException("the text form of a key is damaged", e);
+      throw new KeyException("invalid PEM data", e);
     }
   }
 
-  private static <K extends Key> K fitting(JwtAlgorithm algorithm, K key) throws KeyException {
-    String wanted =
+  private static <K extends Key> K checkType(JwtAlgorithm algorithm, K key) throws KeyException {
+    String expected =
         switch (algorithm.family()) {
           case RSA -> "RSA";
           case EC -> "EC";
           case ED -> "EdDSA";
-          case SECRET -> throw new KeyException("a secret is no pair of keys");
+          case SECRET -> throw new KeyException("HMAC needs a secret, not a key pair");
         };
-    if (!key.getAlgorithm().equals(wanted)) {
+    if (!key.getAlgorithm().equals(expected)) {
       throw new KeyException("the file holds a key for " + key.getAlgorithm());
     }
     return key;
   }
 
-  private static boolean isPair(JwtAlgorithm algorithm, PrivateKey signing, PublicKey checking)
-      throws GeneralSecurityException {
-    return algorithm.verify(checking, PROBE, algorithm.sign(signing, PROBE));
-  }
-
   /** Omits secrets. */
   @Override
   public String toString() {
-    return signing == null ? "JwtKeys[check only]" : "JwtKeys[sign and check]";
+    return signing == null ? "JwtKeys[verify only]" : "JwtKeys[sign and verify]";
   }
 }

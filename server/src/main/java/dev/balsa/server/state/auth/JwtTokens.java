@@ -25,20 +25,21 @@ import java.util.concurrent.ConcurrentHashMap;
 final class JwtTokens implements TokenProvider {
 
   /** Maximum number of verified signatures to cache; verifying one costs more than the request. */
-  static final int MAX_REMEMBERED = 10_000;
+  static final int MAX_CACHED = 10_000;
 
   /** Longer tokens are rejected without being parsed. */
   static final int MAX_TOKEN_CHARS = 16_384;
 
   private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
 
-  private record Claims(String user, long revision, double endSeconds, double beginSeconds) {}
+  private record Claims(
+      String user, long revision, double expiresSeconds, double notBeforeSeconds) {}
 
   private final JwtAlgorithm algorithm;
   private final JwtKeys keys;
   private final long ttlSeconds;
   private final Clock clock;
-  private final Map<String, Claims> remembered = new ConcurrentHashMap<>();
+  private final Map<String, Claims> cache = new ConcurrentHashMap<>();
 
   JwtTokens(JwtAlgorithm algorithm, JwtKeys keys, long ttlSeconds, Clock clock) {
     this.algorithm = algorithm;
@@ -82,27 +83,27 @@ final class JwtTokens implements TokenProvider {
 
   @Override
   public Caller callerOf(String token, long authRevision) {
-    Claims claims = remembered.get(token);
+    Claims claims = cache.get(token);
     if (claims == null) {
-      claims = checked(token);
+      claims = verify(token);
       if (claims == null) {
         return null;
       }
-      if (remembered.size() >= MAX_REMEMBERED) {
-        remembered.clear();
+      if (cache.size() >= MAX_CACHED) {
+        cache.clear();
       }
-      remembered.put(token, claims);
+      cache.put(token, claims);
     }
     long now = nowSeconds();
-    if (now < claims.endSeconds() && now >= claims.beginSeconds()) {
+    if (now < claims.expiresSeconds() && now >= claims.notBeforeSeconds()) {
       return new Caller(claims.user(), claims.revision());
     }
-    remembered.remove(token);
+    cache.remove(token);
     return null;
   }
 
   /** The claims of a token with a valid signature; null for all others. */
-  private Claims checked(String token) {
+  private Claims verify(String token) {
     String[] parts = token.length() > MAX_TOKEN_CHARS ? new String[0] : token.split("\\.", -1);
     if (parts.length != 3) {
       return null;
@@ -114,7 +115,7 @@ final class JwtTokens implements TokenProvider {
       }
       byte[] signature = Base64.getUrlDecoder().decode(parts[2]);
       byte[] content = ascii(parts[0] + "." + parts[1]);
-      return algorithm.verify(keys.checking(), content, signature)
+      return algorithm.verify(keys.verifying(), content, signature)
           ? claims(parsed(parts[1]))
           : null;
     } catch (GeneralSecurityException

@@ -14,12 +14,15 @@ import java.security.spec.ECFieldFp;
 import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
+import java.security.spec.EllipticCurve;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.RSAPublicKeySpec;
+import java.util.List;
+import javax.crypto.KeyAgreement;
 
 /**
- * Derives the public key from a private key. Must only be used at startup, because the time of the
- * arithmetic depends on the key.
+ * Derives the public key from a private key, for which the JDK has no method. The JDK does all
+ * arithmetic with the secret.
  */
 final class PublicKeyDerivation {
 
@@ -30,27 +33,25 @@ final class PublicKeyDerivation {
       return KeyFactory.getInstance("RSA")
           .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
     } else if (key instanceof ECPrivateKey ec) {
-      ECPoint point = multiple(ec.getParams(), ec.getS());
-      return KeyFactory.getInstance("EC")
-          .generatePublic(new ECPublicKeySpec(point, ec.getParams()));
+      return ec(ec);
     } else if (key instanceof EdECPrivateKey ed) {
       return ed25519(ed.getBytes().orElseThrow());
     }
-    throw new InvalidKeySpecException("no public key can be made from " + key.getAlgorithm());
+    throw new InvalidKeySpecException("cannot derive a public key for " + key.getAlgorithm());
   }
 
   /** The JDK generates a key pair from random bytes; here these are the existing private key. */
   private static PublicKey ed25519(byte[] seed) throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
-    generator.initialize(255, new Given(seed));
+    generator.initialize(255, new FixedSeed(seed));
     return generator.generateKeyPair().getPublic();
   }
 
-  private static final class Given extends SecureRandom {
+  private static final class FixedSeed extends SecureRandom {
     private static final long serialVersionUID = 1L;
     private final byte[] bytes;
 
-    Given(byte[] bytes) {
+    FixedSeed(byte[] bytes) {
       this.bytes = bytes.clone();
     }
 
@@ -60,38 +61,29 @@ final class PublicKeyDerivation {
     }
   }
 
-  /** Multiplies the generator of a curve by a factor, by double-and-add (SEC 1, section 2.2.1). */
-  private static ECPoint multiple(ECParameterSpec curve, BigInteger factor) {
-    BigInteger prime = ((ECFieldFp) curve.getCurve().getField()).getP();
-    BigInteger a = curve.getCurve().getA();
-    ECPoint sum = ECPoint.POINT_INFINITY;
-    for (int bit = factor.bitLength() - 1; bit >= 0; bit--) {
-      sum = add(sum, sum, a, prime);
-      if (factor.testBit(bit)) {
-        sum = add(sum, curve.getGenerator(), a, prime);
+  /**
+   * A key agreement with the curve's generator yields the public point's x. Two points have that x;
+   * the right one verifies a signature.
+   */
+  private static PublicKey ec(ECPrivateKey key) throws GeneralSecurityException {
+    ECParameterSpec params = key.getParams();
+    KeyFactory factory = KeyFactory.getInstance("EC");
+    KeyAgreement agreement = KeyAgreement.getInstance("ECDH");
+    agreement.init(key);
+    agreement.doPhase(
+        factory.generatePublic(new ECPublicKeySpec(params.getGenerator(), params)), true);
+    BigInteger x = new BigInteger(1, agreement.generateSecret());
+    EllipticCurve curve = params.getCurve();
+    BigInteger p = ((ECFieldFp) curve.getField()).getP();
+    BigInteger square = x.pow(3).add(curve.getA().multiply(x)).add(curve.getB());
+    // A square root, because p is 3 modulo 4 for P-256, P-384 and P-521.
+    BigInteger root = square.modPow(p.add(BigInteger.ONE).shiftRight(2), p);
+    for (BigInteger y : List.of(root, p.subtract(root))) {
+      PublicKey candidate = factory.generatePublic(new ECPublicKeySpec(new ECPoint(x, y), params));
+      if (JwtAlgorithm.ES512.isPair(key, candidate)) {
+        return candidate;
       }
     }
-    return sum;
-  }
-
-  private static ECPoint add(ECPoint p, ECPoint q, BigInteger a, BigInteger prime) {
-    if (p.equals(ECPoint.POINT_INFINITY)) {
-      return q;
-    } else if (q.equals(ECPoint.POINT_INFINITY)) {
-      return p;
-    }
-    BigInteger slope;
-    if (p.equals(q)) {
-      BigInteger square = p.getAffineX().pow(2);
-      BigInteger above = square.multiply(BigInteger.valueOf(3)).add(a);
-      slope = above.multiply(p.getAffineY().shiftLeft(1).modInverse(prime)).mod(prime);
-    } else {
-      BigInteger above = q.getAffineY().subtract(p.getAffineY());
-      BigInteger below = q.getAffineX().subtract(p.getAffineX()).mod(prime);
-      slope = above.multiply(below.modInverse(prime)).mod(prime);
-    }
-    BigInteger x = slope.pow(2).subtract(p.getAffineX()).subtract(q.getAffineX()).mod(prime);
-    BigInteger y = slope.multiply(p.getAffineX().subtract(x)).subtract(p.getAffineY()).mod(prime);
-    return new ECPoint(x, y);
+    throw new InvalidKeySpecException("unsupported elliptic curve");
   }
 }

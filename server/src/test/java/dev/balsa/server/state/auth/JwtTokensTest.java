@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.platform.env.Clock;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -129,6 +130,25 @@ class JwtTokensTest {
     assertEquals(new Caller("alice", 7), tokens.callerOf(token, 7));
     secret[0]++;
     assertNull(tokens(method, NONE, secret).callerOf(token, 7));
+  }
+
+  /** Each private key has two candidates for its public key; eight keys nearly always meet both. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ES256", "ES384", "ES512"})
+  void derivesThePublicKeyOfAnEcKey(String method) throws GeneralSecurityException {
+    for (int i = 0; i < 8; i++) {
+      KeyPair pair = generate(method);
+      assertEquals(pair.getPublic(), PublicKeyDerivation.of(pair.getPrivate()));
+    }
+  }
+
+  @Test
+  void rejectsEcdsaSignaturesOutsideTheCurvesOrder() {
+    BigInteger order = BigInteger.valueOf(7);
+    assertTrue(JwtAlgorithm.isInRange(new byte[] {1, 6}, order));
+    for (byte[] signed : new byte[][] {{}, {0, 0}, {0, 1}, {1, 0}, {7, 1}, {1, 7}}) {
+      assertFalse(JwtAlgorithm.isInRange(signed, order));
+    }
   }
 
   @Test
