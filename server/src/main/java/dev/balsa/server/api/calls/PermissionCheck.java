@@ -1,10 +1,10 @@
 package dev.balsa.server.api.calls;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.api.DeleteRangeRequest;
-import dev.balsa.api.PutRequest;
 import dev.balsa.api.TxnRequest;
-import dev.balsa.server.state.apply.RequestParser;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Caller;
@@ -22,47 +22,37 @@ public final class PermissionCheck {
 
   private PermissionCheck() {}
 
-  private static RequiredPermissions of(AuthSnapshot now, Caller caller) {
-    return new RequiredPermissions(now, caller, lease -> List.of(), false);
+  private static EtcdError check(
+      AuthSnapshot now, Caller caller, CommandKind kind, byte[] request) {
+    return new RequiredPermissions(now, caller, lease -> List.of(), false)
+        .check(OpDecoder.ofParsed(kind, request));
   }
 
   /**
    * Whether the caller may put.
    *
-   * @param request validated but not parsed; it is parsed only if permissions have to be checked
+   * @param request validated; it is decoded only if permissions have to be checked
    */
   public static Authority.AccessRule put(byte[] request) {
-    return (now, caller) -> {
-      try {
-        return of(now, caller).put(RequestParser.parse(PutRequest.parser(), request));
-      } catch (InvalidProtocolBufferException e) {
-        throw new IllegalStateException("a request that was read once cannot be read again", e);
-      }
-    };
+    return (now, caller) -> check(now, caller, CommandKind.PUT, request);
   }
 
   /** Whether the caller may delete the range. */
   public static Authority.AccessRule delete(DeleteRangeRequest request) {
-    return (now, caller) -> of(now, caller).delete(request);
+    return (now, caller) -> check(now, caller, CommandKind.DELETE_RANGE, request.toByteArray());
   }
 
   /**
    * Whether the caller may execute every operation of a transaction.
    *
-   * @param request validated but not parsed; it is parsed only if permissions have to be checked
+   * @param request validated; it is decoded only if permissions have to be checked
    */
   public static Authority.AccessRule txn(byte[] request) {
-    return (now, caller) -> {
-      try {
-        return of(now, caller).txn(RequestParser.parse(TxnRequest.parser(), request));
-      } catch (InvalidProtocolBufferException e) {
-        throw new IllegalStateException("a request that was read once cannot be read again", e);
-      }
-    };
+    return (now, caller) -> check(now, caller, CommandKind.TXN, request);
   }
 
   /** The same for a parsed request. */
   public static Authority.AccessRule txn(TxnRequest request) {
-    return (now, caller) -> of(now, caller).txn(request);
+    return (now, caller) -> check(now, caller, CommandKind.TXN, request.toByteArray());
   }
 }

@@ -1,11 +1,14 @@
 package dev.balsa.server.state.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
 import dev.balsa.api.AlarmRequest;
+import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.LeaseCheckpoint;
+import dev.balsa.api.LeaseCheckpointRequest;
+import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.mvcc.ApplyResult;
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthSnapshot;
@@ -13,6 +16,7 @@ import dev.balsa.server.state.auth.AuthState;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.RequiredPermissions;
 import dev.balsa.server.state.command.ClusterMemberAttrSetRequest;
+import dev.balsa.server.state.command.DowngradeInfoSetRequest;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import java.util.List;
 
@@ -54,26 +58,22 @@ public final class Applier {
    *     member wrote an entry that this one cannot read, and continuing would make members diverge
    */
   public AppliedEntry apply(long index, byte[] data) {
-    FastEntryDecoder plain = isUnguarded() ? FastEntryDecoder.read(data) : null;
-    if (plain != null) {
-      return execute(plain);
-    }
     // A member that has not applied the finish of the move yet still proposes v2 requests.
     boolean cameFromEtcd = initialRules.ofEtcd() || cluster.snapshot().moveFinished();
-    EtcdV2Request old = cameFromEtcd ? EtcdV2Request.read(data) : null;
-    if (old != null) {
-      return apply(old);
+    EtcdV2Request v2 = cameFromEtcd ? EtcdV2Request.read(data) : null;
+    if (v2 != null) {
+      return apply(v2);
     }
-    InternalRaftRequest request;
+    Command command;
     try {
-      request = CommandCodec.decode(data);
+      command = Command.decode(data);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a log entry holds no command that this version knows", e);
     }
     try {
-      return execute(index, request);
-    } catch (MvccException refused) {
-      return answer(request, kindOf(request), new CommandOutcome.Failed(errorOf(refused)));
+      return execute(index, command);
+    } catch (MvccException e) {
+      return failed(command, errorOf(e));
     }
   }
 
@@ -81,97 +81,78 @@ public final class Applier {
     return cluster.rulesInForce(initialRules);
   }
 
-  /** Whether neither permissions nor alarms have to be checked. */
-  private boolean isUnguarded() {
-    return !auth.snapshot().isEnabled() && cluster.snapshot().alarms().isEmpty();
-  }
-
-  private AppliedEntry execute(FastEntryDecoder plain) {
-    try {
-      if (plain.op() == null) {
-        return grant(plain.requestId(), plain.leaseId(), plain.ttlSeconds());
-      }
-      ApplyResult applied = store.apply(plain.op());
-      return new AppliedEntry(
-          plain.requestId(),
-          plain.kind(),
-          new CommandOutcome.Executed(applied.result()),
-          applied.events(),
-          0);
-    } catch (MvccException refused) {
-      CommandOutcome failed = new CommandOutcome.Failed(errorOf(refused));
-      return new AppliedEntry(plain.requestId(), plain.kind(), failed, List.of(), 0);
-    }
-  }
-
   /** Applies a member's attributes or the cluster version; keys of the v2 API are not stored. */
-  private AppliedEntry apply(EtcdV2Request old) {
-    MemberInfo member = old.member();
+  private AppliedEntry apply(EtcdV2Request v2) {
+    MemberInfo member = v2.member();
     CommandKind kind = null;
     if (member != null) {
       kind = CommandKind.CLUSTER_MEMBER_ATTR_SET;
       cluster.setAttributes(member.id(), member.name(), member.clientUrls());
-    } else if (old.version() != null) {
+    } else if (v2.version() != null) {
       kind = CommandKind.CLUSTER_VERSION_SET;
-      cluster.setVersion(old.version());
+      cluster.setVersion(v2.version());
     }
     CommandOutcome done = new CommandOutcome.Done(store.revision());
-    return new AppliedEntry(old.requestId(), kind, done, List.of(), 0);
+    return new AppliedEntry(v2.requestId(), kind, done, List.of(), 0);
   }
 
-  private AppliedEntry execute(long index, InternalRaftRequest r) {
-    CommandKind kind = kindOf(r);
+  private AppliedEntry execute(long index, Command command) {
+    CommandKind kind = command.kind();
+    InternalRaftRequest r = command.message();
     if (kind == null && rules().ofEtcd() && r.hasDowngradeVersionTest()) {
-      return done(r, null); // has no effect; gives a version an entry that older ones lack
+      return done(command); // has no effect; gives a version an entry that older ones lack
     }
     if (kind == null) {
       // The message omits the fields, because a request may contain a password.
       throw new IllegalStateException("a log entry asks for what this version does not know");
     }
-    EtcdError barred = barred(kind, r);
-    if (barred == null) {
-      barred = denied(kind, r);
+    EtcdError error = checkAlarms(command);
+    if (error == null) {
+      error = checkPermissions(command);
     }
-    if (barred != null) {
-      return answer(r, kind, new CommandOutcome.Failed(barred));
+    if (error != null) {
+      return failed(command, error);
     }
     return switch (kind) {
-      case RANGE -> executed(r, kind, r.getRange());
-      case PUT -> executed(r, kind, r.getPut());
-      case DELETE_RANGE -> executed(r, kind, r.getDeleteRange());
-      case TXN -> executed(r, kind, r.getTxn());
-      case COMPACTION -> compact(r);
-      case LEASE_GRANT ->
-          grant(CommandCodec.requestIdOf(r), r.getLeaseGrant().getID(), r.getLeaseGrant().getTTL());
-      case LEASE_REVOKE -> revoke(r);
-      case LEASE_CHECKPOINT -> checkpoint(r);
-      case ALARM -> alarm(r);
-      case CLUSTER_MEMBER_ATTR_SET -> setAttributes(r);
-      case CLUSTER_VERSION_SET -> setVersion(r);
-      case DOWNGRADE_INFO_SET -> setDowngrade(r);
-      case FINISH_MOVE -> finishMove(r);
-      default -> answer(r, kind, authCommands.execute(index, kind, r));
+      case RANGE, PUT, DELETE_RANGE, TXN -> operate(command);
+      case COMPACTION -> compact(command, r.getCompaction());
+      case LEASE_GRANT -> grant(command, r.getLeaseGrant());
+      case LEASE_REVOKE -> revoke(command, r.getLeaseRevoke().getID());
+      case LEASE_CHECKPOINT -> checkpoint(command, r.getLeaseCheckpoint());
+      case ALARM ->
+          result(command, new CommandOutcome.Alarms(cluster.alarm(r.getAlarm()), store.revision()));
+      case CLUSTER_MEMBER_ATTR_SET -> setAttributes(command, r.getClusterMemberAttrSet());
+      case CLUSTER_VERSION_SET -> {
+        cluster.setVersion(r.getClusterVersionSet().getVer());
+        yield done(command);
+      }
+      case DOWNGRADE_INFO_SET -> setDowngrade(command, r.getDowngradeInfoSet());
+      case FINISH_MOVE -> {
+        cluster.finishMove();
+        yield done(command);
+      }
+      default -> result(command, authCommands.execute(index, kind, r));
     };
   }
 
   /** The error if the caller lacks a permission; null if not. */
-  private EtcdError denied(CommandKind kind, InternalRaftRequest r) {
+  private EtcdError checkPermissions(Command command) {
     AuthSnapshot now = auth.snapshot();
     if (!now.isEnabled()) {
       return null;
     }
-    Caller caller = CommandCodec.callerOf(r);
+    CommandKind kind = command.kind();
+    Caller caller = command.caller();
+    InternalRaftRequest r = command.message();
     if (AuthCommands.needsRoot(kind) || kind == CommandKind.FINISH_MOVE) {
       return now.mayAdminister(caller);
     }
-    RequiredPermissions rights =
+    RequiredPermissions permissions =
         new RequiredPermissions(now, caller, this::keysOf, rules().ofEtcd());
     return switch (kind) {
-      case RANGE -> rights.range(r.getRange());
-      case PUT -> rights.put(r.getPut());
-      case DELETE_RANGE -> rights.delete(r.getDeleteRange());
-      case TXN -> rules().faultOfTxn(rights, r.getTxn());
-      case LEASE_REVOKE -> rights.lease(r.getLeaseRevoke().getID());
+      case RANGE, PUT, DELETE_RANGE -> permissions.check(command.op());
+      case TXN -> rules().faultOfTxn(permissions, (Op.Txn) command.op());
+      case LEASE_REVOKE -> permissions.lease(r.getLeaseRevoke().getID());
       case LEASE_GRANT -> rules().faultOfCaller(now, caller, false);
       case COMPACTION -> rules().faultOfCaller(now, caller, true);
       case ALARM ->
@@ -189,172 +170,103 @@ public final class Applier {
    * The error if an alarm forbids the command: CORRUPT forbids every write, NOSPACE those that take
    * space.
    */
-  private EtcdError barred(CommandKind kind, InternalRaftRequest r) {
-    ClusterSnapshot facts = cluster.snapshot();
-    if (facts.alarms().isEmpty()) {
+  private EtcdError checkAlarms(Command command) {
+    ClusterSnapshot state = cluster.snapshot();
+    if (state.alarms().isEmpty()) {
       return null;
     }
     boolean keySpace =
-        switch (kind) {
+        switch (command.kind()) {
           case RANGE, PUT, DELETE_RANGE, TXN, LEASE_GRANT, LEASE_REVOKE -> true;
           case COMPACTION -> rules().ofEtcd();
           default -> false;
         };
-    if (keySpace && facts.hasAlarm(Alarm.CORRUPT)) {
+    if (keySpace && state.hasAlarm(Alarm.CORRUPT)) {
       return EtcdError.CORRUPT;
+    } else if (!state.hasAlarm(Alarm.NOSPACE)) {
+      return null;
     }
     boolean takesSpace =
-        switch (kind) {
+        switch (command.kind()) {
           case PUT, LEASE_GRANT -> true;
-          case TXN -> facts.hasAlarm(Alarm.NOSPACE) && rules().takesSpace(r.getTxn());
+          case TXN -> rules().takesSpace((Op.Txn) command.op());
           default -> false;
         };
-    return takesSpace && facts.hasAlarm(Alarm.NOSPACE) ? EtcdError.NO_SPACE : null;
+    return takesSpace ? EtcdError.NO_SPACE : null;
   }
 
-  private AppliedEntry executed(InternalRaftRequest r, CommandKind kind, MessageLite request) {
-    ApplyResult applied = store.apply(OpDecoder.ofParsed(kind, request.toByteArray()));
-    return new AppliedEntry(
-        CommandCodec.requestIdOf(r),
-        kind,
-        new CommandOutcome.Executed(applied.result()),
-        applied.events(),
-        0);
+  private AppliedEntry operate(Command command) {
+    ApplyResult applied = store.apply(command.op());
+    CommandOutcome outcome = new CommandOutcome.Executed(applied.result());
+    return new AppliedEntry(command.requestId(), command.kind(), outcome, applied.events(), 0);
   }
 
-  private AppliedEntry compact(InternalRaftRequest r) {
-    long revision = r.getCompaction().getRevision();
-    store.compact(revision);
-    CommandOutcome outcome =
-        new CommandOutcome.Compacted(revision, r.getCompaction().getPhysical(), store.revision());
-    return answer(r, CommandKind.COMPACTION, outcome);
+  private AppliedEntry compact(Command command, CompactionRequest r) {
+    store.compact(r.getRevision());
+    return result(
+        command, new CommandOutcome.Compacted(r.getRevision(), r.getPhysical(), store.revision()));
   }
 
-  private AppliedEntry grant(long requestId, long id, long wantedSeconds) {
-    EtcdError fault = rules().faultOfLease(id, wantedSeconds);
-    if (fault != null) {
-      return new AppliedEntry(
-          requestId, CommandKind.LEASE_GRANT, new CommandOutcome.Failed(fault), List.of(), 0);
+  private AppliedEntry grant(Command command, LeaseGrantRequest r) {
+    long id = r.getID();
+    EtcdError error = rules().faultOfLease(id, r.getTTL());
+    if (error != null) {
+      return failed(command, error);
     }
-    long ttlSeconds = Math.max(wantedSeconds, rules().minLeaseSeconds());
+    long ttlSeconds = Math.max(r.getTTL(), rules().minLeaseSeconds());
     store.grantLease(id, ttlSeconds);
     CommandOutcome outcome = new CommandOutcome.LeaseGranted(id, ttlSeconds, store.revision());
-    return new AppliedEntry(requestId, CommandKind.LEASE_GRANT, outcome, List.of(), id);
+    return new AppliedEntry(command.requestId(), command.kind(), outcome, List.of(), id);
   }
 
-  private AppliedEntry revoke(InternalRaftRequest r) {
-    long id = r.getLeaseRevoke().getID();
+  private AppliedEntry revoke(Command command, long id) {
     ApplyResult applied = store.revokeLease(id);
-    return new AppliedEntry(
-        CommandCodec.requestIdOf(r),
-        CommandKind.LEASE_REVOKE,
-        new CommandOutcome.Done(applied.revision()),
-        applied.events(),
-        id);
+    CommandOutcome outcome = new CommandOutcome.Done(applied.revision());
+    return new AppliedEntry(command.requestId(), command.kind(), outcome, applied.events(), id);
   }
 
-  private AppliedEntry checkpoint(InternalRaftRequest r) {
-    for (LeaseCheckpoint point : r.getLeaseCheckpoint().getCheckpointsList()) {
+  private AppliedEntry checkpoint(Command command, LeaseCheckpointRequest r) {
+    for (LeaseCheckpoint point : r.getCheckpointsList()) {
       if (store.leases().contains(point.getID())) {
         store.checkpointLease(point.getID(), point.getRemainingTTL());
       }
     }
-    return done(r, CommandKind.LEASE_CHECKPOINT);
+    return done(command);
   }
 
-  private AppliedEntry alarm(InternalRaftRequest r) {
-    List<Alarm> alarms = cluster.alarm(r.getAlarm());
-    return answer(r, CommandKind.ALARM, new CommandOutcome.Alarms(alarms, store.revision()));
-  }
-
-  private AppliedEntry setAttributes(InternalRaftRequest r) {
-    ClusterMemberAttrSetRequest set = r.getClusterMemberAttrSet();
+  private AppliedEntry setAttributes(Command command, ClusterMemberAttrSetRequest r) {
     cluster.setAttributes(
-        set.getMemberID(),
-        set.getMemberAttributes().getName(),
-        set.getMemberAttributes().getClientUrlsList());
-    return done(r, CommandKind.CLUSTER_MEMBER_ATTR_SET);
+        r.getMemberID(),
+        r.getMemberAttributes().getName(),
+        r.getMemberAttributes().getClientUrlsList());
+    return done(command);
   }
 
-  private AppliedEntry setVersion(InternalRaftRequest r) {
-    cluster.setVersion(r.getClusterVersionSet().getVer());
-    return done(r, CommandKind.CLUSTER_VERSION_SET);
+  private AppliedEntry setDowngrade(Command command, DowngradeInfoSetRequest r) {
+    cluster.setDowngrade(r.getEnabled() ? new Downgrade(true, r.getVer()) : Downgrade.NONE);
+    return done(command);
   }
 
-  private AppliedEntry setDowngrade(InternalRaftRequest r) {
-    boolean enabled = r.getDowngradeInfoSet().getEnabled();
-    cluster.setDowngrade(
-        enabled ? new Downgrade(true, r.getDowngradeInfoSet().getVer()) : Downgrade.NONE);
-    return done(r, CommandKind.DOWNGRADE_INFO_SET);
+  private AppliedEntry done(Command command) {
+    return result(command, new CommandOutcome.Done(store.revision()));
   }
 
-  private AppliedEntry finishMove(InternalRaftRequest r) {
-    cluster.finishMove();
-    return done(r, CommandKind.FINISH_MOVE);
+  private static AppliedEntry failed(Command command, EtcdError error) {
+    return result(command, new CommandOutcome.Failed(error));
   }
 
-  private AppliedEntry done(InternalRaftRequest r, CommandKind kind) {
-    return answer(r, kind, new CommandOutcome.Done(store.revision()));
+  private static AppliedEntry result(Command command, CommandOutcome outcome) {
+    return new AppliedEntry(command.requestId(), command.kind(), outcome, List.of(), 0);
   }
 
-  private static AppliedEntry answer(
-      InternalRaftRequest r, CommandKind kind, CommandOutcome outcome) {
-    return new AppliedEntry(CommandCodec.requestIdOf(r), kind, outcome, List.of(), 0);
-  }
-
-  private static EtcdError errorOf(MvccException refused) {
-    return switch (refused.kind()) {
+  private static EtcdError errorOf(MvccException failure) {
+    return switch (failure.kind()) {
       case COMPACTED -> EtcdError.COMPACTED;
       case FUTURE_REVISION -> EtcdError.FUTURE_REV;
       case KEY_NOT_FOUND -> EtcdError.KEY_NOT_FOUND;
       case LEASE_NOT_FOUND -> EtcdError.LEASE_NOT_FOUND;
       case LEASE_EXISTS -> EtcdError.LEASE_EXIST;
-      default -> throw refused; // corruption: the member must stop instead of answering
+      default -> throw failure; // corruption: the member must stop instead of responding
     };
-  }
-
-  /** The kind of the request in an entry; null if this version does not know it. */
-  static CommandKind kindOf(InternalRaftRequest r) {
-    if (r.hasPut()) {
-      return CommandKind.PUT;
-    }
-    if (r.hasTxn()) {
-      return CommandKind.TXN;
-    }
-    if (r.hasDeleteRange()) {
-      return CommandKind.DELETE_RANGE;
-    }
-    if (r.hasLeaseGrant()) {
-      return CommandKind.LEASE_GRANT;
-    }
-    if (r.hasLeaseRevoke()) {
-      return CommandKind.LEASE_REVOKE;
-    }
-    return rareKindOf(r);
-  }
-
-  private static CommandKind rareKindOf(InternalRaftRequest r) {
-    if (r.hasRange()) {
-      return CommandKind.RANGE;
-    }
-    if (r.hasCompaction()) {
-      return CommandKind.COMPACTION;
-    }
-    if (r.hasAlarm()) {
-      return CommandKind.ALARM;
-    }
-    if (r.hasLeaseCheckpoint()) {
-      return CommandKind.LEASE_CHECKPOINT;
-    }
-    if (r.hasClusterMemberAttrSet()) {
-      return CommandKind.CLUSTER_MEMBER_ATTR_SET;
-    }
-    if (r.hasClusterVersionSet()) {
-      return CommandKind.CLUSTER_VERSION_SET;
-    }
-    if (r.getUnknownFields().hasField(CommandKind.FINISH_MOVE.fieldNumber())) {
-      return CommandKind.FINISH_MOVE;
-    }
-    return r.hasDowngradeInfoSet() ? CommandKind.DOWNGRADE_INFO_SET : AuthCommands.kindOf(r);
   }
 }

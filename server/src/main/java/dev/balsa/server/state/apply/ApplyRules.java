@@ -6,6 +6,7 @@ import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.EntryType;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -14,6 +15,7 @@ import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.RequiredPermissions;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The rules by which the entries of a log are applied, where etcd and Balsa differ.
@@ -101,20 +103,25 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
   }
 
   /** The error if the caller lacks a permission for a transaction; null if not. */
-  EtcdError faultOfTxn(RequiredPermissions rights, TxnRequest txn) {
+  EtcdError faultOfTxn(RequiredPermissions permissions, Op.Txn txn) {
     return ofEtcd()
-        ? agreed(release -> rights.txn(txn, release.asksNested(), release.asksWholePuts()))
-        : rights.txn(txn);
+        ? agreed(release -> permissions.txn(txn, release.asksNested(), release.asksWholePuts()))
+        : permissions.check(txn);
   }
 
   /** Whether the NOSPACE alarm forbids a transaction. */
-  boolean takesSpace(TxnRequest txn) {
+  boolean takesSpace(Op.Txn txn) {
     return ofEtcd()
-        ? agreed(
-                release ->
-                    TxnCost.puts(txn, release.countsNested()) > 0 ? EtcdError.NO_SPACE : null)
-            != null
-        : TxnCost.puts(txn) > 0;
+        ? agreed(release -> hasPut(txn, release.countsNested()) ? EtcdError.NO_SPACE : null) != null
+        : hasPut(txn, true);
+  }
+
+  private static boolean hasPut(Op.Txn txn, boolean nested) {
+    return Stream.concat(txn.success().stream(), txn.failure().stream())
+        .anyMatch(
+            op ->
+                op instanceof Op.Put
+                    || (nested && op instanceof Op.Txn inner && hasPut(inner, true)));
   }
 
   private EtcdError agreed(Function<EtcdRelease, EtcdError> verdict) {

@@ -6,7 +6,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.InternalRaftRequest;
-import dev.balsa.server.state.command.RequestHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -107,13 +106,6 @@ public final class CommandCodec {
   public static long requestIdOf(byte[] data) throws InvalidProtocolBufferException {
     EtcdV2Request old = EtcdV2Request.read(data);
     return old == null ? requestIdOf(decode(data)) : old.requestId();
-  }
-
-  static Caller callerOf(InternalRaftRequest request) {
-    RequestHeader header = request.getHeader();
-    return header.getUsername().isEmpty() && header.getAuthRevision() == 0
-        ? Caller.ANONYMOUS
-        : new Caller(header.getUsername(), header.getAuthRevision());
   }
 
   static long requestIdOf(InternalRaftRequest request) {

@@ -1,5 +1,7 @@
 package dev.balsa.server.state.apply;
 
+import dev.balsa.server.state.command.InternalRaftRequest;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -43,10 +45,91 @@ public enum CommandKind {
   /** Ends {@link EtcdMode}. The field is Balsa's own, and empty; etcd uses no number near it. */
   FINISH_MOVE(2046);
 
+  private static final List<CommandKind> PRECEDENCE =
+      List.of(
+          PUT,
+          TXN,
+          DELETE_RANGE,
+          LEASE_GRANT,
+          LEASE_REVOKE,
+          RANGE,
+          COMPACTION,
+          ALARM,
+          LEASE_CHECKPOINT,
+          CLUSTER_MEMBER_ATTR_SET,
+          CLUSTER_VERSION_SET,
+          FINISH_MOVE,
+          DOWNGRADE_INFO_SET,
+          AUTHENTICATE,
+          AUTH_ENABLE,
+          AUTH_DISABLE,
+          AUTH_STATUS,
+          AUTH_USER_ADD,
+          AUTH_USER_DELETE,
+          AUTH_USER_GET,
+          AUTH_USER_CHANGE_PASSWORD,
+          AUTH_USER_GRANT_ROLE,
+          AUTH_USER_REVOKE_ROLE,
+          AUTH_USER_LIST,
+          AUTH_ROLE_LIST,
+          AUTH_ROLE_ADD,
+          AUTH_ROLE_DELETE,
+          AUTH_ROLE_GET,
+          AUTH_ROLE_GRANT_PERMISSION,
+          AUTH_ROLE_REVOKE_PERMISSION);
+
   private final int fieldNumber;
 
   CommandKind(int fieldNumber) {
     this.fieldNumber = fieldNumber;
+  }
+
+  /**
+   * The kind of the request in an entry; null if this version does not know it. If an entry had
+   * several requests, the first in {@link #PRECEDENCE} would count.
+   */
+  static CommandKind of(InternalRaftRequest r) {
+    for (CommandKind kind : PRECEDENCE) {
+      if (kind.isIn(r)) {
+        return kind;
+      }
+    }
+    return null;
+  }
+
+  private boolean isIn(InternalRaftRequest r) {
+    return switch (this) {
+      case PUT -> r.hasPut();
+      case TXN -> r.hasTxn();
+      case DELETE_RANGE -> r.hasDeleteRange();
+      case LEASE_GRANT -> r.hasLeaseGrant();
+      case LEASE_REVOKE -> r.hasLeaseRevoke();
+      case RANGE -> r.hasRange();
+      case COMPACTION -> r.hasCompaction();
+      case ALARM -> r.hasAlarm();
+      case LEASE_CHECKPOINT -> r.hasLeaseCheckpoint();
+      case CLUSTER_MEMBER_ATTR_SET -> r.hasClusterMemberAttrSet();
+      case CLUSTER_VERSION_SET -> r.hasClusterVersionSet();
+      case FINISH_MOVE -> r.getUnknownFields().hasField(fieldNumber);
+      case DOWNGRADE_INFO_SET -> r.hasDowngradeInfoSet();
+      case AUTHENTICATE -> r.hasAuthenticate();
+      case AUTH_ENABLE -> r.hasAuthEnable();
+      case AUTH_DISABLE -> r.hasAuthDisable();
+      case AUTH_STATUS -> r.hasAuthStatus();
+      case AUTH_USER_ADD -> r.hasAuthUserAdd();
+      case AUTH_USER_DELETE -> r.hasAuthUserDelete();
+      case AUTH_USER_GET -> r.hasAuthUserGet();
+      case AUTH_USER_CHANGE_PASSWORD -> r.hasAuthUserChangePassword();
+      case AUTH_USER_GRANT_ROLE -> r.hasAuthUserGrantRole();
+      case AUTH_USER_REVOKE_ROLE -> r.hasAuthUserRevokeRole();
+      case AUTH_USER_LIST -> r.hasAuthUserList();
+      case AUTH_ROLE_LIST -> r.hasAuthRoleList();
+      case AUTH_ROLE_ADD -> r.hasAuthRoleAdd();
+      case AUTH_ROLE_DELETE -> r.hasAuthRoleDelete();
+      case AUTH_ROLE_GET -> r.hasAuthRoleGet();
+      case AUTH_ROLE_GRANT_PERMISSION -> r.hasAuthRoleGrantPermission();
+      case AUTH_ROLE_REVOKE_PERMISSION -> r.hasAuthRoleRevokePermission();
+    };
   }
 
   /** The field of {@code InternalRaftRequest} that holds a request of this kind. */

@@ -112,7 +112,7 @@ public record EtcdRelease(
     }
     CommandKind kind;
     try {
-      kind = Applier.kindOf(CommandCodec.decode(data));
+      kind = CommandKind.of(CommandCodec.decode(data));
     } catch (InvalidProtocolBufferException e) {
       return false;
     }

@@ -31,24 +31,15 @@ public final class TxnCost {
    * transactions.
    */
   public static long puts(TxnRequest txn) {
-    return puts(txn, true);
+    return Math.max(puts(txn.getSuccessList()), puts(txn.getFailureList()));
   }
 
-  /**
-   * The same, optionally without nested transactions.
-   *
-   * @param nested whether nested transactions count
-   */
-  static long puts(TxnRequest txn, boolean nested) {
-    return Math.max(puts(txn.getSuccessList(), nested), puts(txn.getFailureList(), nested));
-  }
-
-  private static long puts(List<RequestOp> ops, boolean nested) {
+  private static long puts(List<RequestOp> ops) {
     long sum = 0;
     for (RequestOp op : ops) {
       switch (op.getRequestCase()) {
         case REQUEST_PUT -> sum += put(op.getRequestPut());
-        case REQUEST_TXN -> sum += nested ? puts(op.getRequestTxn()) : 0;
+        case REQUEST_TXN -> sum += puts(op.getRequestTxn());
         default -> {
           // adds nothing
         }

@@ -2,12 +2,9 @@ package dev.balsa.server.state.auth;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.balsa.api.Compare;
-import dev.balsa.api.DeleteRangeRequest;
-import dev.balsa.api.PutRequest;
-import dev.balsa.api.RangeRequest;
-import dev.balsa.api.RequestOp;
-import dev.balsa.api.TxnRequest;
+import dev.balsa.mvcc.Compare;
+import dev.balsa.mvcc.KeyRange;
+import dev.balsa.mvcc.Op;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -26,13 +23,47 @@ import java.util.function.LongFunction;
 public record RequiredPermissions(
     AuthSnapshot now, Caller caller, LongFunction<List<byte[]>> keysOfLease, boolean asEtcd) {
 
-  /** Checks a range request. */
-  public EtcdError range(RangeRequest r) {
-    return read(r.getKey(), r.getRangeEnd());
+  private static final ByteString NO_UPPER_BOUND = ByteString.copyFrom(new byte[] {0});
+
+  /** Checks an operation of the KV service. */
+  public EtcdError check(Op op) {
+    return check(op, true, true);
   }
 
-  private EtcdError read(ByteString key, ByteString end) {
+  private EtcdError check(Op op, boolean nested, boolean wholePuts) {
+    if (op instanceof Op.Put put) {
+      return wholePuts ? put(put) : now.mayWrite(caller, wrap(put.key()), ByteString.EMPTY);
+    } else if (op instanceof Op.Range range) {
+      return read(range.range());
+    } else if (op instanceof Op.Delete delete) {
+      EtcdError error = write(delete.range());
+      return error == null && delete.prevKv() ? read(delete.range()) : error;
+    }
+    return nested ? txn((Op.Txn) op, true, wholePuts) : null;
+  }
+
+  private EtcdError read(KeyRange range) {
+    ByteString key = wrap(range.key());
+    ByteString end = endOf(range);
     return asEtcd ? now.mayRead(caller, key, end) : now.mayReadBounds(caller, key, end);
+  }
+
+  private EtcdError write(KeyRange range) {
+    ByteString key = wrap(range.key());
+    ByteString end = endOf(range);
+    return asEtcd ? now.mayWrite(caller, key, end) : now.mayWriteBounds(caller, key, end);
+  }
+
+  /** The {@code range_end} of the request from which a range was decoded. */
+  private static ByteString endOf(KeyRange range) {
+    if (range.isSingle()) {
+      return ByteString.EMPTY;
+    }
+    return range.isUnbounded() ? NO_UPPER_BOUND : wrap(range.end());
+  }
+
+  private static ByteString wrap(byte[] bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
   /**
@@ -40,29 +71,16 @@ public record RequiredPermissions(
    * value, and write permission for all keys of the lease, because a user who attaches a key must
    * also be able to revoke the lease.
    */
-  public EtcdError put(PutRequest r) {
-    EtcdError refused = now.mayWrite(caller, r.getKey(), ByteString.EMPTY);
-    if (refused == null && r.getLease() != 0) {
-      refused = lease(r.getLease());
+  private EtcdError put(Op.Put put) {
+    ByteString key = wrap(put.key());
+    EtcdError error = now.mayWrite(caller, key, ByteString.EMPTY);
+    if (error == null && put.lease() != 0) {
+      error = lease(put.lease());
     }
-    if (refused == null && r.getPrevKv()) {
-      refused = now.mayRead(caller, r.getKey(), ByteString.EMPTY);
+    if (error == null && put.prevKv()) {
+      error = now.mayRead(caller, key, ByteString.EMPTY);
     }
-    return refused;
-  }
-
-  /** Checks a delete request. */
-  public EtcdError delete(DeleteRangeRequest r) {
-    ByteString key = r.getKey();
-    ByteString end = r.getRangeEnd();
-    EtcdError refused =
-        asEtcd ? now.mayWrite(caller, key, end) : now.mayWriteBounds(caller, key, end);
-    return refused == null && r.getPrevKv() ? read(key, end) : refused;
-  }
-
-  /** Checks a transaction. */
-  public EtcdError txn(TxnRequest r) {
-    return txn(r, true, true);
+    return error;
   }
 
   /**
@@ -71,32 +89,22 @@ public record RequiredPermissions(
    * @param nested whether to check nested transactions
    * @param wholePuts whether a put needs more than write permission for its key
    */
-  public EtcdError txn(TxnRequest r, boolean nested, boolean wholePuts) {
-    for (Compare compare : r.getCompareList()) {
-      EtcdError refused = read(compare.getKey(), compare.getRangeEnd());
-      if (refused != null) {
-        return refused;
+  public EtcdError txn(Op.Txn txn, boolean nested, boolean wholePuts) {
+    for (Compare compare : txn.compares()) {
+      EtcdError error = read(compare.range());
+      if (error != null) {
+        return error;
       }
     }
-    EtcdError refused = branch(r.getSuccessList(), nested, wholePuts);
-    return refused != null ? refused : branch(r.getFailureList(), nested, wholePuts);
+    EtcdError error = branch(txn.success(), nested, wholePuts);
+    return error != null ? error : branch(txn.failure(), nested, wholePuts);
   }
 
-  private EtcdError branch(List<RequestOp> ops, boolean nested, boolean wholePuts) {
-    for (RequestOp op : ops) {
-      EtcdError refused =
-          switch (op.getRequestCase()) {
-            case REQUEST_RANGE -> range(op.getRequestRange());
-            case REQUEST_PUT ->
-                wholePuts
-                    ? put(op.getRequestPut())
-                    : now.mayWrite(caller, op.getRequestPut().getKey(), ByteString.EMPTY);
-            case REQUEST_DELETE_RANGE -> delete(op.getRequestDeleteRange());
-            case REQUEST_TXN -> nested ? txn(op.getRequestTxn(), true, wholePuts) : null;
-            case REQUEST_NOT_SET -> null;
-          };
-      if (refused != null) {
-        return refused;
+  private EtcdError branch(List<Op> ops, boolean nested, boolean wholePuts) {
+    for (Op op : ops) {
+      EtcdError error = check(op, nested, wholePuts);
+      if (error != null) {
+        return error;
       }
     }
     return null;
@@ -106,24 +114,23 @@ public record RequiredPermissions(
   public EtcdError lease(long leaseId) {
     return now.mayAdminister(caller) == null
         ? null
-        : refusal(keysOfLease.apply(leaseId), now::mayWrite);
+        : checkAll(keysOfLease.apply(leaseId), now::mayWrite);
   }
 
   /** Checks whether the caller may read the keys of a lease. */
   public EtcdError keysReadable(List<byte[]> keys) {
-    return now.mayAdminister(caller) == null ? null : refusal(keys, now::mayRead);
+    return now.mayAdminister(caller) == null ? null : checkAll(keys, now::mayRead);
   }
 
-  private interface KeyQuestion {
-    EtcdError refusal(Caller caller, ByteString key, ByteString rangeEnd);
+  private interface KeyCheck {
+    EtcdError check(Caller caller, ByteString key, ByteString rangeEnd);
   }
 
-  private EtcdError refusal(List<byte[]> keys, KeyQuestion question) {
+  private EtcdError checkAll(List<byte[]> keys, KeyCheck check) {
     for (byte[] key : keys) {
-      EtcdError refused =
-          question.refusal(caller, UnsafeByteOperations.unsafeWrap(key), ByteString.EMPTY);
-      if (refused != null) {
-        return refused;
+      EtcdError error = check.check(caller, wrap(key), ByteString.EMPTY);
+      if (error != null) {
+        return error;
       }
     }
     return null;

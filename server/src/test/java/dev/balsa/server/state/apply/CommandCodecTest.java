@@ -34,7 +34,7 @@ class CommandCodecTest {
             .setPut(put)
             .build();
     assertEquals(built, CommandCodec.decode(data));
-    assertEquals(CommandKind.PUT, Applier.kindOf(CommandCodec.decode(data)));
+    assertEquals(CommandKind.PUT, CommandKind.of(CommandCodec.decode(data)));
     assertArrayEquals(put.toByteArray(), CommandCodec.bodyOf(data));
   }
 

@@ -68,7 +68,7 @@ class VarintNormalizerTest {
     byte[] put =
         bytes("0a 01 6b  18 85 80 80 80 80 80 80 80 80 00  20 80 80 80 80 80 80 80 80 80 00");
     byte[] entry = CommandCodec.encode(1, CommandKind.PUT, put);
-    assertEquals(null, FastEntryDecoder.read(entry));
+    assertEquals(null, Command.operationIn(entry));
     PutRequest read = decoded(entry).getPut();
     assertEquals(5, read.getLease());
     assertEquals(false, read.getPrevKv());

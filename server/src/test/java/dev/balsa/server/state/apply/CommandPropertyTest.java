@@ -10,7 +10,6 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.api.Compare;
 import dev.balsa.api.DeleteRangeRequest;
-import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
@@ -25,10 +24,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Compares {@link FastEntryDecoder} with the generated classes, on valid, unusual and damaged log
- * entries.
+ * Compares {@link Command} with the generated classes, on valid, unusual and damaged log entries.
  */
-class FastEntryDecoderPropertyTest {
+class CommandPropertyTest {
 
   /** A request and its kind. */
   private record Request(CommandKind kind, byte[] body) {
@@ -38,28 +36,30 @@ class FastEntryDecoderPropertyTest {
 
     static Request of(Random random) {
       return switch (random.nextInt(6)) {
-        case 0 -> new Request(CommandKind.LEASE_GRANT, grant(random));
+        case 0 -> new Request(CommandKind.RANGE, rangeRequest(random));
         case 1 -> new Request(CommandKind.PUT, Calls.randomPut(random));
         case 2 -> new Request(CommandKind.DELETE_RANGE, deletion(random));
         default -> new Request(CommandKind.TXN, txn(random));
       };
     }
 
+    /** The entry; with a user if the id is odd. */
     byte[] entry(long requestId) {
-      return CommandCodec.encode(requestId, kind, body);
+      Caller caller = requestId % 2 == 0 ? Caller.ANONYMOUS : new Caller("usér", requestId);
+      return CommandCodec.encode(requestId, kind, body, caller);
     }
   }
 
   @Property(tries = 4000)
-  void readsEveryUsualRequestOfACallerWithoutANameAsTheGeneratedClassesDo(@ForAll long seed) {
+  void decodesOperationsInPlaceWithAndWithoutAUser(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] data = Request.of(random).entry(random.nextLong());
-    assertNotNull(FastEntryDecoder.read(data));
+    assertNotNull(Command.operationIn(data));
     assertAgrees(data);
   }
 
   @Property(tries = 1000)
-  void takesOfAFieldThatComesTwiceTheLast(@ForAll long seed) {
+  void theLastOccurrenceOfAFieldCounts(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] puts =
         joined(Calls.randomPut(random).toByteArray(), Calls.randomPut(random).toByteArray());
@@ -71,44 +71,46 @@ class FastEntryDecoderPropertyTest {
             new Request(CommandKind.TXN, txns).entry(random.nextLong()),
             new Request(CommandKind.TXN, field(1, compares)).entry(random.nextLong()),
             new Request(CommandKind.TXN, field(2, field(2, puts))).entry(random.nextLong()))) {
-      assertNotNull(FastEntryDecoder.read(data));
+      assertNotNull(Command.operationIn(data));
       assertAgrees(data);
     }
   }
 
   @Property(tries = 1000)
-  void skipsFieldsThatItDoesNotKnow(@ForAll long seed) {
+  void skipsUnknownFields(@ForAll long seed) {
     Random random = new Random(seed);
     Request request = Request.of(random);
     byte[] unknown = {(byte) (15 << 3), 1};
     byte[] data = new Request(request.kind, joined(request.body, unknown)).entry(7);
-    assertEquals(request.kind == CommandKind.LEASE_GRANT, FastEntryDecoder.read(data) == null);
+    assertNotNull(Command.operationIn(data));
     assertAgrees(data);
   }
 
   @Property(tries = 500)
-  void leavesWhatIsUnusualOrHasACallerToTheGeneratedClasses(@ForAll long seed) {
+  void leavesUnusualEntriesToTheGeneratedParser(@ForAll long seed)
+      throws InvalidProtocolBufferException {
     Random random = new Random(seed);
     Request request = Request.of(random);
-    Caller caller = new Caller("user", 1 + random.nextInt(5));
-    assertNull(FastEntryDecoder.read(CommandCodec.encode(7, request.kind, request.body, caller)));
-    assertNull(
-        FastEntryDecoder.read(CommandCodec.encode(7, CommandKind.LEASE_REVOKE, request.body)));
-    assertNull(FastEntryDecoder.read(new byte[0]));
+    byte[] usual = request.entry(random.nextLong());
+    byte[] extended = joined(usual, field(2040, new byte[1]));
+    assertNull(Command.operationIn(extended));
+    assertEquals(text(Command.decode(usual)), text(Command.decode(extended)));
+    assertNull(Command.operationIn(CommandCodec.encode(7, CommandKind.LEASE_REVOKE, request.body)));
+    assertNull(Command.operationIn(new byte[0]));
     byte[] merged =
         joined(
             field(1, rangeRequest(random).toByteArray()),
             field(1, rangeRequest(random).toByteArray()));
-    assertNull(FastEntryDecoder.read(new Request(CommandKind.TXN, field(2, merged)).entry(7)));
+    assertNull(Command.operationIn(new Request(CommandKind.TXN, field(2, merged)).entry(7)));
     RequestOp empty = RequestOp.getDefaultInstance();
     assertNull(
-        FastEntryDecoder.read(
+        Command.operationIn(
             new Request(CommandKind.TXN, TxnRequest.newBuilder().addFailure(empty).build())
                 .entry(7)));
   }
 
   @Property(tries = 20_000)
-  void neverReadsAnythingElseOutOfABrokenEntry(@ForAll long seed) {
+  void neverMisreadsADamagedEntry(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] data = Request.of(random).entry(random.nextLong());
     for (int i = random.nextInt(3); i >= 0; i--) {
@@ -120,31 +122,32 @@ class FastEntryDecoderPropertyTest {
 
   /** Every entry that it decodes must be decoded alike by the generated classes. */
   private static void assertAgrees(byte[] data) {
-    FastEntryDecoder plain = FastEntryDecoder.read(data);
-    if (plain == null) {
+    Command command = Command.operationIn(data);
+    if (command == null) {
       return;
     }
     InternalRaftRequest expected;
     try {
       expected = CommandCodec.decode(data);
     } catch (InvalidProtocolBufferException e) {
-      throw new AssertionError("the generated classes refuse what was read as " + plain, e);
+      throw new AssertionError("the generated classes refuse what was read as " + command, e);
     }
-    assertEquals(CommandCodec.requestIdOf(expected), plain.requestId());
-    assertEquals(Caller.ANONYMOUS, CommandCodec.callerOf(expected));
-    assertEquals(Applier.kindOf(expected), plain.kind());
-    if (plain.kind() == CommandKind.LEASE_GRANT) {
-      assertEquals(expected.getLeaseGrant().getID(), plain.leaseId());
-      assertEquals(expected.getLeaseGrant().getTTL(), plain.ttlSeconds());
-      return;
-    }
+    assertEquals(CommandCodec.requestIdOf(expected), command.requestId());
+    assertEquals(expected.getHeader().getUsername(), command.caller().user());
+    assertEquals(expected.getHeader().getAuthRevision(), command.caller().revision());
+    assertEquals(CommandKind.of(expected), command.kind());
     Op reference =
-        switch (plain.kind()) {
+        switch (command.kind()) {
+          case RANGE -> ParsedOps.range(expected.getRange());
           case PUT -> ParsedOps.put(expected.getPut());
           case DELETE_RANGE -> ParsedOps.delete(expected.getDeleteRange());
           default -> ParsedOps.txn(expected.getTxn());
         };
-    assertEquals(text(reference), text(plain.op()));
+    assertEquals(text(reference), text(command.op()));
+  }
+
+  private static String text(Command command) {
+    return List.of(command.requestId(), command.kind(), command.caller()) + text(command.op());
   }
 
   /** All fields of an operation. */
@@ -205,10 +208,6 @@ class FastEntryDecoderPropertyTest {
       case 1 -> random.nextInt(300);
       default -> random.nextLong();
     };
-  }
-
-  private static LeaseGrantRequest grant(Random random) {
-    return LeaseGrantRequest.newBuilder().setID(number(random)).setTTL(number(random)).build();
   }
 
   private static TxnRequest txn(Random random) {
