@@ -5,9 +5,6 @@ import java.nio.charset.StandardCharsets;
 /** Finds UTF-8 characters in arbitrary bytes. */
 final class Utf8 {
 
-  private static final int ZERO_WIDTH_NON_JOINER = 0x200c;
-  private static final int ZERO_WIDTH_JOINER = 0x200d;
-
   private Utf8() {}
 
   /** Length of the character at this position; 0 if the bytes are not valid UTF-8. */
@@ -37,19 +34,6 @@ final class Utf8 {
       value = (value << 6) | (in[at + i] & 0x3f);
     }
     return value;
-  }
-
-  /**
-   * Whether the character is visible, unlike control and format characters, which affect other
-   * characters or a terminal.
-   */
-  static boolean isVisible(byte[] in, int at, int size) {
-    int codePoint = codePoint(in, at, size);
-    return switch (Character.getType(codePoint)) {
-      case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> false;
-      case Character.FORMAT -> codePoint == ZERO_WIDTH_JOINER || codePoint == ZERO_WIDTH_NON_JOINER;
-      default -> true;
-    };
   }
 
   static byte[] bytes(String text) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.balsa.server.platform.logging.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -27,9 +28,7 @@ final class JsonWriter {
 
   /** A quoted JSON string. */
   static String quoted(String text) {
-    JsonWriter writer = new JsonWriter();
-    writer.text(text);
-    return writer.out.toString();
+    return JsonText.quoted(text);
   }
 
   private void message(Message message) {
@@ -63,7 +62,7 @@ final class JsonWriter {
   private void value(FieldDescriptor field, Object value) {
     switch (field.getType()) {
       case MESSAGE, GROUP -> message((Message) value);
-      case STRING -> text((String) value);
+      case STRING -> JsonText.string(out, (String) value);
       case BYTES -> {
         byte[] encoded = Base64.getEncoder().encode(((ByteString) value).toByteArray());
         out.append('"').append(new String(encoded, StandardCharsets.ISO_8859_1));
@@ -80,28 +79,5 @@ final class JsonWriter {
       case UINT32, FIXED32 -> out.append(Integer.toUnsignedString((int) value));
       default -> out.append(value);
     }
-  }
-
-  private void text(String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"', '\\' -> out.append('\\').append(c);
-        case '\b' -> out.append("\\b");
-        case '\f' -> out.append("\\f");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (c < ' ') {
-            out.append(String.format("\\u%04x", (int) c));
-          } else {
-            out.append(c);
-          }
-        }
-      }
-    }
-    out.append('"');
   }
 }

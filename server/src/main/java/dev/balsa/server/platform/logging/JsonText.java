@@ -2,11 +2,18 @@ package dev.balsa.server.platform.logging;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 
-/** Writes log values as JSON. */
+/**
+ * Writes JSON strings and log values; the one place where the server escapes text for JSON.
+ *
+ * <p>Gson is no alternative here: it passes on DEL and lone surrogates, which damage a terminal or
+ * a line of the log.
+ */
 public final class JsonText {
 
-  private static final String HEX = "0123456789abcdef";
+  private static final int ZERO_WIDTH_NON_JOINER = 0x200c;
+  private static final int ZERO_WIDTH_JOINER = 0x200d;
 
   private JsonText() {}
 
@@ -64,10 +71,22 @@ public final class JsonText {
   /**
    * Appends a quoted string; characters that could break a line or control a terminal are escaped.
    */
-  static void string(StringBuilder out, String text) {
+  public static void string(StringBuilder out, String text) {
+    string(out, text, false);
+  }
+
+  /** Returns a text as a JSON string in which only {@link #isVisible} characters are unescaped. */
+  public static String quotedVisibly(String text) {
+    StringBuilder out = new StringBuilder(text.length() + 2);
+    string(out, text, true);
+    return out.toString();
+  }
+
+  private static void string(StringBuilder out, String text, boolean visibly) {
     out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
+    for (int i = 0; i < text.length(); ) {
+      int c = text.codePointAt(i);
+      i += Character.charCount(c);
       switch (c) {
         case '"' -> out.append("\\\"");
         case '\\' -> out.append("\\\\");
@@ -75,10 +94,13 @@ public final class JsonText {
         case '\r' -> out.append("\\r");
         case '\t' -> out.append("\\t");
         default -> {
-          if (c < 0x20 || c == 0x7f || (Character.isSurrogate(c) && !isPaired(text, i))) {
-            out.append("\\u").append(hex4(c));
+          boolean loneSurrogate = c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE;
+          if (c < 0x20 || c == 0x7f || loneSurrogate || (visibly && !isVisible(c))) {
+            for (char unit : Character.toChars(c)) {
+              out.append("\\u").append(HexFormat.of().toHexDigits(unit));
+            }
           } else {
-            out.append(c);
+            out.appendCodePoint(c);
           }
         }
       }
@@ -86,17 +108,15 @@ public final class JsonText {
     out.append('"');
   }
 
-  private static boolean isPaired(String text, int i) {
-    return Character.isHighSurrogate(text.charAt(i))
-        ? i + 1 < text.length() && Character.isLowSurrogate(text.charAt(i + 1))
-        : i > 0 && Character.isHighSurrogate(text.charAt(i - 1));
-  }
-
-  private static String hex4(char c) {
-    return ""
-        + HEX.charAt(c >> 12)
-        + HEX.charAt(c >> 8 & 15)
-        + HEX.charAt(c >> 4 & 15)
-        + HEX.charAt(c & 15);
+  /**
+   * Whether a character is visible, unlike control and format characters, which affect other
+   * characters or a terminal.
+   */
+  public static boolean isVisible(int codePoint) {
+    return switch (Character.getType(codePoint)) {
+      case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> false;
+      case Character.FORMAT -> codePoint == ZERO_WIDTH_JOINER || codePoint == ZERO_WIDTH_NON_JOINER;
+      default -> true;
+    };
   }
 }
