@@ -42,8 +42,7 @@
  *   a connection is lost     the next request goes to another server; the client reconnects after 100, 200, 400 and
  *                            then 800 ms, each less a random part of up to half
  *   a host name moves        the client resolves the name again for each attempt to connect and tries all addresses.
- *                            It bypasses the JVM's DNS cache; only names with fewer than four letters may be
- *                            cached for more than 2 s
+ *                            The JVM's DNS cache applies (30 s by default), unless balsa.dns.bypassCache is true
  *   a server is silent       although a response is due: after 2.5 s the client sends a status request, after 5 s it
  *                            replaces the connection; if that carries only streams, the client first waits for 10 s
  *   a server fails a request it is used only if there is no other, until it reports that it knows a leader

@@ -15,10 +15,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /**
- * A gRPC name resolver without a DNS cache, for servers whose address changes when they restart,
- * such as Kubernetes pods. gRPC's own resolver and the JVM cache an address for 30 seconds.
+ * A gRPC name resolver without a cache of its own, for servers whose address changes when they
+ * restart, such as Kubernetes pods. gRPC's own resolver caches an address for 30 seconds.
+ *
+ * <p>So does the JVM, unless the security property {@code networkaddress.cache.ttl} says otherwise.
+ * With the system property {@code balsa.dns.bypassCache=true}, lookups bypass the JVM's cache by
+ * varying the letter case of the host name.
  *
  * <pre>{@code
  * FreshDns.in(NettyChannelBuilder.forTarget("dns:///etcd-0.etcd:2379")).build()
@@ -36,18 +41,18 @@ public final class FreshDns extends NameResolverProvider {
     InetAddress[] addresses(String host) throws UnknownHostException;
   }
 
-  private final DnsCacheBypass spellings;
+  private final Lookup lookup;
 
   /** Targets ({@code host:port}) whose last lookup failed. */
   private final Set<String> lost = ConcurrentHashMap.newKeySet();
 
   /** Creates a resolver that uses the operating system's. */
   public FreshDns() {
-    this(new DnsCacheBypass(InetAddress::getAllByName, System::nanoTime));
+    this(InetAddress::getAllByName, System::nanoTime, Boolean.getBoolean("balsa.dns.bypassCache"));
   }
 
-  FreshDns(DnsCacheBypass spellings) {
-    this.spellings = spellings;
+  FreshDns(Lookup system, LongSupplier nanoTime, boolean bypassCache) {
+    this.lookup = bypassCache ? new DnsCacheBypass(system, nanoTime)::addresses : system;
   }
 
   /**
@@ -72,7 +77,7 @@ public final class FreshDns extends NameResolverProvider {
 
   /** Resolves a host name, for connections other than gRPC channels. Blocks. */
   public InetAddress[] addresses(String host) throws UnknownHostException {
-    return spellings.addresses(host);
+    return lookup.addresses(host);
   }
 
   @Override
@@ -106,7 +111,7 @@ public final class FreshDns extends NameResolverProvider {
     /** Both are confined to the channel's synchronization context. */
     private Listener2 listener;
 
-    private boolean asking;
+    private boolean resolving;
 
     private final Args args;
 
@@ -132,34 +137,34 @@ public final class FreshDns extends NameResolverProvider {
     }
 
     @Override
-    public void start(Listener2 who) {
-      listener = who;
+    public void start(Listener2 listener) {
+      this.listener = listener;
       refresh();
     }
 
     @Override
     public void refresh() {
-      if (!asking) {
-        asking = true;
-        background.execute(this::ask);
+      if (!resolving) {
+        resolving = true;
+        background.execute(this::resolve);
       }
     }
 
-    private void ask() {
-      Runnable answer = answer();
+    private void resolve() {
+      Runnable report = lookUp();
       args.getSynchronizationContext()
           .execute(
               () -> {
-                asking = false;
-                answer.run();
+                resolving = false;
+                report.run();
               });
     }
 
     /** Resolves the host and returns the action that reports the result to the channel. */
-    private Runnable answer() {
+    private Runnable lookUp() {
       try {
         List<EquivalentAddressGroup> found = new ArrayList<>();
-        for (InetAddress each : spellings.addresses(host)) {
+        for (InetAddress each : lookup.addresses(host)) {
           found.add(new EquivalentAddressGroup(new InetSocketAddress(each, port)));
         }
         lost.remove(authority);

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Host names whose address changes, with the JVM's DNS cache. */
@@ -39,7 +40,7 @@ class FreshDnsTest {
   }
 
   private final Jvm jvm = new Jvm();
-  private final DnsCacheBypass spellings = new DnsCacheBypass(jvm, () -> jvm.nowNanos);
+  private final FreshDns dns = new FreshDns(jvm, () -> jvm.nowNanos, true);
 
   /**
    * Returns the longest time for which continuous lookups return the old address after a change.
@@ -49,11 +50,11 @@ class FreshDnsTest {
     for (int change = 1; change <= 20; change++) {
       for (int i = 0; i < 400 + 13 * change; i++) {
         jvm.nowNanos += SECOND / 10;
-        spellings.addresses(host);
+        dns.addresses(host);
       }
       jvm.address = new byte[] {10, 0, 1, (byte) change};
       long changed = jvm.nowNanos;
-      while (spellings.addresses(host)[0].getAddress()[3] != (byte) change) {
+      while (dns.addresses(host)[0].getAddress()[3] != (byte) change) {
         jvm.nowNanos += SECOND / 10;
       }
       worst = Math.max(worst, jvm.nowNanos - changed);
@@ -62,7 +63,17 @@ class FreshDnsTest {
   }
 
   @Test
-  void aNewAddressIsFoundWithinASecondThoughTheJvmRemembersTheOldOne() throws Exception {
+  void keepsTheSpellingOfNamesWithoutTheBypass() throws Exception {
+    FreshDns plain = new FreshDns(jvm, () -> jvm.nowNanos, false);
+    for (int i = 0; i < 100; i++) {
+      jvm.nowNanos += SECOND / 3;
+      plain.addresses("Etcd-0");
+    }
+    assertEquals(Set.of("Etcd-0"), jvm.memory.keySet());
+  }
+
+  @Test
+  void theBypassFindsANewAddressWithinASecond() throws Exception {
     assertEquals(0.5, staleSeconds("etcd-0.etcd.default.svc"), 0.1);
     assertEquals(2, staleSeconds("ETCD1"), 0.2);
   }
@@ -71,7 +82,7 @@ class FreshDnsTest {
   void theAddressCarriesTheNameAsItWasWritten() throws Exception {
     for (int i = 0; i < 100; i++) {
       jvm.nowNanos += SECOND / 3;
-      assertEquals("Etcd-0", spellings.addresses("Etcd-0")[0].getHostName());
+      assertEquals("Etcd-0", dns.addresses("Etcd-0")[0].getHostName());
     }
   }
 
@@ -80,8 +91,8 @@ class FreshDnsTest {
     jvm.onlyKnownAs = "myHost";
     for (int i = 0; i < 100; i++) {
       jvm.nowNanos += SECOND / 3;
-      assertArrayEquals(jvm.address, spellings.addresses("myHost")[0].getAddress());
-      assertThrows(UnknownHostException.class, () -> spellings.addresses("another"));
+      assertArrayEquals(jvm.address, dns.addresses("myHost")[0].getAddress());
+      assertThrows(UnknownHostException.class, () -> dns.addresses("another"));
     }
   }
 }
