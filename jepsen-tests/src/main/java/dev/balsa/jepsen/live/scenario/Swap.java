@@ -61,7 +61,7 @@ final class Swap {
 
   private void killAmidTakeover(ServerProcess process) throws IOException, InterruptedException {
     process.launch();
-    if (!process.awaitSaid("takes over the data directory", SAID_SECONDS_MAX)) {
+    if (!process.awaitSaid("taking over etcd's data directory", SAID_SECONDS_MAX)) {
       throw new AssertionError("no data directory is taken over: " + process.log());
     }
     process.kill();

@@ -48,9 +48,9 @@ final class AppendFrames implements StreamFrames {
 
   @Override
   public void write(Message message, ByteBuf out) {
-    boolean goesOn =
+    boolean continues =
         message.index() == index && message.logTerm() == term && message.term() == term;
-    if (goesOn && message.type() != MessageType.SNAPSHOT) {
+    if (continues && message.type() != MessageType.SNAPSHOT) {
       out.writeByte(ENTRIES);
       out.writeLong(message.entries().size());
       for (Entry entry : message.entries()) {
@@ -62,11 +62,11 @@ final class AppendFrames implements StreamFrames {
     } else {
       byte[] bytes = RaftMessageCodec.write(message);
       out.writeByte(WHOLE).writeLong(bytes.length).writeBytes(bytes);
-      remember(message);
+      advance(message);
     }
   }
 
-  private void remember(Message message) {
+  private void advance(Message message) {
     term = message.term();
     index = message.index() + message.entries().size();
   }
@@ -81,7 +81,7 @@ final class AppendFrames implements StreamFrames {
       case ALIVE -> true;
       case ENTRIES -> readEntries(in, messages);
       case WHOLE -> readWhole(in, messages);
-      default -> throw new IOException("a frame of the unknown kind " + kind);
+      default -> throw new IOException("unknown frame type " + kind);
     };
   }
 
@@ -92,9 +92,9 @@ final class AppendFrames implements StreamFrames {
     }
     Message message = RaftMessageCodec.read(bytes);
     if (message == null || message.type() != MessageType.APPEND) {
-      throw new IOException("a message without entries among those with them");
+      throw new IOException("unexpected message type in the append stream");
     }
-    remember(message);
+    advance(message);
     messages.add(message);
     return true;
   }
@@ -105,7 +105,7 @@ final class AppendFrames implements StreamFrames {
     }
     long count = in.readLong();
     if (count < 0 || count > StreamFrames.MAX_BYTES / Long.BYTES) {
-      throw new IOException("a message of " + count + " entries");
+      throw new IOException("invalid number of entries: " + count);
     }
     List<Entry> entries = new ArrayList<>();
     for (long i = 0; i < count; i++) {

@@ -24,10 +24,10 @@ public final class EtcdLookup {
       Pattern.compile("(?m)^etcd_server_quota_backend_bytes ([0-9.e+]+)$");
 
   /**
-   * The answers of the members.
+   * The responses of the members.
    *
-   * @param members the member list as far as the answering member has applied the log
-   * @param releases the releases whose rules the answering members use to apply the log, oldest
+   * @param members the member list as far as the responding member has applied the log
+   * @param releases the releases whose rules the responding members use to apply the log, oldest
    *     first; at least one
    * @param version the cluster version, which all members support, such as {@code 3.4.0}
    * @param quotaBytes the largest quota of a member; 0 if none is known
@@ -50,12 +50,12 @@ public final class EtcdLookup {
   }
 
   private final EtcdLink link;
-  private final long patienceMillis;
+  private final long timeoutMillis;
   private final long self;
 
-  private EtcdLookup(EtcdLink link, long patienceMillis, long self) {
+  private EtcdLookup(EtcdLink link, long timeoutMillis, long self) {
     this.link = link;
-    this.patienceMillis = patienceMillis;
+    this.timeoutMillis = timeoutMillis;
     this.self = self;
   }
 
@@ -63,11 +63,11 @@ public final class EtcdLookup {
    * Asks the URLs one after the other until a member answers in etcd's protocol.
    *
    * @param link provides the threads
-   * @param patienceMillis the timeout for each URL
+   * @param timeoutMillis the timeout for each URL
    * @return null if no member does
    */
-  public static Found ask(EtcdLink link, List<URI> peerUrls, long patienceMillis) {
-    return ask(link, peerUrls, patienceMillis, 0);
+  public static Found ask(EtcdLink link, List<URI> peerUrls, long timeoutMillis) {
+    return ask(link, peerUrls, timeoutMillis, 0);
   }
 
   /**
@@ -75,10 +75,10 @@ public final class EtcdLookup {
    *
    * @param self its id
    */
-  public static Found ask(EtcdLink link, List<URI> peerUrls, long patienceMillis, long self) {
-    EtcdLookup lookup = new EtcdLookup(link, patienceMillis, self);
+  public static Found ask(EtcdLink link, List<URI> peerUrls, long timeoutMillis, long self) {
+    EtcdLookup lookup = new EtcdLookup(link, timeoutMillis, self);
     for (URI url : peerUrls) {
-      PeerHttpClient.Answer alive = lookup.get(url, PROBE);
+      PeerHttpClient.Response alive = lookup.get(url, PROBE);
       if (alive != null && alive.isOk()) {
         Found found = lookup.from(url);
         if (found != null) {
@@ -105,68 +105,68 @@ public final class EtcdLookup {
                 alive != null && alive.isOk()
                     ? lookup.send(url, "/members", onFailure)
                     : CompletableFuture.completedFuture(null))
-        .thenApply(answer -> memberList(url, answer));
+        .thenApply(response -> memberList(url, response));
   }
 
-  /** Returns null if there is no answer or it is unreadable. */
-  private static ClusterLookup.Found memberList(URI url, PeerHttpClient.Answer answer) {
-    if (answer == null || !answer.isOk()) {
+  /** Returns null if there is no response or it is unreadable. */
+  private static ClusterLookup.Found memberList(URI url, PeerHttpClient.Response response) {
+    if (response == null || !response.isOk()) {
       return null;
     }
     try {
       return new ClusterLookup.Found(
-          Long.parseUnsignedLong(answer.headers().get(PeerIdentityHeaders.CLUSTER, ""), 16),
-          MemberJson.parsePage(answer.text()));
+          Long.parseUnsignedLong(response.headers().get(PeerIdentityHeaders.CLUSTER, ""), 16),
+          MemberJson.parsePage(response.text()));
     } catch (IllegalArgumentException e) {
-      LOG.warn("cannot read what a member says of its cluster", e, "url", url);
+      LOG.warn("failed to parse peer's cluster information", e, "url", url);
       return null;
     }
   }
 
-  /** Returns null and logs the reason if there is no answer. */
-  private PeerHttpClient.Answer get(URI url, String path) {
+  /** Returns null and logs the reason if there is no response. */
+  private PeerHttpClient.Response get(URI url, String path) {
     return get(
         url,
         path,
-        why ->
-            LOG.warn("a member does not say who belongs to its cluster", "url", url, "error", why));
+        why -> LOG.warn("failed to get cluster information from peer", "url", url, "error", why));
   }
 
-  private PeerHttpClient.Answer get(URI url, String path, Consumer<Throwable> untold) {
-    return send(url, path, untold).join();
+  private PeerHttpClient.Response get(URI url, String path, Consumer<Throwable> onFailure) {
+    return send(url, path, onFailure).join();
   }
 
-  private CompletableFuture<PeerHttpClient.Answer> send(
-      URI url, String path, Consumer<Throwable> untold) {
-    CompletableFuture<PeerHttpClient.Answer> answer = new CompletableFuture<>();
+  private CompletableFuture<PeerHttpClient.Response> send(
+      URI url, String path, Consumer<Throwable> onFailure) {
+    CompletableFuture<PeerHttpClient.Response> response = new CompletableFuture<>();
     PeerIdentityHeaders anonymous = new PeerIdentityHeaders(0, 0, "3.0.0", List.of());
-    PeerHttpClient.OutboundRequest question =
-        PeerHttpClient.OutboundRequest.get(path, anonymous, patienceMillis);
-    PeerHttpClient.ResponseHandler asker =
+    PeerHttpClient.OutboundRequest request =
+        PeerHttpClient.OutboundRequest.get(path, anonymous, timeoutMillis);
+    PeerHttpClient.ResponseHandler handler =
         new PeerHttpClient.ResponseHandler() {
           private boolean retried;
 
           @Override
-          public void answered(PeerHttpClient.Answer given) {
-            if (!given.isOk()) {
-              untold.accept(new IOException("status " + given.status() + ": not a peer port?"));
+          public void onResponse(PeerHttpClient.Response received) {
+            if (!received.isOk()) {
+              onFailure.accept(
+                  new IOException("status " + received.status() + ": not a peer port?"));
             }
-            answer.complete(given);
+            response.complete(received);
           }
 
           @Override
           public void failed(Throwable cause, boolean left) {
             if (!retried && HandshakeErrors.isTlsFailure(cause)) {
               retried = true;
-              link.loop().execute(() -> link.calls().ask(url, question, this));
+              link.loop().execute(() -> link.calls().send(url, request, this));
             } else {
-              untold.accept(cause);
-              answer.complete(null);
+              onFailure.accept(cause);
+              response.complete(null);
             }
           }
         };
-    link.loop().execute(() -> link.calls().ask(url, question, asker));
-    return answer;
+    link.loop().execute(() -> link.calls().send(url, request, handler));
+    return response;
   }
 
   private Found from(URI url) {
@@ -188,11 +188,11 @@ public final class EtcdLookup {
           : new Found(
               list.clusterId(),
               members,
-              versions.stream().map(EtcdVersions::rules).sorted(BY_AGE).toList(),
+              versions.stream().map(EtcdVersions::rules).sorted(BY_VERSION).toList(),
               versions.get(0).cluster(),
               members.stream().mapToLong(this::quotaOf).max().orElse(0));
     } catch (IllegalArgumentException e) {
-      LOG.warn("cannot read what a member says of its cluster", e, "url", url);
+      LOG.warn("failed to parse peer's cluster information", e, "url", url);
       return null;
     }
   }
@@ -202,18 +202,18 @@ public final class EtcdLookup {
     if (member.clientUrls().isEmpty()) {
       return 0;
     }
-    PeerHttpClient.Answer answer =
+    PeerHttpClient.Response response =
         get(URI.create(member.clientUrls().get(0)), "/metrics", why -> {});
-    Matcher quota = QUOTA.matcher(answer == null || !answer.isOk() ? "" : answer.text());
+    Matcher quota = QUOTA.matcher(response == null || !response.isOk() ? "" : response.text());
     return quota.find() ? (long) Double.parseDouble(quota.group(1)) : 0;
   }
 
   private EtcdVersions versionsAt(URI url) {
-    PeerHttpClient.Answer answer = get(url, "/version");
-    return answer == null || !answer.isOk() ? null : EtcdVersions.read(answer.text());
+    PeerHttpClient.Response response = get(url, "/version");
+    return response == null || !response.isOk() ? null : EtcdVersions.read(response.text());
   }
 
-  private static final Comparator<String> BY_AGE =
+  private static final Comparator<String> BY_VERSION =
       Comparator.comparingInt((String release) -> number(release, 0))
           .thenComparingInt(release -> number(release, 1))
           .thenComparingInt(release -> number(release, 2));

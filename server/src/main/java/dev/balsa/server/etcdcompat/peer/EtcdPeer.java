@@ -23,7 +23,7 @@ final class EtcdPeer {
   private static final int MAX_POSTS = 64;
 
   private static final long POST_MILLIS = 5_000;
-  private static final long ASK_AGAIN_MILLIS = 1_000;
+  private static final long RETRY_MILLIS = 1_000;
 
   private static final long TAKEOVER_NANOS = 10_000_000_000L;
   private static final int SUSPICIOUS_TAKEOVERS = 6;
@@ -71,7 +71,7 @@ final class EtcdPeer {
 
   void tryNextUrl() {
     url = (url + 1) % urls.size();
-    look();
+    updateConnected();
   }
 
   PeerIdentityHeaders self() {
@@ -100,7 +100,7 @@ final class EtcdPeer {
    * Starts an outgoing stream that the other member has requested; an older one of the same kind
    * ends.
    */
-  void listens(StreamKind kind, Channel channel) {
+  void attachStream(StreamKind kind, Channel channel) {
     OutgoingStream stream = new OutgoingStream(channel, kind.frames(self().memberId(), id));
     OutgoingStream old = kind == StreamKind.APPENDS ? appendsOut : messagesOut;
     if (kind == StreamKind.APPENDS) {
@@ -112,8 +112,8 @@ final class EtcdPeer {
     if (old != null) {
       old.close();
     }
-    channel.closeFuture().addListener(closed -> link.loop().execute(this::look));
-    look();
+    channel.closeFuture().addListener(closed -> link.loop().execute(this::updateConnected));
+    updateConnected();
   }
 
   /**
@@ -127,7 +127,7 @@ final class EtcdPeer {
     takeovers = soon ? takeovers + 1 : 0;
     if (takeovers == SUSPICIOUS_TAKEOVERS) {
       LOG.warn(
-          "a member asks for the same stream again and again: two processes may run with its data",
+          "peer keeps reopening the same stream; two processes may be running with its data",
           "remote-peer-id",
           Long.toHexString(id));
     }
@@ -142,26 +142,26 @@ final class EtcdPeer {
    * the member that opened it can send single messages in the other direction, and need not be
    * reachable itself.
    */
-  void look() {
+  void updateConnected() {
     boolean before = connected;
-    connected = messagesIn.hears() || isOpen(messagesOut);
+    connected = messagesIn.isReceiving() || isOpen(messagesOut);
     if (connected && !before) {
       balsa = false;
-      askForProgram();
+      requestVersion();
     }
   }
 
-  private void askForProgram() {
+  private void requestVersion() {
     link.calls()
-        .ask(
+        .send(
             url(),
             PeerHttpClient.OutboundRequest.get("/version", self(), POST_MILLIS),
-            answer -> {
-              if (answer != null) {
-                balsa = answer.isOk() && EtcdVersions.isOfBalsa(answer.text());
-                compareRules(answer.isOk() ? EtcdVersions.read(answer.text()) : null);
+            response -> {
+              if (response != null) {
+                balsa = response.isOk() && EtcdVersions.isOfBalsa(response.text());
+                compareRules(response.isOk() ? EtcdVersions.read(response.text()) : null);
               } else if (connected) {
-                later(this::askForProgram, ASK_AGAIN_MILLIS);
+                later(this::requestVersion, RETRY_MILLIS);
               }
             });
   }
@@ -221,15 +221,15 @@ final class EtcdPeer {
     }
   }
 
-  private void sent(boolean taken, Message message) {
-    if (!taken) {
+  private void sent(boolean accepted, Message message) {
+    if (!accepted) {
       lost(message, false);
     }
   }
 
-  private void lost(Message message, boolean left) {
+  private void lost(Message message, boolean mayHaveArrived) {
     PeerHost host = link.host();
-    if (message.type() == MessageType.PROPOSE && !left) {
+    if (message.type() == MessageType.PROPOSE && !mayHaveArrived) {
       host.undelivered(message);
     }
     host.unreachable(id);
@@ -242,7 +242,7 @@ final class EtcdPeer {
       return;
     }
     posts++;
-    PeerHttpClient.OutboundRequest question =
+    PeerHttpClient.OutboundRequest request =
         new PeerHttpClient.OutboundRequest(
             HttpMethod.POST,
             "/raft",
@@ -253,28 +253,28 @@ final class EtcdPeer {
             POST_MILLIS,
             "");
     link.calls()
-        .ask(
+        .send(
             url(),
-            question,
+            request,
             new PeerHttpClient.ResponseHandler() {
               @Override
-              public void answered(PeerHttpClient.Answer answer) {
+              public void onResponse(PeerHttpClient.Response response) {
                 posts--;
-                if (answer.status() != HttpResponseStatus.NO_CONTENT.code()) {
+                if (response.status() != HttpResponseStatus.NO_CONTENT.code()) {
                   link.host().unreachable(id);
                 }
               }
 
               @Override
-              public void failed(Throwable cause, boolean left) {
+              public void failed(Throwable cause, boolean mayHaveArrived) {
                 posts--;
-                lost(message, left);
+                lost(message, mayHaveArrived);
               }
             });
   }
 
   /** Handles a message from this member. */
-  void heard(Message message) {
+  void receive(Message message) {
     boolean unused = link.host().receive(message); // dropped if the queue is full
   }
 
@@ -284,11 +284,11 @@ final class EtcdPeer {
   }
 
   /** Handles a rejected request for a stream. */
-  void refused(HttpResponse answer) {
-    String cluster = answer.headers().get(PeerIdentityHeaders.CLUSTER);
-    if (answer.status().equals(HttpResponseStatus.GONE)) {
+  void refused(HttpResponse response) {
+    String cluster = response.headers().get(PeerIdentityHeaders.CLUSTER);
+    if (response.status().equals(HttpResponseStatus.GONE)) {
       link.host().removed();
-    } else if (answer.status().equals(HttpResponseStatus.UPGRADE_REQUIRED)
+    } else if (response.status().equals(HttpResponseStatus.UPGRADE_REQUIRED)
         && Long.toHexString(self().clusterId()).equals(cluster)) {
       link.upgradeRequired();
     }

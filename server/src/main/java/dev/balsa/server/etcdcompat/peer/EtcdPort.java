@@ -29,7 +29,7 @@ public final class EtcdPort implements AutoCloseable {
   private static final int MAX_WAITING_BYTES = 64 << 20;
 
   private final List<Channel> sockets = new ArrayList<>();
-  private final List<SocketAddress> asked = new ArrayList<>();
+  private final List<SocketAddress> requested = new ArrayList<>();
   private final AtomicInteger open = new AtomicInteger();
   private final EtcdLink link;
 
@@ -88,7 +88,7 @@ public final class EtcdPort implements AutoCloseable {
       throw new IOException(bound.cause().getMessage(), bound.cause());
     }
     sockets.add(bound.channel());
-    asked.add(address);
+    requested.add(address);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // a failed channel closes, which is handled
@@ -138,6 +138,6 @@ public final class EtcdPort implements AutoCloseable {
     for (Channel socket : sockets) {
       ChannelFuture unused = socket.close().awaitUninterruptibly();
     }
-    SocketFiles.remove(asked);
+    SocketFiles.remove(requested);
   }
 }

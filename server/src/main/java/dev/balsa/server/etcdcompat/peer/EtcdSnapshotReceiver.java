@@ -53,7 +53,7 @@ final class EtcdSnapshotReceiver {
   // Used by one background thread at a time.
   private Message message;
   private StoreLocation.Incoming receiver;
-  private boolean over;
+  private boolean done;
 
   EtcdSnapshotReceiver(
       PeerHost host,
@@ -74,13 +74,13 @@ final class EtcdSnapshotReceiver {
    */
   void arrived(ByteBuf content) throws IOException {
     if (head == null) {
-      hand(ByteBufUtil.getBytes(content));
+      enqueue(ByteBufUtil.getBytes(content));
       return;
     }
     head.writeBytes(content);
     int start = head.readerIndex();
     if (head.readableBytes() >= Long.BYTES && head.getLong(start) > MAX_MESSAGE_BYTES) {
-      throw new IOException("a message of " + head.getLong(start) + " bytes with a snapshot");
+      throw new IOException("snapshot message too large: " + head.getLong(start) + " bytes");
     }
     byte[] bytes = StreamFrames.readSized(head);
     if (bytes == null) {
@@ -98,7 +98,7 @@ final class EtcdSnapshotReceiver {
     byte[] rest = ByteBufUtil.getBytes(head);
     head.release();
     head = null;
-    hand(rest);
+    enqueue(rest);
   }
 
   /**
@@ -110,7 +110,7 @@ final class EtcdSnapshotReceiver {
     if (head != null) {
       throw new IOException(head.isReadable() ? "unexpected EOF" : "EOF");
     }
-    hand(END);
+    enqueue(END);
   }
 
   /** Handles a broken connection. */
@@ -121,7 +121,7 @@ final class EtcdSnapshotReceiver {
     boolean unused = work.wake();
   }
 
-  private void hand(byte[] bytes) {
+  private void enqueue(byte[] bytes) {
     boolean full;
     synchronized (waiting) {
       waiting.add(bytes);
@@ -137,7 +137,7 @@ final class EtcdSnapshotReceiver {
   }
 
   private void write() {
-    while (!over) {
+    while (!done) {
       byte[] next;
       synchronized (waiting) {
         if (broken) {
@@ -152,7 +152,7 @@ final class EtcdSnapshotReceiver {
         }
       }
       if (next == null) {
-        fail("the connection broke");
+        fail("connection lost");
         return;
       }
       try {
@@ -167,24 +167,24 @@ final class EtcdSnapshotReceiver {
   private void take(byte[] bytes) throws IOException {
     if (receiver == null) {
       receiver = host.receiveSnapshot(message, StoreLocation.Incoming.ETCD_FILE);
-      LOG.info("receives a snapshot of the leader's store", "index", message.snapshot().index());
+      LOG.info("receiving snapshot from leader", "index", message.snapshot().index());
     }
     if (bytes.length > 0) {
       receiver.write(bytes);
     } else if (bytes == END) {
       receiver.finish();
-      over = true;
+      done = true;
       whenDone.accept(null);
     }
   }
 
-  private void fail(String why) {
-    if (!over) {
-      over = true;
+  private void fail(String reason) {
+    if (!done) {
+      done = true;
       if (receiver != null) {
-        receiver.abort(why);
+        receiver.abort(reason);
       }
-      whenDone.accept(why);
+      whenDone.accept(reason);
     }
   }
 }

@@ -41,7 +41,7 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
   private final Message message;
   private final StoreLocation.Outgoing snapshot;
   private final SerialBackgroundWork work;
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean done = new AtomicBoolean();
   private volatile Channel channel;
 
   /** Whether the whole snapshot was written; background thread only. */
@@ -61,9 +61,8 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
   /** Starts the transfer; its result is reported to the link's host. Connections' thread. */
   static void begin(
       EtcdLink link, EtcdPeer peer, Message message, StoreLocation.Outgoing snapshot) {
-    EtcdSnapshotSender departure = new EtcdSnapshotSender(link, peer.url(), message, snapshot);
-    link.dialer()
-        .dial(peer.url(), departure, cause -> departure.end(String.valueOf(cause.getMessage())));
+    EtcdSnapshotSender sender = new EtcdSnapshotSender(link, peer.url(), message, snapshot);
+    link.dialer().dial(peer.url(), sender, cause -> sender.end(String.valueOf(cause.getMessage())));
   }
 
   @Override
@@ -80,10 +79,10 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
     ctx.write(request);
     ctx.writeAndFlush(new DefaultHttpContent(head));
     channel = ctx.channel();
-    goOn();
+    resume();
   }
 
-  private void goOn() {
+  private void resume() {
     if (!work.wake()) {
       end("this member is overloaded");
     }
@@ -92,14 +91,14 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     if (ctx.channel().isWritable()) {
-      goOn();
+      resume();
     }
   }
 
   /** Writes as much as the connection takes. Background thread. */
   private void write() {
     try {
-      while (!written && !over.get() && channel.isWritable()) {
+      while (!written && !done.get() && channel.isWritable()) {
         byte[] part = snapshot.next(PART_BYTES);
         written = part == null;
         channel.writeAndFlush(
@@ -110,22 +109,22 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
     } catch (IOException | MvccException e) {
       end(String.valueOf(e.getMessage()));
     }
-    if (over.get()) {
+    if (done.get()) {
       snapshot.close();
     }
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
-    if (part instanceof HttpResponse answer) {
-      boolean taken = answer.status().equals(HttpResponseStatus.NO_CONTENT);
-      end(taken ? null : answer.status().toString());
+    if (part instanceof HttpResponse response) {
+      boolean taken = response.status().equals(HttpResponseStatus.NO_CONTENT);
+      end(taken ? null : response.status().toString());
     }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    end("the connection broke");
+    end("connection lost");
   }
 
   @Override
@@ -136,18 +135,17 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
   /**
    * Ends the transfer.
    *
-   * @param why the reason of the failure; null if the snapshot has arrived
+   * @param reason the reason of the failure; null if the snapshot has arrived
    */
-  private void end(String why) {
-    if (!over.compareAndSet(false, true)) {
+  private void end(String reason) {
+    if (!done.compareAndSet(false, true)) {
       return;
     }
     String to = Long.toHexString(message.to());
-    if (why == null) {
-      LOG.info(
-          "a snapshot of the store has arrived", "to", to, "index", message.snapshot().index());
+    if (reason == null) {
+      LOG.info("sent snapshot", "to", to, "index", message.snapshot().index());
     } else {
-      LOG.warn("a snapshot of the store did not arrive", "to", to, "error", why);
+      LOG.warn("failed to send snapshot", "to", to, "error", reason);
     }
     if (channel != null) {
       channel.close();
@@ -155,6 +153,6 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
     if (!work.wake()) { // the background work closes the snapshot, because only it may use it
       snapshot.close();
     }
-    link.host().snapshotEnded(message.to(), why == null);
+    link.host().snapshotEnded(message.to(), reason == null);
   }
 }

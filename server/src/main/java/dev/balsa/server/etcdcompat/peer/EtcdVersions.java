@@ -22,7 +22,7 @@ record EtcdVersions(String server, String cluster, String rules) {
   private static final String CLUSTER = "etcdcluster";
   private static final String RULES = "rulesof";
 
-  /** The id of the answering member, if its release can finish the move from etcd. */
+  /** The id of the responding member, if its release can finish the move from etcd. */
   private static final String CAN_FINISH = "canfinishmove";
 
   /** Parses the page; null if it is malformed. */
@@ -42,12 +42,12 @@ record EtcdVersions(String server, String cluster, String rules) {
     return read(page) != null && JsonParser.parseString(page).getAsJsonObject().has(RULES);
   }
 
-  /** What an answer, or the lack of one, says about the member that was asked. */
-  static MoveReadiness readiness(PeerHttpClient.Answer answer, long memberId) {
-    if (answer == null || !answer.isOk() || read(answer.text()) == null) {
+  /** What a response, or the lack of one, says about the member that was asked. */
+  static MoveReadiness readiness(PeerHttpClient.Response response, long memberId) {
+    if (response == null || !response.isOk() || read(response.text()) == null) {
       return MoveReadiness.NO_ANSWER;
     }
-    JsonObject json = JsonParser.parseString(answer.text()).getAsJsonObject();
+    JsonObject json = JsonParser.parseString(response.text()).getAsJsonObject();
     if (!json.has(CAN_FINISH)) {
       return json.has(RULES) ? MoveReadiness.RUNS_OLDER_BALSA : MoveReadiness.RUNS_ETCD;
     }
@@ -56,9 +56,9 @@ record EtcdVersions(String server, String cluster, String rules) {
         : MoveReadiness.NO_ANSWER; // another member has its address
   }
 
-  /** The server's version in an answer, without the patch version; null if there is none. */
-  static String server(PeerHttpClient.Answer answer) {
-    EtcdVersions versions = answer != null && answer.isOk() ? read(answer.text()) : null;
+  /** The server's version in a response, without the patch version; null if there is none. */
+  static String server(PeerHttpClient.Response response) {
+    EtcdVersions versions = response != null && response.isOk() ? read(response.text()) : null;
     return versions == null ? null : minor(versions.server());
   }
 

@@ -31,16 +31,16 @@ import java.util.concurrent.TimeUnit;
 final class IncomingStream {
 
   /** Delay before the next attempt, as in etcd. */
-  private static final long PAUSE_MILLIS = 100;
+  private static final long BACKOFF_MILLIS = 100;
 
   /**
    * Maximum delay after streams that ended early. Another process with a copy of this member's data
    * may be requesting them too, and each new stream ends the previous one.
    */
-  private static final long MAX_PAUSE_MILLIS = 6_400;
+  private static final long MAX_BACKOFF_MILLIS = 6_400;
 
   /** Silence after which the stream is closed, as in etcd. Keep-alives arrive every 1.7 s. */
-  private static final long SILENCE_SECONDS = 5;
+  private static final long READ_TIMEOUT_SECONDS = 5;
 
   private static final Log LOG = Log.of(IncomingStream.class);
 
@@ -50,15 +50,15 @@ final class IncomingStream {
   private boolean closed;
 
   /** Whether the last attempt was successful. Of consecutive failures only the first is logged. */
-  private boolean hears;
+  private boolean isReceiving;
 
-  private String lastRefusal = "";
+  private String lastError = "";
 
   private long openedNanos;
-  private long pauseMillis = PAUSE_MILLIS;
+  private long backoffMillis = BACKOFF_MILLIS;
 
   /** Whether the last stream ended, but not because of silence. */
-  private boolean broke;
+  private boolean broken;
 
   IncomingStream(EtcdPeer peer, StreamKind kind) {
     this.peer = peer;
@@ -66,8 +66,8 @@ final class IncomingStream {
   }
 
   /** Whether messages are being received. */
-  boolean hears() {
-    return hears;
+  boolean isReceiving() {
+    return isReceiving;
   }
 
   void open() {
@@ -82,45 +82,48 @@ final class IncomingStream {
    * of a leader need not wait for the election timeout then.
    */
   private void notConnected(Throwable cause) {
-    if (broke && cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)) {
+    if (broken
+        && cause instanceof ConnectException
+        && !(cause instanceof ConnectTimeoutException)) {
       peer.gone();
     }
-    broke = false;
+    broken = false;
     ended(String.valueOf(cause.getMessage()));
   }
 
-  private void ended(String why) {
-    boolean heard = hears;
-    hears = false;
+  private void ended(String reason) {
+    boolean wasReceiving = isReceiving;
+    isReceiving = false;
     channel = null;
     if (closed) {
       return;
     }
-    if (heard || !why.equals(lastRefusal)) {
-      lastRefusal = why;
+    if (wasReceiving || !reason.equals(lastError)) {
+      lastError = reason;
       LOG.info(
-          "does not hear a member",
+          "lost stream from peer",
           "remote-peer-id",
           Long.toHexString(peer.id()),
           "stream",
           kind.path(),
           "error",
-          why);
+          reason);
     }
     boolean wasBrief =
-        heard && peer.nanoTime() - openedNanos < TimeUnit.SECONDS.toNanos(SILENCE_SECONDS);
-    pauseMillis = wasBrief ? Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis) : PAUSE_MILLIS;
-    if (broke && !wasBrief) {
+        wasReceiving
+            && peer.nanoTime() - openedNanos < TimeUnit.SECONDS.toNanos(READ_TIMEOUT_SECONDS);
+    backoffMillis = wasBrief ? Math.min(MAX_BACKOFF_MILLIS, 2 * backoffMillis) : BACKOFF_MILLIS;
+    if (broken && !wasBrief) {
       open();
       return;
     }
     peer.tryNextUrl();
-    peer.later(this::open, pauseMillis);
+    peer.later(this::open, backoffMillis);
   }
 
   void close() {
     closed = true;
-    hears = false;
+    isReceiving = false;
     if (channel != null) {
       channel.close();
     }
@@ -128,7 +131,7 @@ final class IncomingStream {
 
   /** Requests the stream, and passes its messages on. */
   private final class Listener extends SimpleChannelInboundHandler<HttpObject> {
-    private String end = "the stream has ended";
+    private String end = "stream ended";
     private boolean accepted;
     private boolean silent;
 
@@ -149,28 +152,32 @@ final class IncomingStream {
       request.headers().set(HttpHeaderNames.HOST, url.getRawAuthority());
       self.writeTo(request.headers());
       PeerIdentityHeaders.setTargetMember(peer.id(), request.headers());
-      ctx.pipeline().addFirst(new ReadTimeoutHandler(SILENCE_SECONDS, TimeUnit.SECONDS));
+      ctx.pipeline().addFirst(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS));
       ctx.writeAndFlush(request);
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
-      if (part instanceof HttpResponse answer) {
-        accepted = answer.status().equals(HttpResponseStatus.OK);
+      if (part instanceof HttpResponse response) {
+        accepted = response.status().equals(HttpResponseStatus.OK);
         if (!accepted) {
-          end = answer.status().toString();
-          peer.refused(answer);
+          end = response.status().toString();
+          peer.refused(response);
           ctx.close();
           return;
         }
         StreamFrames frames = kind.frames(peer.self().memberId(), peer.id());
-        ctx.pipeline().addLast(new StreamFrames.Reader(frames), new Ear());
-        hears = true;
+        ctx.pipeline().addLast(new StreamFrames.Reader(frames), new MessageHandler());
+        isReceiving = true;
         openedNanos = peer.nanoTime();
-        peer.look();
-        lastRefusal = "";
+        peer.updateConnected();
+        lastError = "";
         LOG.info(
-            "hears a member", "remote-peer-id", Long.toHexString(peer.id()), "stream", kind.path());
+            "established stream from peer",
+            "remote-peer-id",
+            Long.toHexString(peer.id()),
+            "stream",
+            kind.path());
       }
       if (accepted && part instanceof HttpContent content) {
         ctx.fireChannelRead(content.content().retain());
@@ -186,15 +193,15 @@ final class IncomingStream {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-      broke = accepted && !silent;
+      broken = accepted && !silent;
       ended(end);
     }
   }
 
-  private final class Ear extends SimpleChannelInboundHandler<Message> {
+  private final class MessageHandler extends SimpleChannelInboundHandler<Message> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, Message message) {
-      peer.heard(message);
+      peer.receive(message);
     }
   }
 }

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 final class OutgoingStream {
 
   /** Interval of keep-alives, as in etcd. */
-  private static final long ALIVE_MILLIS = 1_667;
+  private static final long KEEP_ALIVE_MILLIS = 1_667;
 
-  private static final long SILENCE_SECONDS = 5;
+  private static final long WRITE_TIMEOUT_SECONDS = 5;
 
   private final Channel channel;
   private final StreamFrames frames;
@@ -30,11 +30,12 @@ final class OutgoingStream {
   OutgoingStream(Channel channel, StreamFrames frames) {
     this.channel = channel;
     this.frames = frames;
-    channel.pipeline().addFirst(new WriteTimeoutHandler(SILENCE_SECONDS, TimeUnit.SECONDS));
+    channel.pipeline().addFirst(new WriteTimeoutHandler(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     this.heartbeat =
         channel
             .eventLoop()
-            .scheduleAtFixedRate(this::alive, ALIVE_MILLIS, ALIVE_MILLIS, TimeUnit.MILLISECONDS);
+            .scheduleAtFixedRate(
+                this::alive, KEEP_ALIVE_MILLIS, KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS);
     channel.closeFuture().addListener(closed -> heartbeat.cancel(false));
   }
 

@@ -57,7 +57,7 @@ final class PeerDialer {
     String host = UrlList.hostOf(url);
     byte[] numeric = host == null ? null : NetUtil.createByteArrayFromIpAddressString(host);
     if (host == null) {
-      failed.accept(new IOException("not an address with a host: " + url));
+      failed.accept(new IOException("URL has no host: " + url));
     } else if (numeric != null) {
       connect(url, new InetSocketAddress(address(numeric), port(url)), handler, failed);
     } else if (!environment.execute(() -> resolve(url, host, handler, failed))) {
@@ -69,7 +69,7 @@ final class PeerDialer {
     try {
       return InetAddress.getByAddress(numeric);
     } catch (IOException e) {
-      throw new IllegalStateException("an address of " + numeric.length + " bytes", e);
+      throw new IllegalStateException("invalid IP address of " + numeric.length + " bytes", e);
     }
   }
 
@@ -82,14 +82,14 @@ final class PeerDialer {
       loops.messages().execute(() -> failed.accept(e));
       return;
     }
-    InetSocketAddress place = new InetSocketAddress(found, port(url));
-    loops.messages().execute(() -> connect(url, place, handler, failed));
+    InetSocketAddress address = new InetSocketAddress(found, port(url));
+    loops.messages().execute(() -> connect(url, address, handler, failed));
   }
 
   private static int port(URI url) {
     int port = HostPort.of(url).port();
-    int usual = UrlList.isSecure(url) ? HTTPS_PORT : HTTP_PORT;
-    return port < 0 ? usual : port;
+    int defaultPort = UrlList.isSecure(url) ? HTTPS_PORT : HTTP_PORT;
+    return port < 0 ? defaultPort : port;
   }
 
   private void connect(

@@ -26,7 +26,7 @@ final class PeerHashCheck {
    * Minimum pause as a multiple of the time that a hash takes: hashing reads the whole store, so on
    * a large one it must not use more than about a twentieth of the time.
    */
-  private static final long MOST_OF_TIME = 20;
+  private static final long PAUSE_FACTOR = 20;
 
   private static final Log LOG = Log.of(PeerHashCheck.class);
 
@@ -35,7 +35,7 @@ final class PeerHashCheck {
   /** When the next comparison is due; written by the thread that ends one. */
   private volatile long nextNanos;
 
-  private volatile boolean underWay;
+  private volatile boolean running;
 
   PeerHashCheck(EtcdLink link, long nowNanos) {
     this.link = link;
@@ -44,16 +44,16 @@ final class PeerHashCheck {
 
   /** Called on each tick. */
   void tick(long nowNanos) {
-    if (!underWay && nowNanos - nextNanos >= 0) {
-      underWay = true;
+    if (!running && nowNanos - nextNanos >= 0) {
+      running = true;
       link.host().hashKv(0, HashReply.of(own -> compare(own, nowNanos), error -> end(nowNanos)));
     }
   }
 
   private void end(long beganNanos) {
     long now = link.environment().clock().nanoTime();
-    nextNanos = now + Math.max(INTERVAL_NANOS, MOST_OF_TIME * (now - beganNanos));
-    underWay = false;
+    nextNanos = now + Math.max(INTERVAL_NANOS, PAUSE_FACTOR * (now - beganNanos));
+    running = false;
   }
 
   private void compare(HashKv own, long beganNanos) {
@@ -123,7 +123,7 @@ final class PeerHashCheck {
     }
 
     private void failed(EtcdPeer peer, EtcdError error) {
-      LOG.debug("no hash of a member", "remote-peer-id", hex(peer.id()), "error", error);
+      LOG.debug("failed to get hash from peer", "remote-peer-id", hex(peer.id()), "error", error);
       ended(null);
     }
 
@@ -137,7 +137,7 @@ final class PeerHashCheck {
       if (differences.size() > peers - differences.size()) {
         link.host().differs(differences.get(0));
       } else {
-        LOG.error("a member has other data than the majority", "difference", differences.get(0));
+        LOG.error("peer's data differs from the majority", "difference", differences.get(0));
       }
     }
   }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed channel closes, which is handled
 record PeerHttpClient(PeerDialer dialer) {
 
-  private static final int MAX_ANSWER_BYTES = 16 << 20;
+  private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
   /**
    * A request.
@@ -44,18 +44,17 @@ record PeerHttpClient(PeerDialer dialer) {
       long to,
       String contentType,
       byte[] content,
-      long patienceMillis,
+      long timeoutMillis,
       String token) {
 
     /** A GET request without content. */
-    static OutboundRequest get(String path, PeerIdentityHeaders from, long patienceMillis) {
-      return new OutboundRequest(
-          HttpMethod.GET, path, from, 0, "", new byte[0], patienceMillis, "");
+    static OutboundRequest get(String path, PeerIdentityHeaders from, long timeoutMillis) {
+      return new OutboundRequest(HttpMethod.GET, path, from, 0, "", new byte[0], timeoutMillis, "");
     }
   }
 
   /** A response. */
-  record Answer(int status, HttpHeaders headers, byte[] content) {
+  record Response(int status, HttpHeaders headers, byte[] content) {
     boolean isOk() {
       return status == 200;
     }
@@ -70,96 +69,96 @@ record PeerHttpClient(PeerDialer dialer) {
    * thread.
    */
   interface ResponseHandler {
-    void answered(Answer answer);
+    void onResponse(Response response);
 
     /**
      * The request failed without a response.
      *
-     * @param left whether the request may have reached the other member
+     * @param sent whether the request may have reached the other member
      */
-    void failed(Throwable cause, boolean left);
+    void failed(Throwable cause, boolean sent);
   }
 
-  void ask(URI url, OutboundRequest question, ResponseHandler asker) {
-    dialer.dial(url, new Conversation(url, question, asker), cause -> asker.failed(cause, false));
+  void send(URI url, OutboundRequest request, ResponseHandler handler) {
+    dialer.dial(url, new Exchange(url, request, handler), cause -> handler.failed(cause, false));
   }
 
   /** Sends a request and passes the response on; null if there is none. */
-  void ask(URI url, OutboundRequest question, Consumer<Answer> whenDone) {
-    ask(
+  void send(URI url, OutboundRequest request, Consumer<Response> whenDone) {
+    send(
         url,
-        question,
+        request,
         new ResponseHandler() {
           @Override
-          public void answered(Answer answer) {
-            whenDone.accept(answer);
+          public void onResponse(Response response) {
+            whenDone.accept(response);
           }
 
           @Override
-          public void failed(Throwable cause, boolean left) {
+          public void failed(Throwable cause, boolean sent) {
             whenDone.accept(null);
           }
         });
   }
 
-  private static final class Conversation extends SimpleChannelInboundHandler<FullHttpResponse> {
+  private static final class Exchange extends SimpleChannelInboundHandler<FullHttpResponse> {
     private final URI url;
-    private final OutboundRequest question;
-    private final ResponseHandler asker;
-    private boolean over;
+    private final OutboundRequest request;
+    private final ResponseHandler handler;
+    private boolean done;
 
-    private Conversation(URI url, OutboundRequest question, ResponseHandler asker) {
+    private Exchange(URI url, OutboundRequest request, ResponseHandler handler) {
       this.url = url;
-      this.question = question;
-      this.asker = asker;
+      this.request = request;
+      this.handler = handler;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-      FullHttpRequest request =
+      FullHttpRequest http =
           new DefaultFullHttpRequest(
               HttpVersion.HTTP_1_1,
-              question.method(),
-              question.path(),
-              Unpooled.wrappedBuffer(question.content()));
-      HttpHeaders headers = request.headers();
+              request.method(),
+              request.path(),
+              Unpooled.wrappedBuffer(request.content()));
+      HttpHeaders headers = http.headers();
       headers.set(HttpHeaderNames.HOST, url.getRawAuthority());
       headers.set(HttpHeaderNames.CONNECTION, "close");
-      question.from().writeTo(headers);
-      if (question.to() != 0) {
-        PeerIdentityHeaders.setTargetMember(question.to(), headers);
+      request.from().writeTo(headers);
+      if (request.to() != 0) {
+        PeerIdentityHeaders.setTargetMember(request.to(), headers);
       }
-      if (!question.token().isEmpty()) {
-        headers.set(HttpHeaderNames.AUTHORIZATION, question.token());
+      if (!request.token().isEmpty()) {
+        headers.set(HttpHeaderNames.AUTHORIZATION, request.token());
       }
-      if (!question.contentType().isEmpty()) {
-        headers.set(HttpHeaderNames.CONTENT_TYPE, question.contentType());
+      if (!request.contentType().isEmpty()) {
+        headers.set(HttpHeaderNames.CONTENT_TYPE, request.contentType());
       }
-      if (question.content().length > 0 || question.method().equals(HttpMethod.POST)) {
-        headers.setInt(HttpHeaderNames.CONTENT_LENGTH, question.content().length);
+      if (request.content().length > 0 || request.method().equals(HttpMethod.POST)) {
+        headers.setInt(HttpHeaderNames.CONTENT_LENGTH, request.content().length);
       }
       Channel channel = ctx.channel();
       channel
           .pipeline()
-          .addFirst(new ReadTimeoutHandler(question.patienceMillis(), TimeUnit.MILLISECONDS))
-          .addBefore(ctx.name(), null, new HttpObjectAggregator(MAX_ANSWER_BYTES));
-      channel.writeAndFlush(request);
+          .addFirst(new ReadTimeoutHandler(request.timeoutMillis(), TimeUnit.MILLISECONDS))
+          .addBefore(ctx.name(), null, new HttpObjectAggregator(MAX_RESPONSE_BYTES));
+      channel.writeAndFlush(http);
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext ctx, FullHttpResponse response) {
-      if (!over) {
-        over = true;
-        byte[] content = ByteBufUtil.getBytes(response.content());
-        asker.answered(new Answer(response.status().code(), response.headers(), content));
+    protected void channelRead0(ChannelHandlerContext ctx, FullHttpResponse received) {
+      if (!done) {
+        done = true;
+        byte[] content = ByteBufUtil.getBytes(received.content());
+        handler.onResponse(new Response(received.status().code(), received.headers(), content));
       }
       ctx.close();
     }
 
     private void fail(Throwable cause) {
-      if (!over) {
-        over = true;
-        asker.failed(cause, true);
+      if (!done) {
+        done = true;
+        handler.failed(cause, true);
       }
     }
 
@@ -171,7 +170,7 @@ record PeerHttpClient(PeerDialer dialer) {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-      fail(new IOException("the connection ended without an answer"));
+      fail(new IOException("connection closed without a response"));
     }
   }
 }

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Answers the HTTP requests of etcd members that are not part of consensus. Each request is
- * answered once, on any thread.
+ * Serves the HTTP requests of etcd members that are not part of consensus. Each request is answered
+ * once, on any thread.
  */
 record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
 
@@ -46,7 +46,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
    * Delay before an error response that etcd does not treat as final: etcd retries at once, as long
    * as its client waits.
    */
-  private static final long REPEATED_MILLIS = 500;
+  private static final long RETRY_DELAY_MILLIS = 500;
 
   /**
    * A response.
@@ -67,13 +67,13 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
       return new Page(status, TEXT, (text + "\n").getBytes(StandardCharsets.UTF_8), "");
     }
 
-    static Page notAllowed(HttpMethod wanted) {
+    static Page notAllowed(HttpMethod allowed) {
       byte[] text = "Method Not Allowed\n".getBytes(StandardCharsets.UTF_8);
-      return new Page(HttpResponseStatus.METHOD_NOT_ALLOWED, TEXT, text, wanted.name());
+      return new Page(HttpResponseStatus.METHOD_NOT_ALLOWED, TEXT, text, allowed.name());
     }
   }
 
-  void answer(HttpMethod method, String path, byte[] body) {
+  void serve(HttpMethod method, String path, byte[] body) {
     PeerHost host = link.host();
     boolean isGet = method.equals(HttpMethod.GET);
     boolean isChange =
@@ -83,10 +83,10 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
       return;
     }
     switch (path) {
-      case "/members" -> answerGet(isGet, MemberJson.page(host.cluster().members()));
-      case "/version" -> answerGet(isGet, versions(host).write(host.memberId()));
+      case "/members" -> serveGet(isGet, MemberJson.page(host.cluster().members()));
+      case "/version" -> serveGet(isGet, versions(host).write(host.memberId()));
       case "/downgrade/enabled" ->
-          answerGet(isGet, Boolean.toString(host.cluster().downgrade().enabled()));
+          serveGet(isGet, Boolean.toString(host.cluster().downgrade().enabled()));
       case "/raft/probing" ->
           reply.accept(
               Page.text(
@@ -112,7 +112,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
     }
   }
 
-  private void answerGet(boolean isGet, String json) {
+  private void serveGet(boolean isGet, String json) {
     reply.accept(isGet ? Page.json(json) : Page.notAllowed(HttpMethod.GET));
   }
 
@@ -125,8 +125,8 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
   private void hash(PeerHost host, byte[] body) {
     long revision;
     try {
-      JsonElement asked = JsonParser.parseString(new String(body, StandardCharsets.UTF_8));
-      JsonElement at = asked.getAsJsonObject().get("revision");
+      JsonElement request = JsonParser.parseString(new String(body, StandardCharsets.UTF_8));
+      JsonElement at = request.getAsJsonObject().get("revision");
       revision = at == null ? 0 : at.getAsLong();
     } catch (JsonParseException
         | IllegalStateException
@@ -157,7 +157,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
   }
 
   /** Handles the result of a lease request that was sent to this member as the leader. */
-  private abstract class AboutLease implements LeaseReply {
+  private abstract class LeaseHandler implements LeaseReply {
     @Override
     public void failed(EtcdError error) {
       reply.accept(Page.error(HttpResponseStatus.REQUEST_TIMEOUT, error.text()));
@@ -167,8 +167,8 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
       reply.accept(Page.error(HttpResponseStatus.NOT_FOUND, "lease not found"));
     }
 
-    void found(Message answer) {
-      reply.accept(new Page(HttpResponseStatus.OK, PROTOBUF, answer.toByteArray(), ""));
+    void found(Message response) {
+      reply.accept(new Page(HttpResponseStatus.OK, PROTOBUF, response.toByteArray(), ""));
     }
   }
 
@@ -182,7 +182,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
     }
     host.keepAlive(
         id,
-        new AboutLease() {
+        new LeaseHandler() {
           @Override
           public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
             if (ttl <= 0) {
@@ -195,17 +195,17 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
   }
 
   private void timeToLive(PeerHost host, byte[] body) {
-    LeaseTimeToLiveRequest asked;
+    LeaseTimeToLiveRequest request;
     try {
-      asked = LeaseInternalRequest.parseFrom(body).getLeaseTimeToLiveRequest();
+      request = LeaseInternalRequest.parseFrom(body).getLeaseTimeToLiveRequest();
     } catch (InvalidProtocolBufferException e) {
       reply.accept(Page.error(HttpResponseStatus.BAD_REQUEST, "error unmarshalling request"));
       return;
     }
     host.timeToLive(
-        asked.getID(),
-        asked.getKeys(),
-        new AboutLease() {
+        request.getID(),
+        request.getKeys(),
+        new LeaseHandler() {
           @Override
           public void lease(long revision, long ttl, long granted, List<byte[]> keys) {
             if (ttl < 0) {
@@ -215,7 +215,7 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
             LeaseTimeToLiveResponse.Builder lease =
                 LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(ResponseHeader.newBuilder().setRevision(revision))
-                    .setID(asked.getID())
+                    .setID(request.getID())
                     .setTTL(ttl)
                     .setGrantedTTL(granted);
             keys.forEach(key -> lease.addKeys(ByteString.copyFrom(key)));
@@ -236,11 +236,11 @@ record PeerHttpPages(EtcdLink link, Consumer<Page> reply) {
     host.promote(
         learner,
         outcome -> {
-          Page answer = promoted(outcome);
-          if (answer.status().code() < HttpResponseStatus.INTERNAL_SERVER_ERROR.code()) {
-            reply.accept(answer);
+          Page response = promoted(outcome);
+          if (response.status().code() < HttpResponseStatus.INTERNAL_SERVER_ERROR.code()) {
+            reply.accept(response);
           } else {
-            link.later(() -> reply.accept(answer), REPEATED_MILLIS);
+            link.later(() -> reply.accept(response), RETRY_DELAY_MILLIS);
           }
         });
   }

@@ -26,7 +26,7 @@ record PeerIdentityHeaders(long memberId, long clusterId, String version, List<S
   private static final String OLDEST_CLUSTER = "3.0.0";
 
   /** The version assumed for a release that does not report one. */
-  private static final String UNSAID = "2.0.0";
+  private static final String DEFAULT_VERSION = "2.0.0";
 
   private static final int MINORS = 1_000;
 
@@ -41,11 +41,11 @@ record PeerIdentityHeaders(long memberId, long clusterId, String version, List<S
     if (!urls.isEmpty()) {
       headers.set(URLS, String.join(",", urls));
     }
-    answerWith(headers);
+    writeToResponse(headers);
   }
 
   /** Writes the headers of a response. */
-  void answerWith(HttpHeaders headers) {
+  void writeToResponse(HttpHeaders headers) {
     headers.set(VERSION, version);
     headers.set(CLUSTER, Long.toHexString(clusterId));
   }
@@ -61,8 +61,8 @@ record PeerIdentityHeaders(long memberId, long clusterId, String version, List<S
    * @param own the server version that this member reports
    */
   static boolean isCompatible(HttpHeaders headers, String own) {
-    return line(headers.get(VERSION, UNSAID)) >= line(OLDEST_CLUSTER)
-        && line(headers.get(OLDEST, UNSAID)) <= line(own);
+    return line(headers.get(VERSION, DEFAULT_VERSION)) >= line(OLDEST_CLUSTER)
+        && line(headers.get(OLDEST, DEFAULT_VERSION)) <= line(own);
   }
 
   /** The major and minor version as one number. */
@@ -91,7 +91,10 @@ record PeerIdentityHeaders(long memberId, long clusterId, String version, List<S
       }
     }
     return new PeerIdentityHeaders(
-        id(headers.get(FROM)), id(headers.get(CLUSTER)), headers.get(VERSION, UNSAID), urls);
+        id(headers.get(FROM)),
+        id(headers.get(CLUSTER)),
+        headers.get(VERSION, DEFAULT_VERSION),
+        urls);
   }
 
   private static long id(String text) {

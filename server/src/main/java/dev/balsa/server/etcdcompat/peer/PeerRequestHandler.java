@@ -57,7 +57,7 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
   private boolean refused;
 
   /** Receives a store snapshot; null if the request has none. */
-  private EtcdSnapshotReceiver arrival;
+  private EtcdSnapshotReceiver snapshotReceiver;
 
   /** The request's content so far. */
   private ByteBuf content = Unpooled.EMPTY_BUFFER;
@@ -69,35 +69,35 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) throws IOException {
     if (part.decoderResult().isFailure()) {
-      ctx.close(); // malformed requests get no answer
+      ctx.close(); // malformed requests get no response
       return;
     }
     if (part instanceof HttpRequest head) {
       request = head;
       path = new QueryStringDecoder(head.uri()).path();
       content = ctx.alloc().buffer();
-      arrival = null;
+      snapshotReceiver = null;
       PeerHttpPages.Page refusal = refusal();
       refused = refusal != null;
       if (refused) {
-        forget();
+        releaseContent();
         reply(ctx, refusal);
       } else if (path.equals(SNAPSHOT)) {
-        arrival = arrival(ctx);
+        snapshotReceiver = snapshotReceiver(ctx);
       }
     }
     if (refused) {
       return; // the rest of a rejected request is ignored
     }
-    if (arrival != null) {
-      takeCopy(ctx, part);
+    if (snapshotReceiver != null) {
+      receiveSnapshot(ctx, part);
       return;
     }
     if (part instanceof HttpContent more) {
       long bytes = content.readableBytes() + (long) more.content().readableBytes();
       if (bytes > (path.equals(MESSAGE) ? StreamFrames.MAX_BYTES : PeerHttpPages.MAX_BODY_BYTES)) {
         refused = true;
-        forget();
+        releaseContent();
         reply(ctx, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, TEXT, "request body too large\n");
         return;
       }
@@ -105,8 +105,8 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     }
     if (part instanceof LastHttpContent) {
       byte[] whole = ByteBufUtil.getBytes(content);
-      forget();
-      answer(ctx, whole);
+      releaseContent();
+      serve(ctx, whole);
     }
   }
 
@@ -114,9 +114,9 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
   private PeerHttpPages.Page refusal() {
     boolean isStream = StreamKind.of(path) != null;
     boolean isConsensus = isStream || path.equals(MESSAGE) || path.equals(SNAPSHOT);
-    HttpMethod wanted = isStream ? HttpMethod.GET : HttpMethod.POST;
-    if (isConsensus && !request.method().equals(wanted)) {
-      return PeerHttpPages.Page.notAllowed(wanted);
+    HttpMethod allowed = isStream ? HttpMethod.GET : HttpMethod.POST;
+    if (isConsensus && !request.method().equals(allowed)) {
+      return PeerHttpPages.Page.notAllowed(allowed);
     }
     PeerHost host = link.host();
     PeerIdentityHeaders caller;
@@ -127,59 +127,59 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
             HttpResponseStatus.PRECONDITION_FAILED, "incompatible version");
       }
     } catch (IllegalArgumentException e) {
-      return PeerHttpPages.Page.error(HttpResponseStatus.BAD_REQUEST, "a header cannot be read");
+      return PeerHttpPages.Page.error(HttpResponseStatus.BAD_REQUEST, "malformed header");
     }
-    boolean mayBeUnsaid = path.equals("/members/hashkv") && caller.clusterId() == 0;
+    boolean clusterIdOmitted = path.equals("/members/hashkv") && caller.clusterId() == 0;
     boolean isOfCluster = isConsensus || path.equals("/members/hashkv");
-    if (isOfCluster && !mayBeUnsaid && caller.clusterId() != host.clusterId()) {
+    if (isOfCluster && !clusterIdOmitted && caller.clusterId() != host.clusterId()) {
       return PeerHttpPages.Page.error(
           HttpResponseStatus.PRECONDITION_FAILED, "cluster ID mismatch");
     }
     return null;
   }
 
-  private EtcdSnapshotReceiver arrival(ChannelHandlerContext ctx) {
+  private EtcdSnapshotReceiver snapshotReceiver(ChannelHandlerContext ctx) {
     return new EtcdSnapshotReceiver(
         link.host(),
         link.environment(),
         on -> ctx.channel().config().setAutoRead(on),
-        why -> ctx.executor().execute(() -> copyEnded(ctx, why)));
+        reason -> ctx.executor().execute(() -> snapshotEnded(ctx, reason)));
   }
 
-  private void takeCopy(ChannelHandlerContext ctx, HttpObject part) {
+  private void receiveSnapshot(ChannelHandlerContext ctx, HttpObject part) {
     try {
       if (part instanceof HttpContent more && more.content().isReadable()) {
-        arrival.arrived(more.content());
+        snapshotReceiver.arrived(more.content());
       }
       if (part instanceof LastHttpContent) {
-        arrival.ended();
+        snapshotReceiver.ended();
       }
     } catch (IOException e) {
-      arrival = null;
+      snapshotReceiver = null;
       refused = true;
-      String why = "failed to decode raft message (" + e.getMessage() + ")";
-      LOG.warn("a snapshot of the leader's store was not taken", "error", why);
-      reply(ctx, HttpResponseStatus.BAD_REQUEST, TEXT, why + "\n");
+      String reason = "failed to decode raft message (" + e.getMessage() + ")";
+      LOG.warn("failed to receive snapshot from leader", "error", reason);
+      reply(ctx, HttpResponseStatus.BAD_REQUEST, TEXT, reason + "\n");
     }
   }
 
-  private void copyEnded(ChannelHandlerContext ctx, String why) {
-    arrival = null;
-    if (why == null) {
+  private void snapshotEnded(ChannelHandlerContext ctx, String reason) {
+    snapshotReceiver = null;
+    if (reason == null) {
       reply(ctx, HttpResponseStatus.NO_CONTENT, TEXT, "");
     } else {
-      LOG.warn("a snapshot of the leader's store was not taken", "error", why);
-      reply(ctx, HttpResponseStatus.INTERNAL_SERVER_ERROR, TEXT, why + "\n");
+      LOG.warn("failed to receive snapshot from leader", "error", reason);
+      reply(ctx, HttpResponseStatus.INTERNAL_SERVER_ERROR, TEXT, reason + "\n");
       ctx.close();
     }
   }
 
-  private void forget() {
+  private void releaseContent() {
     content.release();
     content = Unpooled.EMPTY_BUFFER;
   }
 
-  private void answer(ChannelHandlerContext ctx, byte[] body) {
+  private void serve(ChannelHandlerContext ctx, byte[] body) {
     PeerHost host = link.host();
     PeerIdentityHeaders caller = PeerIdentityHeaders.of(request.headers());
     StreamKind kind = StreamKind.of(path);
@@ -189,7 +189,7 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
       message(ctx, body, caller, host);
     } else {
       new PeerHttpPages(link, page -> ctx.executor().execute(() -> reply(ctx, page)))
-          .answer(request.method(), path, body);
+          .serve(request.method(), path, body);
     }
   }
 
@@ -210,10 +210,10 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-    link.self().answerWith(head.headers());
+    link.self().writeToResponse(head.headers());
     head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
     ctx.writeAndFlush(head);
-    peer.listens(kind, ctx.channel());
+    peer.attachStream(kind, ctx.channel());
   }
 
   /** Handles a message sent without a stream. */
@@ -258,7 +258,7 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     FullHttpResponse response =
         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(bytes));
     HttpHeaders headers = response.headers();
-    link.self().answerWith(headers);
+    link.self().writeToResponse(headers);
     if (!allow.isEmpty()) {
       headers.set(HttpHeaderNames.ALLOW, allow);
     }
@@ -271,10 +271,10 @@ final class PeerRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    if (arrival != null) {
-      arrival.broke();
+    if (snapshotReceiver != null) {
+      snapshotReceiver.broke();
     }
-    forget();
+    releaseContent();
   }
 
   @Override

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 /**
  * Sends requests to another member that are not part of consensus, in etcd's protocol. Any thread.
  */
-record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implements PeerQueryService {
+record PeerRequests(EtcdLink link, EtcdPeer peer, long timeoutMillis) implements PeerQueryService {
 
   private static final String PROTOBUF = "application/protobuf";
   private static final int NOT_FOUND = 404;
@@ -40,63 +40,63 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implement
 
   private static final Log LOG = Log.of(PeerRequests.class);
 
-  private void ask(
+  private void send(
       HttpMethod method,
       String path,
       String type,
       byte[] content,
-      Consumer<PeerHttpClient.Answer> whenDone) {
-    ask(
+      Consumer<PeerHttpClient.Response> whenDone) {
+    send(
         new PeerHttpClient.OutboundRequest(
-            method, path, link.self(), 0, type, content, patienceMillis, ""),
+            method, path, link.self(), 0, type, content, timeoutMillis, ""),
         whenDone);
   }
 
-  private void ask(
-      PeerHttpClient.OutboundRequest question, Consumer<PeerHttpClient.Answer> whenDone) {
-    link.loop().execute(() -> link.calls().ask(peer.url(), question, whenDone));
+  private void send(
+      PeerHttpClient.OutboundRequest request, Consumer<PeerHttpClient.Response> whenDone) {
+    link.loop().execute(() -> link.calls().send(peer.url(), request, whenDone));
   }
 
   @Override
   public void version(Consumer<String> whenKnown) {
-    ask(
+    send(
         HttpMethod.GET,
         "/version",
         "",
         new byte[0],
-        answer -> whenKnown.accept(EtcdVersions.server(answer)));
+        response -> whenKnown.accept(EtcdVersions.server(response)));
   }
 
   @Override
   public void moveReadiness(Consumer<MoveReadiness> whenKnown) {
-    ask(
+    send(
         PeerHttpClient.OutboundRequest.get("/version", link.self(), READINESS_MILLIS),
-        answer -> whenKnown.accept(EtcdVersions.readiness(answer, peer.id())));
+        response -> whenKnown.accept(EtcdVersions.readiness(response, peer.id())));
   }
 
   @Override
   public void hashKv(long revision, HashReply reply) {
     byte[] content = ("{\"revision\":" + revision + "}").getBytes(StandardCharsets.UTF_8);
-    ask(
+    send(
         HttpMethod.GET,
         "/members/hashkv",
         "application/json",
         content,
-        answer -> tellHash(answer, revision, reply));
+        response -> replyHash(response, revision, reply));
   }
 
-  private static void tellHash(PeerHttpClient.Answer answer, long revision, HashReply reply) {
-    if (answer == null) {
+  private static void replyHash(PeerHttpClient.Response response, long revision, HashReply reply) {
+    if (response == null) {
       reply.failed(EtcdError.TIMEOUT);
-    } else if (answer.status() == PRECONDITION_FAILED) {
+    } else if (response.status() == PRECONDITION_FAILED) {
       reply.failed(EtcdError.CLUSTER_ID_MISMATCH);
-    } else if (!answer.isOk()) {
+    } else if (!response.isOk()) {
       reply.failed(
-          answer.text().contains("compacted") ? EtcdError.COMPACTED : EtcdError.FUTURE_REV);
+          response.text().contains("compacted") ? EtcdError.COMPACTED : EtcdError.FUTURE_REV);
     } else {
       HashKv hash;
       try {
-        JsonObject json = JsonParser.parseString(answer.text()).getAsJsonObject();
+        JsonObject json = JsonParser.parseString(response.text()).getAsJsonObject();
         long current = json.getAsJsonObject("header").get("revision").getAsLong();
         hash =
             new HashKv(
@@ -115,17 +115,17 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implement
   @Override
   public void keepAlive(long leaseId, LeaseReply reply) {
     byte[] content = LeaseKeepAliveRequest.newBuilder().setID(leaseId).build().toByteArray();
-    ask(HttpMethod.POST, "/leases", PROTOBUF, content, answer -> tellRenewed(answer, reply));
+    send(HttpMethod.POST, "/leases", PROTOBUF, content, response -> replyRenewed(response, reply));
   }
 
-  private static void tellRenewed(PeerHttpClient.Answer answer, LeaseReply reply) {
-    if (answer != null && answer.status() == NOT_FOUND) {
+  private static void replyRenewed(PeerHttpClient.Response response, LeaseReply reply) {
+    if (response != null && response.status() == NOT_FOUND) {
       reply.lease(0, 0, 0, List.of());
-    } else if (answer == null || !answer.isOk()) {
+    } else if (response == null || !response.isOk()) {
       reply.failed(EtcdError.NO_LEADER);
     } else {
       try {
-        LeaseKeepAliveResponse renewed = LeaseKeepAliveResponse.parseFrom(answer.content());
+        LeaseKeepAliveResponse renewed = LeaseKeepAliveResponse.parseFrom(response.content());
         long revision = renewed.getHeader().getRevision();
         reply.lease(revision, renewed.getTTL(), renewed.getTTL(), List.of());
       } catch (InvalidProtocolBufferException e) {
@@ -142,18 +142,23 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implement
                 LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(withKeys))
             .build()
             .toByteArray();
-    ask(HttpMethod.POST, "/leases/internal", PROTOBUF, content, answer -> tellLeft(answer, reply));
+    send(
+        HttpMethod.POST,
+        "/leases/internal",
+        PROTOBUF,
+        content,
+        response -> replyTimeToLive(response, reply));
   }
 
-  private static void tellLeft(PeerHttpClient.Answer answer, LeaseReply reply) {
-    if (answer != null && answer.status() == NOT_FOUND) {
+  private static void replyTimeToLive(PeerHttpClient.Response response, LeaseReply reply) {
+    if (response != null && response.status() == NOT_FOUND) {
       reply.lease(0, -1, 0, List.of());
-    } else if (answer == null || !answer.isOk()) {
+    } else if (response == null || !response.isOk()) {
       reply.failed(EtcdError.NO_LEADER);
     } else {
       try {
         LeaseTimeToLiveResponse lease =
-            LeaseInternalResponse.parseFrom(answer.content()).getLeaseTimeToLiveResponse();
+            LeaseInternalResponse.parseFrom(response.content()).getLeaseTimeToLiveResponse();
         reply.lease(
             lease.getHeader().getRevision(),
             lease.getTTL(),
@@ -177,32 +182,36 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long patienceMillis) implement
   @Override
   public void promote(long learnerId, String token, CommandReply reply) {
     String path = "/members/promote/" + Long.toUnsignedString(learnerId);
-    ask(
+    send(
         new PeerHttpClient.OutboundRequest(
-            HttpMethod.POST, path, link.self(), 0, "", new byte[0], patienceMillis, token),
-        answer -> reply.done(promoted(learnerId, answer)));
+            HttpMethod.POST, path, link.self(), 0, "", new byte[0], timeoutMillis, token),
+        response -> reply.done(promoted(learnerId, response)));
   }
 
-  private CommandOutcome promoted(long learnerId, PeerHttpClient.Answer answer) {
-    if (answer == null) {
+  private CommandOutcome promoted(long learnerId, PeerHttpClient.Response response) {
+    if (response == null) {
       return new CommandOutcome.Failed(EtcdError.TIMEOUT);
-    } else if (answer.isOk()) {
-      return new CommandOutcome.MembersChanged(learnerId, MemberJson.parsePage(answer.text()));
-    } else if (answer.status() == NOT_FOUND) {
+    } else if (response.isOk()) {
+      return new CommandOutcome.MembersChanged(learnerId, MemberJson.parsePage(response.text()));
+    } else if (response.status() == NOT_FOUND) {
       return new CommandOutcome.Failed(EtcdError.MEMBER_NOT_FOUND);
-    } else if (answer.status() == PRECONDITION_FAILED) {
+    } else if (response.status() == PRECONDITION_FAILED) {
       return new CommandOutcome.Failed(
-          answer.text().contains("in sync")
+          response.text().contains("in sync")
               ? EtcdError.LEARNER_NOT_READY
               : EtcdError.MEMBER_NOT_LEARNER);
     }
     for (EtcdError error : EtcdError.values()) {
-      if (answer.text().strip().equals(error.text())) {
+      if (response.text().strip().equals(error.text())) {
         return new CommandOutcome.Failed(error);
       }
     }
     LOG.warn(
-        "the leader does not promote a member", "status", answer.status(), "says", answer.text());
+        "leader failed to promote member",
+        "status",
+        response.status(),
+        "response",
+        response.text());
     return new CommandOutcome.Failed(EtcdError.NO_LEADER);
   }
 }

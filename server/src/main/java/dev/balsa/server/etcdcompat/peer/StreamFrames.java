@@ -39,7 +39,7 @@ interface StreamFrames {
     }
     long length = in.readLong();
     if (length < 0 || length > MAX_BYTES) {
-      throw new IOException("a frame of " + Long.toUnsignedString(length) + " bytes");
+      throw new IOException("invalid frame size: " + Long.toUnsignedString(length) + " bytes");
     }
     if (in.readableBytes() < length) {
       return null;

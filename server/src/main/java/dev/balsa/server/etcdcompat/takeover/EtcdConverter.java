@@ -87,7 +87,8 @@ public final class EtcdConverter {
   public Result run(LongConsumer progress) throws IOException {
     repair(disk, memberDir, config.walDir());
     if (EtcdStub.isEtcds(disk, memberDir)) {
-      throw new StartException("the data directory " + config.dataDir() + " is an etcd's already");
+      throw new StartException(
+          "the data directory " + config.dataDir() + " is already in etcd's format");
     }
     if (!Wal.exists(disk, config.walDir())) {
       throw new StartException("there is no log in " + config.walDir());
@@ -95,16 +96,16 @@ public final class EtcdConverter {
     Recovered log = Wal.open(disk, config.walDir(), WalConfig.DEFAULT);
     Result result;
     try (Wal wal = log.wal();
-        StoreDirectory home = new StoreDirectory(config, encryption)) {
+        StoreDirectory directory = new StoreDirectory(config, encryption)) {
       WalMetadata owner = WalMetadata.decode(log.metadata());
       if (owner.etcdRelease().isEmpty()) {
         throw new StartException(
             "the log in "
                 + config.walDir()
-                + " was begun by Balsa, and an etcd cannot carry it on: start Balsa, run etcdctl"
+                + " was created by Balsa, so etcd cannot use it; start Balsa, run etcdctl"
                 + " snapshot save, and restore that with etcdutl snapshot restore");
       }
-      Store store = home.open(log.snapshot().index());
+      Store store = directory.open(log.snapshot().index());
       store.flush();
       SnapshotMetadata at = write(store, EtcdRelease.minorOf(owner.etcdRelease()), progress);
       if (at.index() > log.snapshot().index()) {

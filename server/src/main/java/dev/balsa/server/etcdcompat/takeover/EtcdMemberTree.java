@@ -67,7 +67,7 @@ public final class EtcdMemberTree {
         | ClassCastException
         | NullPointerException
         | NumberFormatException e) {
-      throw new IllegalArgumentException("not a store of etcd's second API", e);
+      throw new IllegalArgumentException("invalid etcd v2 store", e);
     }
   }
 

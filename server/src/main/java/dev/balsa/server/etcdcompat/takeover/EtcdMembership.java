@@ -49,7 +49,7 @@ record EtcdMembership(ClusterSnapshot facts, int minor) {
     EtcdMembers atEnd = new EtcdMembers(marked.facts(), rules);
     boolean hasUserKeys = marked.hasUserKeys();
     for (Entry entry : log.entries()) {
-      hasUserKeys |= EtcdMembers.storesOldKey(entry);
+      hasUserKeys |= EtcdMembers.storesV2Key(entry);
       atEnd.take(entry);
       if (entry.index() <= store.appliedIndex()) {
         members.take(entry);
@@ -57,7 +57,7 @@ record EtcdMembership(ClusterSnapshot facts, int minor) {
     }
     if (hasUserKeys) {
       throw new StartException(
-          "the etcd holds keys of its second API, which Balsa does not serve: they would be lost");
+          "etcd has keys of the v2 API, which Balsa does not support; they would be lost");
     }
     int minor = store.minor(atEnd.facts().version());
     ClusterSnapshot stored = store.members();
@@ -67,8 +67,7 @@ record EtcdMembership(ClusterSnapshot facts, int minor) {
       return new EtcdMembership(stored, minor);
     } else if (unreadable != null) {
       throw new StartException(
-          "cannot read who the members are in " + snapFile + ": " + unreadable.getMessage(),
-          unreadable);
+          "cannot read the members from " + snapFile + ": " + unreadable.getMessage(), unreadable);
     }
     return new EtcdMembership(members.facts(), minor);
   }

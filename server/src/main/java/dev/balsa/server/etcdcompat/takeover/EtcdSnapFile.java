@@ -39,7 +39,7 @@ final class EtcdSnapFile {
     SnapProto.Snapshot content = SnapProto.Snapshot.parseFrom(file);
     ByteString data = content.getData();
     if (data.isEmpty() || content.getCrc() != crc(data)) {
-      throw new IOException("its checksum is not that of its content");
+      throw new IOException("checksum mismatch");
     }
     try {
       return EtcdMemberTree.read(RaftProto.Snapshot.parseFrom(data).getData().toByteArray());

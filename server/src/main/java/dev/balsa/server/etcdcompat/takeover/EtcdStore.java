@@ -24,7 +24,7 @@ final class EtcdStore implements Closeable {
   private static final int NEWEST_MINOR = 7;
 
   /** Progress is reported in steps of this many pages. */
-  private static final long PAGES_A_STEP = 1 << 14;
+  private static final long PAGES_PER_STEP = 1 << 14;
 
   private final Path path;
   private final BoltFile file;
@@ -41,8 +41,8 @@ final class EtcdStore implements Closeable {
    * @param received the path of the last store received from the leader
    * @throws StartException if neither store has applied the log that far
    */
-  static EtcdStore open(Disk disk, Path place, Path received, long markIndex) throws IOException {
-    EtcdStore store = new EtcdStore(place, BoltFile.open(place));
+  static EtcdStore open(Disk disk, Path path, Path received, long markIndex) throws IOException {
+    EtcdStore store = new EtcdStore(path, BoltFile.open(path));
     if (store.appliedIndex() >= markIndex) {
       return store;
     }
@@ -50,8 +50,8 @@ final class EtcdStore implements Closeable {
     store.close();
     if (!disk.exists(received)) {
       throw new StartException(
-          "the etcd's store in %s has applied the log up to index %d, but the log starts at %d: they do not belong together"
-              .formatted(place, applied, markIndex));
+          "etcd's store in %s has applied the log up to index %d, but the log starts at %d: they do not belong together"
+              .formatted(path, applied, markIndex));
     }
     return new EtcdStore(received, BoltFile.open(received));
   }
@@ -70,11 +70,11 @@ final class EtcdStore implements Closeable {
    * The minor version of the etcd that wrote the store last: 4 for 3.4. In a restored file other
    * fields may come from the original etcd, so the cluster version is preferred.
    *
-   * @param spoken the cluster version according to the log; null if the log has none
+   * @param clusterVersion the cluster version according to the log; null if the log has none
    * @throws StartException if this version is not supported
    */
-  int minor(String spoken) throws IOException {
-    String version = spoken == null ? text("cluster", "clusterVersion") : spoken;
+  int minor(String clusterVersion) throws IOException {
+    String version = clusterVersion == null ? text("cluster", "clusterVersion") : clusterVersion;
     version = version == null ? text("meta", "storageVersion") : version;
     if (version == null) {
       return get("meta", "confState") == null ? OLDEST_MINOR : OLDEST_MINOR + 1;
@@ -85,7 +85,7 @@ final class EtcdStore implements Closeable {
       boolean isOlder = version.matches("[0-2]\\..*|3\\.[0-3]\\..*");
       throw new StartException(
           path
-              + " is of a cluster that speaks etcd "
+              + " belongs to a cluster of etcd "
               + version
               + "; 3.4 to 3.7 are known: "
               + (isOlder
@@ -101,7 +101,7 @@ final class EtcdStore implements Closeable {
   }
 
   /** Whether permissions or alarms are in force, so that they affect how entries are applied. */
-  boolean asksForRights() throws IOException {
+  boolean hasAuthOrAlarms() throws IOException {
     byte[] enabled = get("auth", "authEnabled");
     return (enabled != null && enabled.length == 1 && enabled[0] == 1)
         || file.cursor("alarm", null).next();
@@ -150,7 +150,7 @@ final class EtcdStore implements Closeable {
             .mapToLong(Long::longValue)
             .sum();
     long pageBytes = file.sizeBytes() / file.pages();
-    return new Size(records, Math.min(file.pages(), pages[0] + PAGES_A_STEP) * pageBytes);
+    return new Size(records, Math.min(file.pages(), pages[0] + PAGES_PER_STEP) * pageBytes);
   }
 
   @Override

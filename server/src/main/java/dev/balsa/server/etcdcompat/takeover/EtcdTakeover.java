@@ -56,7 +56,7 @@ public final class EtcdTakeover {
   private static final long MAX_KEPT_BYTES = 16L << 20;
 
   /** Estimated throughput of the conversion on two cores. */
-  private static final long BYTES_A_SECOND = 100_000_000;
+  private static final long BYTES_PER_SECOND = 100_000_000;
 
   private final Disk disk;
   private final Path dataDir;
@@ -115,7 +115,7 @@ public final class EtcdTakeover {
     }
     Path kept = EtcdStub.keptFilesIn(memberDir);
     if (encryption.records().filter(RecordCipher::encrypts).isPresent() && disk.exists(kept)) {
-      LOG.warn("files from etcd's time are not encrypted: move or delete them", "directory", kept);
+      LOG.warn("files left by etcd are not encrypted; move or delete them", "directory", kept);
     }
   }
 
@@ -135,9 +135,9 @@ public final class EtcdTakeover {
       throw new StartException(
           "the data directory "
               + dataDir
-              + " is an etcd's, and its log is not in "
+              + " belongs to etcd, but its log is not in "
               + walDir
-              + ": say with --wal-dir where it is");
+              + "; specify its location with --wal-dir");
     }
     // Read before the log is locked, so it may be too low, but never too high.
     long applied = MistakenEtcdStart.appliedIndex(disk, memberDir);
@@ -152,7 +152,7 @@ public final class EtcdTakeover {
                 log.snapshot().index())) {
       takeOver(log, store, replacement, encryption);
     } catch (MvccException e) {
-      throw new StartException("the etcd's store cannot be taken over: " + e.getMessage(), e);
+      throw new StartException("failed to take over etcd's store: " + e.getMessage(), e);
     }
   }
 
@@ -163,7 +163,7 @@ public final class EtcdTakeover {
     long last = log.snapshot().index() + log.entries().size();
     if (applied > last) {
       throw new StartException(
-          ("the etcd's store has applied the log up to index %d, but the log in %s ends at %d: a"
+          ("etcd's store has applied the log up to index %d, but the log in %s ends at %d: a"
                   + " part of it is lost; remove this member and add it again with an empty"
                   + " directory, or restore a backup")
               .formatted(applied, walDir, last));
@@ -177,18 +177,16 @@ public final class EtcdTakeover {
         dataDir,
         "cluster-version",
         "3." + cluster.minor());
-    EtcdStore.Size size = store.check(progress.of("checking the etcd's store", "pages", 0));
-    tellPlan(log, facts, last - applied, size);
+    EtcdStore.Size size = store.check(progress.of("checking etcd's store", "pages", 0));
+    logPlan(log, facts, last - applied, size);
     requireSpace(size.bytes());
     String release = release(facts.members(), log.metadata().nodeId());
     if (release.isEmpty()) {
-      requireClearEnd(log, store);
+      requireDefiniteOutcome(log, store);
       release = EtcdRelease.newestOf(cluster.minor());
       if (facts.members().size() > 1) {
         LOG.warn(
-            "no other member says which etcd release it runs: transactions of users are checked by"
-                + " the rules of the newest patch release; a difference to another member is logged"
-                + " when it connects",
+            "no other member reports its etcd release; checking transaction permissions by the rules of the newest patch release. A member with other rules is logged when it connects",
             "rules-of",
             release);
       }
@@ -205,7 +203,7 @@ public final class EtcdTakeover {
             store.file(),
             at,
             facts,
-            progress.of("taking over the etcd's store", "records", size.records()));
+            progress.of("taking over etcd's store", "records", size.records()));
     writeLog(log, at, release, replacement);
     encryption.storeKeys(); // last, so that an abandoned takeover leaves a directory without keys
     EtcdStub.put(disk, memberDir);
@@ -229,27 +227,25 @@ public final class EtcdTakeover {
    * Checks that the last entries have a definite outcome. Their outcome may depend on etcd's patch
    * release; if that is unknown, only that etcd can tell what it has acknowledged.
    */
-  private void requireClearEnd(LogContents log, EtcdStore store) throws IOException {
-    boolean asks = store.asksForRights();
+  private void requireDefiniteOutcome(LogContents log, EtcdStore store) throws IOException {
+    boolean enforced = store.hasAuthOrAlarms();
     for (Entry entry : log.entries()) {
       if (entry.index() > store.appliedIndex()) {
-        asks |= EtcdRelease.beginsToAsk(entry);
-        if (asks && EtcdRelease.mayDisagree(entry)) {
+        enforced |= EtcdRelease.mayEnableChecks(entry);
+        if (enforced && EtcdRelease.mayDisagree(entry)) {
           throw new StartException(
               "the etcd in "
                   + dataDir
-                  + " was killed, and how its last transactions ended depends on its patch release:"
-                  + " start it once more and stop it with SIGTERM, so that its store has them");
+                  + " was killed, and the outcome of its last transactions depends on its patch release; start it again and stop it with SIGTERM, so that it applies them");
         }
       }
     }
   }
 
-  private void tellPlan(
+  private void logPlan(
       LogContents log, ClusterSnapshot facts, long entriesBehind, EtcdStore.Size size) {
     LOG.info(
-        "takes over the data directory of an etcd; until that is complete, the etcd's files stay as"
-            + " they are",
+        "taking over etcd's data directory; etcd's files stay unchanged until this is complete",
         "member-id",
         Long.toHexString(log.metadata().nodeId()),
         "cluster-id",
@@ -263,15 +259,14 @@ public final class EtcdTakeover {
         "needed-bytes",
         size.bytes(),
         "needed-seconds",
-        1 + size.bytes() / BYTES_A_SECOND);
+        1 + size.bytes() / BYTES_PER_SECOND);
   }
 
   private void requireSpace(long bytes) throws IOException {
     long usable = disk.usableBytes(memberDir);
     if (usable < bytes) {
       throw new StartException(
-          ("no space left in %s to take over the etcd's store beside which the new one is made: it"
-                  + " needs %d bytes, %d are usable")
+          "no space left in %s to take over etcd's store: the copy needs %d bytes, %d are usable"
               .formatted(memberDir, bytes, usable));
     }
   }

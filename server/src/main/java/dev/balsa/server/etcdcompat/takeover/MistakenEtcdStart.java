@@ -36,8 +36,7 @@ public final class MistakenEtcdStart {
         && appliedIndex(disk, memberDir) == 0
         && isBalsas(disk, memberDir, walDir)) {
       LOG.warn(
-          "an etcd was started on this data directory by mistake, and could not use it; nothing is"
-              + " lost",
+          "etcd was started on this data directory by mistake and could not use it; no data was lost",
           "data-dir",
           memberDir.getParent());
       EtcdStub.put(disk, memberDir);
@@ -49,7 +48,7 @@ public final class MistakenEtcdStart {
     try (EtcdStore store = EtcdStore.open(disk, EtcdStub.storePath(memberDir), memberDir, 0)) {
       return store.appliedIndex();
     } catch (MvccException e) {
-      throw new StartException("the etcd's store cannot be read: " + e.getMessage(), e);
+      throw new StartException("cannot read etcd's store: " + e.getMessage(), e);
     }
   }
 

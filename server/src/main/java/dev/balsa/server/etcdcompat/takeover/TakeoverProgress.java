@@ -13,12 +13,12 @@ final class TakeoverProgress {
 
   private final Clock clock;
   private final long beganNanos;
-  private long toldNanos;
+  private long loggedNanos;
 
   TakeoverProgress(Clock clock) {
     this.clock = clock;
     this.beganNanos = clock.nanoTime();
-    this.toldNanos = beganNanos;
+    this.loggedNanos = beganNanos;
   }
 
   /**
@@ -29,8 +29,8 @@ final class TakeoverProgress {
   LongConsumer of(String step, String unit, long total) {
     return done -> {
       long now = clock.nanoTime();
-      if (now - toldNanos >= INTERVAL_NANOS) {
-        toldNanos = now;
+      if (now - loggedNanos >= INTERVAL_NANOS) {
+        loggedNanos = now;
         LOG.info(step, unit, done, "of", total, "took", took());
       }
     };

@@ -68,7 +68,8 @@ public final class Applier {
     try {
       command = Command.decode(data);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a log entry holds no command that this version knows", e);
+      throw new IllegalStateException(
+          "cannot decode log entry; it may have been written by a newer release", e);
     }
     try {
       return execute(index, command);
@@ -104,7 +105,8 @@ public final class Applier {
     }
     if (kind == null) {
       // The message omits the fields, because a request may contain a password.
-      throw new IllegalStateException("a log entry asks for what this version does not know");
+      throw new IllegalStateException(
+          "log entry has an unknown command; it may have been written by a newer release");
     }
     EtcdError error = checkAlarms(command);
     if (error == null) {
@@ -151,13 +153,13 @@ public final class Applier {
         new RequiredPermissions(now, caller, this::keysOf, rules().ofEtcd());
     return switch (kind) {
       case RANGE, PUT, DELETE_RANGE -> permissions.check(command.op());
-      case TXN -> rules().faultOfTxn(permissions, (Op.Txn) command.op());
+      case TXN -> rules().checkTxn(permissions, (Op.Txn) command.op());
       case LEASE_REVOKE -> permissions.lease(r.getLeaseRevoke().getID());
-      case LEASE_GRANT -> rules().faultOfCaller(now, caller, false);
-      case COMPACTION -> rules().faultOfCaller(now, caller, true);
+      case LEASE_GRANT -> rules().checkCaller(now, caller, false);
+      case COMPACTION -> rules().checkCaller(now, caller, true);
       case ALARM ->
           rules()
-              .faultOfCaller(now, caller, r.getAlarm().getAction() != AlarmRequest.AlarmAction.GET);
+              .checkCaller(now, caller, r.getAlarm().getAction() != AlarmRequest.AlarmAction.GET);
       default -> null; // reads, authentication, and commands that only the server proposes
     };
   }
@@ -209,7 +211,7 @@ public final class Applier {
 
   private AppliedEntry grant(Command command, LeaseGrantRequest r) {
     long id = r.getID();
-    EtcdError error = rules().faultOfLease(id, r.getTTL());
+    EtcdError error = rules().checkLease(id, r.getTTL());
     if (error != null) {
       return failed(command, error);
     }

@@ -82,7 +82,7 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
   }
 
   /** The reason to refuse a lease with that time to live; null for none. */
-  EtcdError faultOfLease(long id, long ttlSeconds) {
+  EtcdError checkLease(long id, long ttlSeconds) {
     if (!ofEtcd()) {
       return null;
     } else if (id == 0) {
@@ -95,7 +95,7 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
    * Checks the caller of a command that needs no key permissions, such as raising alarms or
    * compacting.
    */
-  EtcdError faultOfCaller(AuthSnapshot now, Caller caller, boolean onlyRoot) {
+  EtcdError checkCaller(AuthSnapshot now, Caller caller, boolean onlyRoot) {
     if (ofEtcd()) {
       return null;
     }
@@ -103,9 +103,9 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
   }
 
   /** The error if the caller lacks a permission for a transaction; null if not. */
-  EtcdError faultOfTxn(RequiredPermissions permissions, Op.Txn txn) {
+  EtcdError checkTxn(RequiredPermissions permissions, Op.Txn txn) {
     return ofEtcd()
-        ? agreed(release -> permissions.txn(txn, release.asksNested(), release.asksWholePuts()))
+        ? agreed(release -> permissions.txn(txn, release.checksNested(), release.checksWholePuts()))
         : permissions.check(txn);
   }
 
@@ -142,7 +142,7 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
    */
   public byte[] encode(long requestId, CommandKind kind, byte[] body, Caller caller) {
     boolean ofFirstRelease =
-        ofEtcd() && releases.stream().anyMatch(release -> !release.knowsOwnRequests());
+        ofEtcd() && releases.stream().anyMatch(release -> !release.knowsV3ClusterRequests());
     EtcdV2Request old = ofFirstRelease ? EtcdV2Request.of(requestId, kind, body) : null;
     return old == null
         ? CommandCodec.encode(
@@ -224,7 +224,7 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
   }
 
   /** The change in an entry, completed with the limit of learners that applies. */
-  MemberJson.Context judged(MemberJson.Context context) {
+  MemberJson.Context withLearnerLimit(MemberJson.Context context) {
     return context.maxLearners() >= 0 || maxLearners < 0
         ? context
         : new MemberJson.Context(context.member(), context.promote(), maxLearners);

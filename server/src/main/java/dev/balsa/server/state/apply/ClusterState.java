@@ -107,16 +107,16 @@ public final class ClusterState {
 
   /** The voters and learners in a stored state: Raft's configuration at that point. */
   public static Members membersIn(Backend stored) {
-    MemberRegistry roster = new MemberRegistry();
+    MemberRegistry registry = new MemberRegistry();
     stored.scan(
         Space.MEMBERS,
         null,
         null,
         (key, value) -> {
-          roster.put(MemberJson.decode(value).member());
+          registry.put(MemberJson.decode(value).member());
           return true;
         });
-    return roster.configuration();
+    return registry.configuration();
   }
 
   /** Whether a stored state is of a cluster that has finished its move. */

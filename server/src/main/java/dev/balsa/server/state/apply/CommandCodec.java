@@ -82,7 +82,7 @@ public final class CommandCodec {
       }
       out.checkNoSpaceLeft();
     } catch (IOException e) {
-      throw new UncheckedIOException("the computed size of a command was wrong", e);
+      throw new UncheckedIOException("miscalculated the size of a command", e);
     }
     return data;
   }

@@ -17,9 +17,9 @@ import java.util.List;
  */
 public final class EtcdMembers {
 
-  private static final int FIRST_ABOUT_CLUSTER = CommandKind.CLUSTER_VERSION_SET.fieldNumber();
+  private static final int FIRST_CLUSTER_FIELD = CommandKind.CLUSTER_VERSION_SET.fieldNumber();
 
-  private final MemberRegistry roster;
+  private final MemberRegistry registry;
   private final ApplyRules rules;
   private String version;
 
@@ -28,7 +28,7 @@ public final class EtcdMembers {
    * @param rules the log's rules
    */
   public EtcdMembers(ClusterSnapshot facts, ApplyRules rules) {
-    this.roster = MemberRegistry.of(facts);
+    this.registry = MemberRegistry.of(facts);
     this.version = facts.version();
     this.rules = rules;
   }
@@ -41,7 +41,7 @@ public final class EtcdMembers {
     try {
       CodedInputStream in = CodedInputStream.newInstance(entry.data());
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        if (WireFormat.getTagFieldNumber(tag) >= FIRST_ABOUT_CLUSTER) {
+        if (WireFormat.getTagFieldNumber(tag) >= FIRST_CLUSTER_FIELD) {
           return true;
         }
         in.skipField(tag);
@@ -53,7 +53,7 @@ public final class EtcdMembers {
   }
 
   /** Whether an entry stores a user's key through the v2 API. */
-  public static boolean storesOldKey(Entry entry) {
+  public static boolean storesV2Key(Entry entry) {
     EtcdV2Request old = entry.type() == EntryType.NORMAL ? EtcdV2Request.read(entry.data()) : null;
     return old != null && old.storesUserKey();
   }
@@ -66,9 +66,9 @@ public final class EtcdMembers {
   public void take(Entry entry) throws IOException {
     if (entry.type() == EntryType.CONF_CHANGE) {
       ConfChangeCodec.Decoded change = ConfChangeCodec.decode(entry.data());
-      MemberJson.Context context = rules.judged(change.subject());
-      if (roster.check(change, context) == null) {
-        roster.apply(change, context);
+      MemberJson.Context context = rules.withLearnerLimit(change.subject());
+      if (registry.check(change, context) == null) {
+        registry.apply(change, context);
       }
     } else if (entry.type() == EntryType.NORMAL) {
       EtcdV2Request old = EtcdV2Request.read(entry.data());
@@ -94,7 +94,7 @@ public final class EtcdMembers {
     try {
       request = CommandCodec.decode(entry.data());
     } catch (InvalidProtocolBufferException e) {
-      throw new IOException("the log's entry " + entry.index() + " cannot be read", e);
+      throw new IOException("cannot decode log entry " + entry.index(), e);
     }
     if (request.hasClusterMemberAttrSet()) {
       ClusterMemberAttrSetRequest set = request.getClusterMemberAttrSet();
@@ -108,14 +108,14 @@ public final class EtcdMembers {
   }
 
   private void setAttributes(long id, String name, List<String> clientUrls) {
-    MemberInfo old = roster.get(id);
+    MemberInfo old = registry.get(id);
     if (old != null) {
-      roster.put(new MemberInfo(id, name, old.peerUrls(), clientUrls, old.learner()));
+      registry.put(new MemberInfo(id, name, old.peerUrls(), clientUrls, old.learner()));
     }
   }
 
   /** The resulting state; without alarms. */
   public ClusterSnapshot facts() {
-    return new ClusterSnapshot(roster.members(), roster.removed(), List.of(), version);
+    return new ClusterSnapshot(registry.members(), registry.removed(), List.of(), version);
   }
 }

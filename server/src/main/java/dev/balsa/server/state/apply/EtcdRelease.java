@@ -22,20 +22,20 @@ import java.util.stream.Stream;
  *   reads, on members without a waiting client          -     -     -     0
  * </pre>
  *
- * @param asksNested whether the permissions of nested transactions are checked
- * @param asksWholePuts whether a put needs the same permissions as outside of a transaction
+ * @param checksNested whether the permissions of nested transactions are checked
+ * @param checksWholePuts whether a put needs the same permissions as outside of a transaction
  * @param countsNested whether puts in nested transactions count as taking space
- * @param knowsOwnRequests whether member attributes and the cluster version may be set by v3
+ * @param knowsV3ClusterRequests whether member attributes and the cluster version may be set by v3
  *     requests; older releases panic each time they read such an entry
  * @param checksReads whether a read at an unavailable revision makes a transaction fail on every
  *     member. In other releases it fails only on the member that got the request, and the members'
  *     data differ from then on
  */
 public record EtcdRelease(
-    boolean asksNested,
-    boolean asksWholePuts,
+    boolean checksNested,
+    boolean checksWholePuts,
     boolean countsNested,
-    boolean knowsOwnRequests,
+    boolean knowsV3ClusterRequests,
     boolean checksReads) {
 
   /** All combinations that exist. */
@@ -108,7 +108,7 @@ public record EtcdRelease(
     if (type != EntryType.NORMAL) {
       return type == EntryType.CONF_CHANGE;
     } else if (EtcdV2Request.read(data) != null) {
-      return !knowsOwnRequests;
+      return !knowsV3ClusterRequests;
     }
     CommandKind kind;
     try {
@@ -116,7 +116,7 @@ public record EtcdRelease(
     } catch (InvalidProtocolBufferException e) {
       return false;
     }
-    return kind != null && (knowsOwnRequests || kind.fieldNumber() < FIRST_OWN_REQUEST);
+    return kind != null && (knowsV3ClusterRequests || kind.fieldNumber() < FIRST_OWN_REQUEST);
   }
 
   /**
@@ -139,7 +139,7 @@ public record EtcdRelease(
   }
 
   /** Whether permissions or alarms may be in force after this entry. */
-  public static boolean beginsToAsk(Entry entry) {
+  public static boolean mayEnableChecks(Entry entry) {
     if (entry.type() != EntryType.NORMAL || EtcdV2Request.read(entry.data()) != null) {
       return false;
     }

@@ -91,7 +91,7 @@ public final class MemberJson {
         | IllegalStateException
         | NumberFormatException
         | NullPointerException e) {
-      throw new IllegalArgumentException("a member record is not the JSON it should be", e);
+      throw new IllegalArgumentException("invalid JSON in member record", e);
     }
   }
 

@@ -24,10 +24,10 @@ public final class MemberRegistry {
 
   /** The members in a snapshot of the cluster's state. */
   public static MemberRegistry of(ClusterSnapshot facts) {
-    MemberRegistry roster = new MemberRegistry();
-    facts.members().forEach(roster::put);
-    roster.removed.addAll(facts.removed());
-    return roster;
+    MemberRegistry registry = new MemberRegistry();
+    facts.members().forEach(registry::put);
+    registry.removed.addAll(facts.removed());
+    return registry;
   }
 
   /** The members, sorted by id, unsigned. */

@@ -33,11 +33,11 @@ public record MembershipApplier(ClusterState cluster, ApplyRules rules) {
   public Result apply(Entry entry) throws IOException {
     if (entry.type() != EntryType.CONF_CHANGE || entry.sizeBytes() == 0) {
       throw new IOException(
-          "entry " + entry + " changes several members at once, which no request asks for");
+          "entry " + entry + " changes several members at once, which is not supported");
     }
     ConfChangeCodec.Decoded change = ConfChangeCodec.decode(entry.data());
     ConfChange forRaft = ConfChange.of(change.type(), change.memberId());
-    MemberJson.Context context = cluster.rulesInForce(rules).judged(change.subject());
+    MemberJson.Context context = cluster.rulesInForce(rules).withLearnerLimit(change.subject());
     EtcdError refused = cluster.check(change, context);
     if (refused != null) {
       ConfChange withoutEffect = ConfChange.of(change.type(), 0);

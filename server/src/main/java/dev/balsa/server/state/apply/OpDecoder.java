@@ -84,7 +84,7 @@ public final class OpDecoder {
       in.setRecursionLimit(Integer.MAX_VALUE); // the parser has limited nested unknown fields
       return new OpDecoder(request, in).op(kind);
     } catch (IOException e) {
-      throw new IllegalArgumentException("a request got past the checks", e);
+      throw new IllegalArgumentException("cannot decode a validated request", e);
     }
   }
 
@@ -95,7 +95,7 @@ public final class OpDecoder {
       case PUT -> put();
       case DELETE_RANGE -> delete();
       case TXN -> txn();
-      default -> throw new IllegalArgumentException(kind + " is no operation of the store");
+      default -> throw new IllegalArgumentException(kind + " is not a store operation");
     };
   }
 
@@ -193,7 +193,7 @@ public final class OpDecoder {
   /** Decodes a {@code TxnRequest}. */
   public Op.Txn txn() throws IOException {
     if (++depth > MAX_DEPTH) {
-      throw new InvalidProtocolBufferException("too many transactions within transactions");
+      throw new InvalidProtocolBufferException("transactions are nested too deeply");
     }
     List<Compare> compares = List.of();
     List<Op> success = List.of();
@@ -237,7 +237,7 @@ public final class OpDecoder {
         continue;
       }
       if (op != null) {
-        throw new InvalidProtocolBufferException("several requests, which have to be merged");
+        throw new InvalidProtocolBufferException("operation has several requests");
       }
       int outer = in.pushLimit(in.readRawVarint32());
       op = field == 1 ? range() : field == 2 ? put() : field == 3 ? delete() : txn();
@@ -294,14 +294,14 @@ public final class OpDecoder {
     long number = in.readRawVarint64();
     int end = in.getTotalBytesRead();
     if (end - begin == MAX_VARINT_BYTES && (data[end - 1] & (CONTINUES | SIGN)) != SIGN) {
-      throw new InvalidProtocolBufferException("a number that is padded");
+      throw new InvalidProtocolBufferException("padded varint");
     }
     return number;
   }
 
   private void skip(int tag) throws IOException {
     if (!in.skipField(tag)) {
-      throw new InvalidProtocolBufferException("a group ends that never began");
+      throw new InvalidProtocolBufferException("unmatched end-group tag");
     }
   }
 }

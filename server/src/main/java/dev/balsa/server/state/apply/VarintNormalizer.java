@@ -52,7 +52,7 @@ public final class VarintNormalizer {
    * @throws IOException if it is not a valid message, or a number does not end
    */
   public static byte[] ofRequest(byte[] message, Supplier<Message> type) throws IOException {
-    return areSure(message) ? message : new VarintNormalizer(message, false).read(type.get());
+    return isCanonical(message) ? message : new VarintNormalizer(message, false).read(type.get());
   }
 
   /**
@@ -60,14 +60,14 @@ public final class VarintNormalizer {
    * which accept some numbers that do not end within ten bytes and continue after them.
    */
   static byte[] ofEntry(byte[] data, Message type) throws IOException {
-    return areSure(data) ? data : new VarintNormalizer(data, true).read(type);
+    return isCanonical(data) ? data : new VarintNormalizer(data, true).read(type);
   }
 
   /**
    * Whether the message contains no ten bytes that could be a number that parsers decode
    * differently; checks only every ninth byte.
    */
-  private static boolean areSure(byte[] message) {
+  private static boolean isCanonical(byte[] message) {
     int from = 0;
     for (int i = LONGEST - 2; i < message.length; i += LONGEST - 1) {
       if (message[i] < 0) {
@@ -79,9 +79,9 @@ public final class VarintNormalizer {
         while (end < message.length && message[end] < 0) {
           end++;
         }
-        int goOn = end - first;
-        if (goOn >= LONGEST
-            || (goOn == LONGEST - 1 && end < message.length && message[end] != NEGATIVE)) {
+        int continuations = end - first;
+        if (continuations >= LONGEST
+            || (continuations == LONGEST - 1 && end < message.length && message[end] != NEGATIVE)) {
           return false;
         }
         from = end;
@@ -98,7 +98,7 @@ public final class VarintNormalizer {
 
   private void read(Descriptor type, int depth) throws IOException {
     if (depth == 0) {
-      throw new InvalidProtocolBufferException("messages within messages, too many of them");
+      throw new InvalidProtocolBufferException("messages are nested too deeply");
     }
     int begin = in.getTotalBytesRead();
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -113,7 +113,7 @@ public final class VarintNormalizer {
         read(field.getMessageType(), depth - 1);
         in.popLimit(outer);
       } else if (!in.skipField(tag)) {
-        throw new InvalidProtocolBufferException("a group ends that never began");
+        throw new InvalidProtocolBufferException("unmatched end-group tag");
       }
       begin = in.getTotalBytesRead();
     }
@@ -134,7 +134,7 @@ public final class VarintNormalizer {
       }
     }
     if (!endless || value >= 0) {
-      throw new InvalidProtocolBufferException("a number of more than ten bytes");
+      throw new InvalidProtocolBufferException("varint longer than ten bytes");
     }
     changed()[at + LONGEST - 1] = NEGATIVE;
   }

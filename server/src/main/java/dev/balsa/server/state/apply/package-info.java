@@ -20,8 +20,8 @@
  * dev.balsa.server.state.apply.MembershipApplier} does the same for membership changes by the rules
  * of {@link dev.balsa.server.state.apply.MemberRegistry}, and {@link
  * dev.balsa.server.state.apply.ClusterState} keeps the replicated state of the cluster itself. The
- * result is an {@link dev.balsa.server.state.apply.AppliedEntry}: the answer for the client and the
- * events for the watchers.
+ * result is an {@link dev.balsa.server.state.apply.AppliedEntry}: the response for the client and
+ * the events for the watchers.
  *
  * <p>The rule of the package: the outcome depends on the log alone, not on clocks, random numbers,
  * settings of this member or the iteration order of a hash table. Anything that may differ between

@@ -37,7 +37,7 @@ public final class AuthSnapshot {
   private final Map<String, Role> roles;
 
   /** At most one entry for each user. */
-  private final Map<String, UserRights> rights = new ConcurrentHashMap<>();
+  private final Map<String, UserPermissions> rights = new ConcurrentHashMap<>();
 
   AuthSnapshot(
       boolean enabled,
@@ -108,7 +108,7 @@ public final class AuthSnapshot {
     } else if (Long.compareUnsigned(caller.revision(), revision) < 0) {
       return EtcdError.AUTH_OLD_REVISION;
     }
-    UserRights theirs = rightsOf(caller.user());
+    UserPermissions theirs = permissionsOf(caller.user());
     if (theirs == null) {
       return EtcdError.PERMISSION_DENIED;
     }
@@ -118,11 +118,11 @@ public final class AuthSnapshot {
 
   /** Checks whether the caller has the role root. */
   public EtcdError mayAdminister(Caller caller) {
-    EtcdError nobody = mustBeKnown(caller);
-    if (nobody != null || !enabled) {
-      return nobody;
+    EtcdError unauthenticated = mustBeKnown(caller);
+    if (unauthenticated != null || !enabled) {
+      return unauthenticated;
     }
-    UserRights theirs = rightsOf(caller.user());
+    UserPermissions theirs = permissionsOf(caller.user());
     return theirs != null && theirs.root() ? null : EtcdError.PERMISSION_DENIED;
   }
 
@@ -144,8 +144,8 @@ public final class AuthSnapshot {
     return user != null && user.getRolesList().contains(name) ? null : refused;
   }
 
-  private UserRights rightsOf(String name) {
-    UserRights known = rights.get(name);
+  private UserPermissions permissionsOf(String name) {
+    UserPermissions known = rights.get(name);
     if (known != null) {
       return known;
     }
@@ -153,7 +153,7 @@ public final class AuthSnapshot {
     if (user == null) {
       return null; // not cached, because the number of unknown names is unbounded
     }
-    UserRights made = UserRights.of(user, roles);
+    UserPermissions made = UserPermissions.of(user, roles);
     rights.put(name, made);
     return made;
   }
@@ -169,9 +169,9 @@ public final class AuthSnapshot {
    *
    * @param root whether the user may do everything
    */
-  record UserRights(boolean root, KeyIntervals readable, KeyIntervals writable) {
+  record UserPermissions(boolean root, KeyIntervals readable, KeyIntervals writable) {
 
-    static UserRights of(User user, Map<String, Role> roles) {
+    static UserPermissions of(User user, Map<String, Role> roles) {
       KeyIntervals.Builder readable = new KeyIntervals.Builder();
       KeyIntervals.Builder writable = new KeyIntervals.Builder();
       boolean root = false;
@@ -182,7 +182,7 @@ public final class AuthSnapshot {
           role.getKeyPermissionList().forEach(permission -> add(permission, readable, writable));
         }
       }
-      return new UserRights(root, readable.build(), writable.build());
+      return new UserPermissions(root, readable.build(), writable.build());
     }
 
     private static void add(

@@ -93,17 +93,17 @@ public final class Authority {
    * Runs a permission check for a caller: null if it is allowed, else the error. Everything is
    * allowed while authentication is disabled.
    */
-  public EtcdError check(Credentials credentials, AccessRule question) {
+  public EtcdError check(Credentials credentials, AccessRule rule) {
     AuthSnapshot now = snapshot();
-    return now.isEnabled() ? check(credentials, now, question) : null;
+    return now.isEnabled() ? check(credentials, now, rule) : null;
   }
 
   /**
    * Runs a permission check for a caller with the given users and roles, even if authentication is
    * disabled.
    */
-  public EtcdError check(Credentials credentials, AuthSnapshot now, AccessRule question) {
+  public EtcdError check(Credentials credentials, AuthSnapshot now, AccessRule rule) {
     Caller caller = identify(credentials, now);
-    return caller == null ? EtcdError.INVALID_AUTH_TOKEN : question.refusal(now, caller);
+    return caller == null ? EtcdError.INVALID_AUTH_TOKEN : rule.refusal(now, caller);
   }
 }

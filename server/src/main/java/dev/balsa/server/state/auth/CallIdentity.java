@@ -45,12 +45,12 @@ public final class CallIdentity {
   }
 
   /** Runs a permission check for the call: null if it is allowed, else the error. */
-  public EtcdError check(Authority.AccessRule question) {
+  public EtcdError check(Authority.AccessRule rule) {
     AuthSnapshot now = authority.snapshot();
     if (!now.isEnabled()) {
       return null;
     }
     Caller caller = callerAt(now);
-    return caller == null ? EtcdError.INVALID_AUTH_TOKEN : question.refusal(now, caller);
+    return caller == null ? EtcdError.INVALID_AUTH_TOKEN : rule.refusal(now, caller);
   }
 }

@@ -64,7 +64,7 @@ final class JwtTokens implements TokenProvider {
     try {
       return content + "." + ENCODER.encodeToString(algorithm.sign(keys.signing(), ascii(content)));
     } catch (GeneralSecurityException e) {
-      throw new TokenException("a token cannot be signed: " + e.getMessage(), e);
+      throw new TokenException("failed to sign token: " + e.getMessage(), e);
     }
   }
 

@@ -95,7 +95,7 @@ public final class Passwords {
       digest.update(password.getBytes(StandardCharsets.UTF_8));
       return Arrays.copyOf(digest.digest(), SALT_BYTES);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

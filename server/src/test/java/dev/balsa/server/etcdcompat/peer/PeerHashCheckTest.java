@@ -65,7 +65,7 @@ class PeerHashCheckTest {
   }
 
   @Test
-  void whoHasOtherDataThanAnotherMemberLeavesAndSaysWhy() throws InterruptedException {
+  void leavesWithAReasonIfItsDataDiffers() throws InterruptedException {
     other.hash = new HashKv(6, 2, 8, 8);
     compare();
     String why = one.differences.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -74,7 +74,7 @@ class PeerHashCheckTest {
   }
 
   @Test
-  void anotherCompactRevisionOrTheSameDataAreNoReason() throws InterruptedException {
+  void staysIfTheDataMatchesOrTheCompactRevisionDiffers() throws InterruptedException {
     for (HashKv theirs : List.of(new HashKv(6, 3, 8, 8), new HashKv(5, 2, 8, 9))) {
       other.hash = theirs;
       other.asked.clear();
@@ -89,7 +89,7 @@ class PeerHashCheckTest {
   }
 
   @Test
-  void aSingleMemberWithOtherDataStopsNoMajority() throws InterruptedException {
+  void oneDivergedMemberDoesNotStopTheMajority() throws InterruptedException {
     one.members = List.of(other.info(), third.info());
     one.link.setMembers(Members.NONE);
     while (!one.link.isConnected(third.memberId())) {
@@ -104,7 +104,7 @@ class PeerHashCheckTest {
   }
 
   @Test
-  void aMemberStaysIfItDiffersFromTheOnlyOneThatAnswers() throws InterruptedException {
+  void staysIfItDiffersFromTheOnlyPeerThatResponds() throws InterruptedException {
     MemberInfo silent = new MemberInfo(0xd4, "m", List.of("http://127.0.0.1:1"), List.of(), false);
     one.members = List.of(other.info(), silent);
     one.link.setMembers(Members.NONE);

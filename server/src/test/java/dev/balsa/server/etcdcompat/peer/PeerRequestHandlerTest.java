@@ -100,7 +100,7 @@ class PeerRequestHandlerTest {
   }
 
   @Test
-  void onlyWhoWasRemovedIsToldSo() throws Exception {
+  void reportsARemovalOnlyToRemovedMembers() throws Exception {
     assertEquals(403, post(REMOVED, SELF, CLUSTER).statusCode());
     assertEquals(410, listen(REMOVED, SELF, CLUSTER).statusCode());
 
@@ -111,7 +111,7 @@ class PeerRequestHandlerTest {
   }
 
   @Test
-  void whoBelongsToAnotherClusterIsToldInTheWordsThatEtcdLooksFor() throws Exception {
+  void rejectsAnotherClusterWithEtcdsMessage() throws Exception {
     assertEquals("cluster ID mismatch", post(OTHER, SELF, 7).body().strip());
     HttpResponse<String> refused = listen(OTHER, SELF, 7);
     assertEquals("cluster ID mismatch", refused.body().strip());
@@ -119,7 +119,7 @@ class PeerRequestHandlerTest {
   }
 
   @Test
-  void aMessageThatComesAloneReachesConsensus() throws Exception {
+  void aPostedMessageReachesConsensus() throws Exception {
     assertEquals(204, post(OTHER, SELF, CLUSTER).statusCode());
     Message arrived = host.received.poll(10, TimeUnit.SECONDS);
     assertEquals(MessageType.HEARTBEAT, arrived.type());
@@ -166,7 +166,7 @@ class PeerRequestHandlerTest {
 
   /** For any other text etcd retries until its client gives up. */
   @Test
-  void aPromotionIsRefusedInTheWordsThatEtcdLooksFor() throws Exception {
+  void rejectsAPromotionWithEtcdsMessage() throws Exception {
     HttpRequest.Builder promote =
         request("/members/promote/5", OTHER, CLUSTER).POST(HttpRequest.BodyPublishers.noBody());
     host.promotion = EtcdError.LEARNER_NOT_READY;
@@ -179,7 +179,7 @@ class PeerRequestHandlerTest {
   }
 
   @Test
-  void noiseIsRefusedAndNothingHappens() throws Exception {
+  void rejectsRandomBytesWithoutEffect() throws Exception {
     byte[] noise = {1, 2, 3, 4, 5};
     HttpRequest.Builder request =
         request("/raft", OTHER, CLUSTER).POST(HttpRequest.BodyPublishers.ofByteArray(noise));
@@ -201,7 +201,7 @@ class PeerRequestHandlerTest {
   }
 
   @Test
-  void theVersionIsThatOfTheClusterSoThatAnEtcdCanComeBack() throws Exception {
+  void reportsTheClusterVersionSoThatEtcdCanRejoin() throws Exception {
     assertEquals(
         "{\"etcdserver\":\"3.4.0\",\"etcdcluster\":\"3.4.0\",\"rulesof\":\"3.4.23\",\"canfinishmove\":\"%x\"}"
             .formatted(SELF),
@@ -216,7 +216,7 @@ class PeerRequestHandlerTest {
    * rules of another one.
    */
   @Test
-  void aSecondMemberOfThisKindLearnsByWhichRulesTheLogIsCarriedOut() throws Exception {
+  void aSecondBalsaMemberLearnsTheApplyRules() throws Exception {
     EtcdVersions told = EtcdVersions.read(send(request("/version", OTHER, CLUSTER)).body());
     assertEquals("3.4.23", told.rules());
     String etcds = "{\"etcdserver\":\"3.5.7\",\"etcdcluster\":\"3.5.0\"}";
@@ -225,7 +225,7 @@ class PeerRequestHandlerTest {
   }
 
   @Test
-  void anEtcdThatLeadsIsShownWhoWantsALearnerPromoted() throws Exception {
+  void forwardsTheTokenOfAPromotionToAnEtcdLeader() throws Exception {
     BlockingQueue<String> shown = new LinkedBlockingQueue<>();
     HttpServer leader =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -257,7 +257,7 @@ class PeerRequestHandlerTest {
    */
   @Test
   @Timeout(60)
-  void aMemberWithOtherRulesIsNamedAndOneWhoseProcessEndsIsReportedAtOnce() throws Exception {
+  void logsAPeerWithOtherRulesAndReportsItsExitAtOnce() throws Exception {
     Host other = new Host(STRANGER);
     other.release = "3.4.44";
     PeerTiming timing = PeerTiming.of(25_000_000L, 40, 5_000_000_000L);

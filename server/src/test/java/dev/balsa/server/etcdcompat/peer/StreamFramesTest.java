@@ -50,7 +50,7 @@ class StreamFramesTest {
   }
 
   @Test
-  void aHeartbeatAsEtcdWritesItIsRead() {
+  void readsAHeartbeatOfEtcd() {
     byte[] bytes =
         hex("000000000000001b 0808 10f7edd7a7bfdefcf8f001 18bc9cafb6e9fe98f06c 2002 4007");
     Message read = read(new StreamFrames.Whole(), bytes).get(0);
@@ -62,7 +62,7 @@ class StreamFramesTest {
   }
 
   @Test
-  void entriesGoOnWhereTheLastMessageEnded() {
+  void entriesContinueWhereTheLastMessageEnded() {
     // put k3 = v3, at index 8 of term 2, as etcd 3.7 writes it
     byte[] data = hex("2208 0a026b33 12027633 a2060b08 f7edd7a7bfdefcf8f001");
     String entry = "1002 1808 2218" + HexFormat.of().formatHex(data);
@@ -91,7 +91,7 @@ class StreamFramesTest {
   }
 
   @Test
-  void signsOfLifeOfBothGenerationsAreNotForConsensus() throws IOException {
+  void dropsKeepAlivesOfOldAndNewReleases() throws IOException {
     assertNull(RaftMessageCodec.read(hex("0808")));
     // Up to 3.6: all fields, including zeros, and an empty snapshot.
     assertNull(
@@ -104,7 +104,7 @@ class StreamFramesTest {
   }
 
   @Property(tries = 400)
-  void whatIsWrittenIsReadAgainHoweverItIsCut(@ForAll long seed) {
+  void messagesSurviveAnySplitOfTheStream(@ForAll long seed) {
     Random random = new Random(seed);
     for (Supplier<StreamFrames> kind :
         List.<Supplier<StreamFrames>>of(
@@ -184,7 +184,7 @@ class StreamFramesTest {
   }
 
   @Property(tries = 2000)
-  void noiseEndsTheStreamOrIsRead(@ForAll long seed) {
+  void randomBytesAreReadOrEndTheStream(@ForAll long seed) {
     Random random = new Random(seed);
     ByteBuf out = Unpooled.buffer();
     boolean appends = random.nextBoolean();
@@ -202,7 +202,7 @@ class StreamFramesTest {
   }
 
   @Test
-  void etcdIsToldNothingThatItHasNoWordFor() {
+  void sendsOnlyMessageTypesThatEtcdKnows() {
     assertTrue(!RaftMessageCodec.knows(MessageType.PROPOSE_REFUSED));
     assertArrayEquals(
         hex("0803 1007 18f7edd7a7bfdefcf8f001 2002 2802 3008 4008"),

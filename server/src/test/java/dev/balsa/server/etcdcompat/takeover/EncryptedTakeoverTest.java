@@ -108,7 +108,7 @@ class EncryptedTakeoverTest {
   }
 
   @Test
-  void theWayBackCompletesATakeoverWhoseEncryptedLogIsNotInPlaceYet() throws IOException {
+  void aConversionToEtcdCompletesAnInterruptedEncryptedTakeover() throws IOException {
     Disk killed =
         new ForwardingDisk(new FileDisk()) {
           @Override

@@ -173,8 +173,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
-  void aTakeoverThatIsKilledAtAnyWriteLeavesAnEtcdsDirectoryOrIsFinishedByTheNextStart()
-      throws IOException {
+  void aTakeoverSurvivesACrashAtAnyWrite() throws IOException {
     SortedMap<String, Integer> before = contents(etcd, null);
     boolean killed = true;
     Set<Set<String>> found = new HashSet<>();
@@ -210,7 +209,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
-  void theWayBackThatIsKilledAtAnyWriteLeavesBalsasDirectoryOrAnEtcds() throws IOException {
+  void aConversionToEtcdSurvivesACrashAtAnyWrite() throws IOException {
     takeOver(new FileDisk());
     Path taken = root.resolve("taken");
     copy(data, taken);
@@ -243,7 +242,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
-  void anEtcdThatWentOnAfterATakeoverWasGivenUpCounts() throws IOException {
+  void keepsWhatEtcdWroteAfterAnAbandonedTakeover() throws IOException {
     // The takeover has made its store but was not completed; etcd continued to write.
     assertTrue(isKilled(new FailingDisk(20)));
     Scratch.delete(member.resolve("snap"));
@@ -259,8 +258,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
-  void withoutSpaceForBothStoresTheMemberDoesNotStartAndTheDirectoryRemainsEtcds()
-      throws IOException {
+  void refusesATakeoverWithoutSpaceForBothStores() throws IOException {
     SortedMap<String, Integer> before = contents(data, null);
     Disk almostFull =
         new ForwardingDisk(new FileDisk()) {
@@ -278,7 +276,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
-  void ofALongLogTheEndIsKeptAndWhatWasAppliedIsCommitted() throws IOException {
+  void keepsTheEndOfALongLogAndCommitsAppliedEntries() throws IOException {
     int puts = 700;
     Scratch.delete(data);
     EtcdFiles.make(data, puts, puts - 1);
@@ -355,7 +353,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
-  void nothingIsTakenFromAnEtcdThatRuns() throws IOException {
+  void refusesTheDirectoryOfARunningEtcd() throws IOException {
     try (LogContents running = log(data)) {
       assertTrue(running.entries().size() > PUTS);
       assertThrows(WalLockedException.class, () -> takeOver(new FileDisk()));
@@ -388,7 +386,7 @@ class EtcdTakeoverTest {
   }
 
   @Test
-  void whatOnlyThePatchOfTheEtcdTellsIsLeftToTheEtcd() throws IOException {
+  void refusesUnappliedEntriesThatDependOnThePatchRelease() throws IOException {
     byte[] enable = command(CommandKind.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance());
     RequestOp put =
         RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setPrevKv(true)).build();

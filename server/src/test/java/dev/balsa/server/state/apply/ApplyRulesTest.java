@@ -146,7 +146,7 @@ class ApplyRulesTest {
   }
 
   @Test
-  void whetherSomebodyMayRaiseAlarmsCompactOrGrantIsAskedInBalsasLogsOnly() {
+  void checksPermissionsForAlarmsCompactionAndGrantsOnlyInBalsasLogs() {
     balsa.enableAuth();
     etcd.enableAuth();
     AlarmRequest alarm = alarm(AlarmType.NOSPACE);
@@ -231,7 +231,7 @@ class ApplyRulesTest {
   }
 
   @Test
-  void howLongALeaseMayBeIsAskedInEtcdsLogsToo() {
+  void checksTheTtlOfALeaseInEtcdsLogs() {
     long tooLong = ApplyRules.MAX_LEASE_SECONDS + 1;
     assertEquals(
         new CommandOutcome.LeaseGranted(5, tooLong, 1),
@@ -263,7 +263,7 @@ class ApplyRulesTest {
   }
 
   @Test
-  void anEntryWithoutALimitOfLearnersIsJudgedByTheSettingInEtcdsLogs() throws IOException {
+  void usesTheConfiguredLearnerLimitInEtcdsLogs() throws IOException {
     for (Machine each : List.of(balsa, etcd)) {
       each.add(1, false);
       assertInstanceOf(CommandOutcome.MembersChanged.class, each.add(2, true));
@@ -285,7 +285,7 @@ class ApplyRulesTest {
   }
 
   @Test
-  void requestsOfTheSecondApiNameMembersAndTheVersionInEtcdsLogs() throws IOException {
+  void v2RequestsSetMemberAttributesAndTheVersionInEtcdsLogs() throws IOException {
     etcd.add(MEMBER, false);
     AppliedEntry named =
         etcd.apply(
@@ -338,7 +338,7 @@ class ApplyRulesTest {
   }
 
   @Test
-  void whatReleasesOfEtcdJudgeDifferentlyIsNotCarriedOutWhereTheReleaseIsNotKnown() {
+  void doesNotApplyReleaseDependentEntriesIfTheReleaseIsUnknown() {
     TxnRequest nested =
         TxnRequest.newBuilder()
             .addSuccess(
@@ -371,7 +371,7 @@ class ApplyRulesTest {
   }
 
   @Test
-  void whatTheOthersReleaseCannotReadIsToldInItsOwnWordsOrNotAtAll() {
+  void proposesOnlyEntriesThatTheEtcdReleaseCanRead() {
     byte[] version = ClusterVersionSetRequest.newBuilder().setVer("3.4.0").build().toByteArray();
     byte[] modern =
         CommandCodec.encode(7, CommandKind.CLUSTER_VERSION_SET, version, Caller.ANONYMOUS);
@@ -393,7 +393,7 @@ class ApplyRulesTest {
   }
 
   @Test
-  void noCommandIsTakenForARequestOfTheSecondApi() {
+  void noCommandIsMistakenForAV2Request() {
     Random random = new Random(7);
     for (CommandKind kind : CommandKind.values()) {
       byte[] body = new byte[random.nextInt(40)];

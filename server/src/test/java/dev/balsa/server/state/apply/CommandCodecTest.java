@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class CommandCodecTest {
 
   @Property(tries = 300)
-  void aSplicedRequestReadsAsTheMessageItWouldBeIfItWereBuilt(
+  void aSplicedRequestEqualsTheBuiltMessage(
       @ForAll long id, @ForAll byte[] key, @ForAll byte[] value, @ForAll long lease)
       throws Exception {
     PutRequest put =

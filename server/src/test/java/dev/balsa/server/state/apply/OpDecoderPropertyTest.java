@@ -45,7 +45,7 @@ class OpDecoderPropertyTest {
   }
 
   @Property(tries = 5000)
-  void agreesAboutNoise(@ForAll byte[] noise) throws IOException {
+  void agreesWithTheGeneratedParserOnRandomBytes(@ForAll byte[] noise) throws IOException {
     assertSame(noise);
   }
 

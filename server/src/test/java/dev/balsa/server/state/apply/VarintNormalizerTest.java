@@ -64,7 +64,7 @@ class VarintNormalizerTest {
   }
 
   @Example
-  void aPlainPutWithAPaddedNumberIsReadAsWell() {
+  void decodesAPutWithAPaddedVarint() {
     byte[] put =
         bytes("0a 01 6b  18 85 80 80 80 80 80 80 80 80 00  20 80 80 80 80 80 80 80 80 80 00");
     byte[] entry = CommandCodec.encode(1, CommandKind.PUT, put);
@@ -106,7 +106,7 @@ class VarintNormalizerTest {
   }
 
   @Property(tries = 1000)
-  void whatIsPaddedMeansWhatItMeansWithout(@ForAll long seed) throws IOException {
+  void paddingDoesNotChangeTheMeaning(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     Message txn = txn(random, 3);
     byte[] plain = VarintNormalizer.ofRequest(padded(txn, random), () -> txn);

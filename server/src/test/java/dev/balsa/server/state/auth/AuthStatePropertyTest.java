@@ -107,7 +107,7 @@ class AuthStatePropertyTest {
   }
 
   @Property(tries = 60)
-  void membersThatApplyTheSameAreTheSame(@ForAll long seed) {
+  void membersThatApplyTheSameCommandsHaveTheSameState(@ForAll long seed) {
     Random restarts = new Random(seed);
     try (Member steady = new Member();
         Member restarted = new Member()) {

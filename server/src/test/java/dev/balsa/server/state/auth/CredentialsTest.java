@@ -49,7 +49,7 @@ class CredentialsTest {
   }
 
   @Test
-  void aHashThatGoMadeIsUnderstood() {
+  void verifiesAHashFromGo() {
     // bcrypt's own test vector, which etcd's library also produces
     ByteString stored =
         ByteString.copyFromUtf8("$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW");
@@ -58,7 +58,7 @@ class CredentialsTest {
   }
 
   @Test
-  void aPasswordInAnOldLogIsHashedAlikeByAll() {
+  void allMembersHashAPlainTextPasswordAlike() {
     assertEquals(Passwords.stored("clear", "", 7), Passwords.stored("clear", "", 7));
     assertTrue(Passwords.matches("clear", Passwords.stored("clear", "", 7)));
     assertFalse(Passwords.stored("clear", "", 7).equals(Passwords.stored("clear", "", 8)));

@@ -107,7 +107,7 @@ class JwtTokensTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"RS256", "RS384", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"})
-  void whoHasThePrivateKeySignsAndWhoHasThePublicOneChecks(String method) {
+  void signsWithThePrivateKeyAndVerifiesWithThePublicKey(String method) {
     KeyPair pair = pair(method);
     TokenProvider signer = tokens(method, NONE, privatePem(pair));
     String token = signer.issue("alice", 7, "");
@@ -123,7 +123,7 @@ class JwtTokensTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"HS256", "HS384", "HS512"})
-  void aSecretDoesBoth(String method) {
+  void signsAndVerifiesWithASecret(String method) {
     byte[] secret = "a secret of some length, 32 bytes".getBytes(StandardCharsets.US_ASCII);
     TokenProvider tokens = tokens(method, NONE, secret);
     String token = tokens.issue("alice", 7, "");
@@ -152,7 +152,7 @@ class JwtTokensTest {
   }
 
   @Test
-  void aTokenEndsWhenItsTimeIsOver() {
+  void aTokenExpiresAfterItsTtl() {
     TokenProvider tokens = tokens("RS256", NONE, privatePem(pair("RS256")));
     String token = tokens.issue("alice", 7, "");
     clock.millis += (TTL_SECONDS - 1) * 1000;
@@ -216,7 +216,7 @@ class JwtTokensTest {
   }
 
   @Test
-  void keysThatAreNoGoodAreRefusedInEtcdsWords() {
+  void rejectsInvalidKeysWithEtcdsMessages() {
     KeyPair pair = pair("RS256");
     assertEquals(
         "auth: public and private keys don't match",
@@ -235,7 +235,7 @@ class JwtTokensTest {
   }
 
   @Test
-  void simpleTokensEndWhenNobodyUsesThem() {
+  void unusedSimpleTokensExpire() {
     TokenProvider tokens = AuthConfig.TokenKind.simple(1_000_000_000L).create(clock, new Random(3));
     String prefix = tokens.newPrefix();
     assertTrue(prefix.matches("[a-zA-Z]{16}"), prefix);
@@ -254,7 +254,7 @@ class JwtTokensTest {
   }
 
   @Test
-  void simpleTokensAreForgottenByUserAndAltogether() {
+  void revokesSimpleTokensOfOneUserOrAll() {
     SimpleTokens tokens = new SimpleTokens(clock, new Random(3), 1_000_000_000L);
     tokens.assign("alice", "a.1");
     tokens.assign("alice", "b.2");

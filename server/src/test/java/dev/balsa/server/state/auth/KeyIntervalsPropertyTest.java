@@ -132,7 +132,7 @@ class KeyIntervalsPropertyTest {
   }
 
   @Test
-  void nobodyMayDoAnythingWithoutAPermission() {
+  void noPermissionCoversNoKey() {
     KeyIntervals nothing = new KeyIntervals.Builder().build();
     assertFalse(nothing.covers(ByteString.copyFromUtf8("a"), ONE));
     assertFalse(nothing.covers(OPEN, OPEN));

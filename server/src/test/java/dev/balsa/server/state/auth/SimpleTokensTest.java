@@ -36,7 +36,7 @@ class SimpleTokensTest {
   }
 
   @Test
-  void logInsGoOnWhenTheTokensThatFilledTheTableHaveEnded() {
+  void acceptsLogInsAgainWhenAFullTableHasExpired() {
     HandClock clock = new HandClock();
     SimpleTokens tokens = new SimpleTokens(clock, new Random(1), TTL_NANOS);
     for (int i = 0; i < SimpleTokens.MAX_TOKENS; i++) {
