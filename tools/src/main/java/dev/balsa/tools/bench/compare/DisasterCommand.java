@@ -105,8 +105,8 @@ public final class DisasterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    say("%s, members: %d", ComparedServer.of(command).version(), members);
-    say("%s", ComparedServer.machine());
+    report("%s, members: %d", ComparedServer.of(command).version(), members);
+    report("%s", ComparedServer.machine());
     try (ScratchDirectory data = disk.fresh();
         ScratchDirectory left = disk.fresh()) {
       Path backups = left.path().resolve("backups");
@@ -119,7 +119,7 @@ public final class DisasterCommand implements Callable<Integer> {
         server.start();
         write(server);
       }
-      say("all data directories are gone; left: %s", sizes(backups));
+      report("all data directories are gone; left: %s", sizes(backups));
       restore("the end", backups, left.path(), null);
       for (Moment moment : moments) {
         restore("revision " + moment.revision(), backups, left.path(), moment);
@@ -132,12 +132,12 @@ public final class DisasterCommand implements Callable<Integer> {
     long begin = System.nanoTime();
     ServerLoad fill = load(FILL_IN_FLIGHT, 0);
     LoadRun.run("fill", fill.once(server.endpoints(), server.pids()), CallMaker::randomPuts);
-    say("%,d keys put in %.0f s", keys, (System.nanoTime() - begin) / 1e9);
+    report("%,d keys put in %.0f s", keys, (System.nanoTime() - begin) / 1e9);
     Thread marker = new Thread(() -> mark(server.endpoints().get(0)), "bench-marker");
     marker.start();
     LoadPlan plan = load(IN_FLIGHT, rate).during(seconds, 0, server.endpoints(), server.pids());
     LoadFigures puts = LoadRun.run("puts", plan, CallMaker::randomPuts);
-    say(
+    report(
         "%,.0f puts a second for %.0f s: p50 %.2f  p99 %.2f  p99.9 %.2f  worst %.1f ms, %d failed",
         puts.perSecond(),
         puts.seconds(),
@@ -179,7 +179,7 @@ public final class DisasterCommand implements Callable<Integer> {
     } catch (InterruptedException over) {
       Thread.currentThread().interrupt();
     }
-    say("%,d marks were acknowledged, %,d calls failed", marks.size() - 1, refused);
+    report("%,d marks were acknowledged, %,d calls failed", marks.size() - 1, refused);
   }
 
   /**
@@ -214,7 +214,7 @@ public final class DisasterCommand implements Callable<Integer> {
             moment == null
                 ? loss(client)
                 : compare(client.maintenance().hash(endpoint, 0).await(), moment);
-        say("%s restored in %.1f s, serves %.1f s later: %s", name, took, started, found);
+        report("%s restored in %.1f s, serves %.1f s later: %s", name, took, started, found);
       }
     }
   }
@@ -271,7 +271,7 @@ public final class DisasterCommand implements Callable<Integer> {
     return new ServerLoad(CONNECTIONS, inFlight, perSecond, "disaster/", keys, VALUE_BYTES);
   }
 
-  private void say(String format, Object... values) {
+  private void report(String format, Object... values) {
     spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
     spec.commandLine().getOut().flush();
   }

@@ -11,22 +11,22 @@ import java.util.concurrent.TimeUnit;
  * and longest after the server that had done the most.
  */
 final class IdleWait {
-  private static final int SECONDS_MAX = 30;
+  private static final int MAX_SECONDS = 30;
   private static final int QUIET_SECONDS = 2;
 
   /** An idle server uses about a fiftieth of a core. */
-  private static final double IDLE_SHARE_MAX = 0.04;
+  private static final double MAX_IDLE_SHARE = 0.04;
 
   private IdleWait() {}
 
   /** Returns when the processes have been idle for two seconds and all data is on disk. */
   static void await(List<Long> pids) throws IOException, InterruptedException {
     int quiet = 0;
-    for (int second = 0; second < SECONDS_MAX && quiet < QUIET_SECONDS; second++) {
+    for (int second = 0; second < MAX_SECONDS && quiet < QUIET_SECONDS; second++) {
       ProcessUsage before = ProcessUsage.now(pids);
       TimeUnit.SECONDS.sleep(1);
       double share = ProcessUsage.now(pids).since(before).serverCpuSeconds() / pids.size();
-      quiet = share <= IDLE_SHARE_MAX ? quiet + 1 : 0;
+      quiet = share <= MAX_IDLE_SHARE ? quiet + 1 : 0;
     }
     int unused = new ProcessBuilder("sync").inheritIO().start().waitFor();
   }

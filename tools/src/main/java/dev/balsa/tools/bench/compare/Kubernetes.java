@@ -34,9 +34,9 @@ record Kubernetes(Size size, ServerGroup server, double seconds, double warmup) 
   private static final int PAGE = 500;
   private static final int LEASE_BYTES = 400;
   private static final int RENEWAL_SECONDS = 10;
-  private static final double CHANGES_A_SECOND = 50;
-  private static final double PAGES_A_SECOND = 5;
-  private static final double EVENT_PUTS_A_SECOND = 20;
+  private static final double CHANGES_PER_SECOND = 50;
+  private static final double PAGES_PER_SECOND = 5;
+  private static final double EVENT_PUTS_PER_SECOND = 20;
   private static final int WATCHERS = 100;
   private static final double MEBIBYTE = 1 << 20;
   private static final int P99 = 99;
@@ -94,14 +94,15 @@ record Kubernetes(Size size, ServerGroup server, double seconds, double warmup) 
   private List<Callable<LoadFigures>> loads(long revision) {
     double renewals = (double) size.nodes() / RENEWAL_SECONDS;
     return List.of(
-        load("page of 500 objects", 10, PAGES_A_SECOND, plan -> CallMaker.pages(plan, PAGE)),
-        load("the same as a stream", 10, PAGES_A_SECOND, plan -> CallMaker.streams(plan, PAGE)),
+        load("page of 500 objects", 10, PAGES_PER_SECOND, plan -> CallMaker.pages(plan, PAGE)),
+        load("the same as a stream", 10, PAGES_PER_SECOND, plan -> CallMaker.streams(plan, PAGE)),
         load(
             "page at an older revision",
             10,
-            PAGES_A_SECOND,
+            PAGES_PER_SECOND,
             plan -> CallMaker.pagesAt(plan, PAGE, revision)),
-        load("change of an object", 50, CHANGES_A_SECOND, p -> CallMaker.randomPuts(OBJECT_BYTES)),
+        load(
+            "change of an object", 50, CHANGES_PER_SECOND, p -> CallMaker.randomPuts(OBJECT_BYTES)),
         () ->
             LoadRun.run(
                 "renewal of a node's lease",
@@ -110,7 +111,7 @@ record Kubernetes(Size size, ServerGroup server, double seconds, double warmup) 
         () ->
             WatchRun.run(
                     "event, its age",
-                    plan("events/", 1_000, EVENT_PUTS_A_SECOND, 50),
+                    plan("events/", 1_000, EVENT_PUTS_PER_SECOND, 50),
                     new WatchPlan(WATCHERS, 10, false, 1, revision),
                     LoadProgress.SILENT)
                 .events());

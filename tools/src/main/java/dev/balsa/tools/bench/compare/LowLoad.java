@@ -22,8 +22,8 @@ import java.util.List;
  * @param seconds duration of each measurement
  */
 record LowLoad(String endpoint, List<Long> pids, double seconds) {
-  private static final double PUTS_A_SECOND = 50;
-  private static final double WATCHED_PUTS_A_SECOND = 200;
+  private static final double PUTS_PER_SECOND = 50;
+  private static final double WATCHED_PUTS_PER_SECOND = 200;
   private static final int P50 = 50;
   private static final int P99 = 99;
   private static final int PERCENT = 100;
@@ -72,12 +72,12 @@ record LowLoad(String endpoint, List<Long> pids, double seconds) {
    * @param when begins the name of each reading
    */
   List<ServerTurn.Reading> run(String when) throws IOException, InterruptedException {
-    LoadPlan plan = plan("bench/", PUTS_A_SECOND);
+    LoadPlan plan = plan("bench/", PUTS_PER_SECOND);
     LoadFigures puts = LoadRun.run("puts", plan, CallMaker::puts);
     WatchRun.Result watched =
         WatchRun.run(
             "events",
-            plan("watched/", WATCHED_PUTS_A_SECOND),
+            plan("watched/", WATCHED_PUTS_PER_SECOND),
             new WatchPlan(1, 1, false, 1),
             LoadProgress.SILENT);
     String put = when + ": 50 puts/s, ";

@@ -24,7 +24,7 @@ record ManyKeys(long keys, int valueBytes, boolean randomValues) {
   static final String RESTART = "restart to the line that says it serves";
   static final String RESTARTED = "resident memory after the restart";
   private static final String PREFIX = "bench/";
-  private static final int PAGE_KEYS_MAX = 10_000;
+  private static final int MAX_PAGE_KEYS = 10_000;
   private static final int PAGE_BYTES = 4 << 20;
   private static final double MEBIBYTE = 1 << 20;
 
@@ -65,7 +65,7 @@ record ManyKeys(long keys, int valueBytes, boolean randomValues) {
     long begin = System.nanoTime();
     try (BalsaClient client = BalsaClient.connect(server.endpoints().get(0))) {
       KeyRange all = KeyRange.prefix(PREFIX);
-      int limit = Math.max(1, Math.min(PAGE_KEYS_MAX, PAGE_BYTES / Math.max(1, valueBytes)));
+      int limit = Math.max(1, Math.min(MAX_PAGE_KEYS, PAGE_BYTES / Math.max(1, valueBytes)));
       GetResult page = client.kv().get(Get.range(all).limit(limit)).await();
       long revision = page.header().revision();
       long came = page.kvs().size();

@@ -25,8 +25,8 @@ import org.HdrHistogram.Histogram;
  * latency beside that one is the machine's share, which no scheduler within a server can avoid.
  */
 record NoisyNeighbour(ServerGroup server, ServerGroup other, double seconds) {
-  private static final double PUTS_A_SECOND = 200;
-  private static final double OTHERS_A_SECOND = 50;
+  private static final double PUTS_PER_SECOND = 200;
+  private static final double OTHERS_PER_SECOND = 50;
   private static final long WATCH_MILLIS = 20;
   private static final double SETTLING_SECONDS = 1;
   private static final double NANOS_PER_MILLI = 1e6;
@@ -102,9 +102,9 @@ record NoisyNeighbour(ServerGroup server, ServerGroup other, double seconds) {
       throws IOException, InterruptedException {
     List<CompletableFuture<Histogram>> calls =
         List.of(
-            inBackground(() -> paced(PUTS_A_SECOND, CallMaker::puts)),
-            inBackground(() -> paced(OTHERS_A_SECOND, plan -> CallMaker.reads(plan, 1, false))),
-            inBackground(() -> paced(OTHERS_A_SECOND, CallMaker::updates)));
+            inBackground(() -> paced(PUTS_PER_SECOND, CallMaker::puts)),
+            inBackground(() -> paced(OTHERS_PER_SECOND, plan -> CallMaker.reads(plan, 1, false))),
+            inBackground(() -> paced(OTHERS_PER_SECOND, CallMaker::updates)));
     Histogram watches = newWatches();
     add("put " + where, calls.get(0).join(), readings);
     add("get " + where, calls.get(1).join(), readings);

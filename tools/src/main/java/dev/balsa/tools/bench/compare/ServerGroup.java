@@ -25,12 +25,12 @@ public final class ServerGroup implements AutoCloseable {
   /** etcd's log message when a server is ready. */
   static final String READY = "ready to serve client requests";
 
-  private static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(300);
-  private static final int STOP_SECONDS_MAX = 30;
+  private static final long MAX_START_NANOS = TimeUnit.SECONDS.toNanos(300);
+  private static final int MAX_STOP_SECONDS = 30;
   private static final int POLL_MILLIS = 20;
   private static final int ADD_AGAIN_MILLIS = 500;
   private static final int POLL_LOG_MILLIS = 5;
-  private static final int HTTP_MILLIS_MAX = 2_000;
+  private static final int MAX_HTTP_MILLIS = 2_000;
   private static final int HTTP_OK = 200;
   private static final int LAST_LINES = 15;
 
@@ -100,7 +100,7 @@ public final class ServerGroup implements AutoCloseable {
       processes.add(launch(i, program, "new"));
     }
     for (int i = 0; i < voters; i++) {
-      awaitHealthy(i, start + START_NANOS_MAX);
+      awaitHealthy(i, start + MAX_START_NANOS);
     }
     return (System.nanoTime() - start) / 1e9;
   }
@@ -112,13 +112,13 @@ public final class ServerGroup implements AutoCloseable {
         addObserver(client, peerUrl(i));
       }
       processes.add(launch(i, observerProgram, "existing"));
-      awaitHealthy(i, System.nanoTime() + START_NANOS_MAX);
+      awaitHealthy(i, System.nanoTime() + MAX_START_NANOS);
     }
   }
 
   /** Repeats the request while the cluster is too young for changes. */
   private static void addObserver(BalsaClient client, String url) throws InterruptedException {
-    long end = System.nanoTime() + START_NANOS_MAX / 10;
+    long end = System.nanoTime() + MAX_START_NANOS / 10;
     while (true) {
       try {
         var unused = client.cluster().addObserver(url).await();
@@ -142,18 +142,18 @@ public final class ServerGroup implements AutoCloseable {
     long start = System.nanoTime();
     processes.clear();
     processes.add(launch(0, program, "new"));
-    while (!said(0, line, from)) {
-      if (!processes.get(0).isAlive() || System.nanoTime() - start > START_NANOS_MAX) {
+    while (!hasLogged(0, line, from)) {
+      if (!processes.get(0).isAlive() || System.nanoTime() - start > MAX_START_NANOS) {
         throw notStarted(0);
       }
       TimeUnit.MILLISECONDS.sleep(POLL_LOG_MILLIS);
     }
     double seconds = (System.nanoTime() - start) / 1e9;
-    awaitHealthy(0, System.nanoTime() + START_NANOS_MAX);
+    awaitHealthy(0, System.nanoTime() + MAX_START_NANOS);
     return seconds;
   }
 
-  private boolean said(int member, String line, long from) throws IOException {
+  private boolean hasLogged(int member, String line, long from) throws IOException {
     try (InputStream log = Files.newInputStream(log(member))) {
       log.skipNBytes(from);
       return new String(log.readAllBytes(), StandardCharsets.UTF_8).contains(line);
@@ -229,13 +229,13 @@ public final class ServerGroup implements AutoCloseable {
   private boolean isHealthy(int member) throws IOException {
     if (clientUrl(member).startsWith("https")) {
       // The server creates the certificate, so clients cannot verify it.
-      return said(member, READY, 0);
+      return hasLogged(member, READY, 0);
     }
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create(clientUrl(member) + "/health").toURL().openConnection();
-      connection.setConnectTimeout(HTTP_MILLIS_MAX);
-      connection.setReadTimeout(HTTP_MILLIS_MAX);
+      connection.setConnectTimeout(MAX_HTTP_MILLIS);
+      connection.setReadTimeout(MAX_HTTP_MILLIS);
       return connection.getResponseCode() == HTTP_OK;
     } catch (IOException notYet) {
       return false;
@@ -292,7 +292,7 @@ public final class ServerGroup implements AutoCloseable {
       process.destroy();
     }
     for (Process process : processes) {
-      if (!process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!process.waitFor(MAX_STOP_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly().waitFor();
       }
     }
@@ -317,7 +317,7 @@ public final class ServerGroup implements AutoCloseable {
   public void close() {
     kill();
     for (Process process : processes) {
-      process.onExit().completeOnTimeout(process, STOP_SECONDS_MAX, TimeUnit.SECONDS).join();
+      process.onExit().completeOnTimeout(process, MAX_STOP_SECONDS, TimeUnit.SECONDS).join();
     }
     Runtime.getRuntime().removeShutdownHook(killer);
   }

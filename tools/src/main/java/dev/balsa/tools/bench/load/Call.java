@@ -28,7 +28,7 @@ public abstract class Call extends Stream {
   final void fire(long newDueNanos) {
     dueNanos = newDueNanos;
     expected = false;
-    ask(lane.connection());
+    sendRequest(lane.connection());
   }
 
   /** The time at which the current request was due. */
@@ -36,7 +36,7 @@ public abstract class Call extends Stream {
     return dueNanos;
   }
 
-  protected abstract void ask(Connection connection);
+  protected abstract void sendRequest(Connection connection);
 
   /** Validates an answer; false if it does not match the request. */
   protected abstract boolean answered(ByteBuf in, int offset, int length);

@@ -21,7 +21,7 @@ final class CallsInTurn extends Call {
   }
 
   @Override
-  protected void ask(Connection connection) {
+  protected void sendRequest(Connection connection) {
     current = kinds.get(turn++ % kinds.size());
     connection.open(this, current.path());
     connection.send(this, current.request(), true);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /** A watch stream with many watchers: creates them, then counts events and measures their age. */
 final class CountedStream extends Stream {
   private static final String PATH = "/etcdserverpb.Watch/Watch";
-  private static final int UNANSWERED_MAX = 256;
+  private static final int MAX_UNANSWERED = 256;
   private static final int HEADER_CREATED = 3;
   private static final int HEADER_CANCELED = 4;
   private static final int EVENTS = 11;
@@ -61,7 +61,7 @@ final class CountedStream extends Stream {
   }
 
   private void createMore() {
-    while (next < end && next - first - answered < UNANSWERED_MAX) {
+    while (next < end && next - first - answered < MAX_UNANSWERED) {
       WatchCreateRequest.Builder create =
           WatchCreateRequest.newBuilder().setStartRevision(plan.since());
       if (plan.singleKey()) {

@@ -21,7 +21,7 @@ final class KeepAliveCall extends Call {
   }
 
   @Override
-  protected void ask(Connection connection) {
+  protected void sendRequest(Connection connection) {
     if (granting) {
       connection.open(this, GrantCall.PATH);
       connection.send(this, grant, true);

@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** Runs a load on servers and measures it. */
 public final class LoadRun {
-  private static final int LAST_ANSWERS_SECONDS_MAX = 30;
+  private static final int MAX_LAST_ANSWERS_SECONDS = 30;
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final LoadPlan plan;
@@ -126,7 +126,7 @@ public final class LoadRun {
       connections.get(i).loop().execute(lanes.get(i)::stop);
     }
     try {
-      all.get(LAST_ANSWERS_SECONDS_MAX, TimeUnit.SECONDS);
+      all.get(MAX_LAST_ANSWERS_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("the last requests were not answered: " + e, e);
     }

@@ -12,14 +12,14 @@ import org.HdrHistogram.Histogram;
  */
 public final class Meter {
   /** The maximum recorded latency; longer ones count as this. */
-  private static final long LATENCY_NANOS_MAX = 600_000_000_000L;
+  private static final long MAX_LATENCY_NANOS = 600_000_000_000L;
 
   private static final int DIGITS = 3;
-  private static final int ERROR_KINDS_MAX = 32;
+  private static final int MAX_ERROR_KINDS = 32;
 
   private final long fromNanos;
   private final long toNanos;
-  private final Histogram latency = new Histogram(LATENCY_NANOS_MAX, DIGITS);
+  private final Histogram latency = new Histogram(MAX_LATENCY_NANOS, DIGITS);
   private final Map<String, Long> errors = new TreeMap<>();
   private final AtomicLong soFar = new AtomicLong();
   private long done;
@@ -39,7 +39,7 @@ public final class Meter {
     soFar.lazySet(soFar.get() + count);
     if (nowNanos >= fromNanos && nowNanos < toNanos) {
       done += count;
-      long nanos = Math.min(Math.max(0, nowNanos - dueNanos), LATENCY_NANOS_MAX);
+      long nanos = Math.min(Math.max(0, nowNanos - dueNanos), MAX_LATENCY_NANOS);
       latency.recordValueWithCount(nanos, count);
     }
   }
@@ -47,7 +47,7 @@ public final class Meter {
   void fail(Status status, long nowNanos) {
     if (nowNanos >= fromNanos && nowNanos < toNanos) {
       String text = status.toString();
-      if (errors.size() < ERROR_KINDS_MAX || errors.containsKey(text)) {
+      if (errors.size() < MAX_ERROR_KINDS || errors.containsKey(text)) {
         errors.merge(text, 1L, Long::sum);
       } else {
         errors.merge("other errors", 1L, Long::sum);

@@ -33,7 +33,7 @@ abstract class SingleCall extends Call {
   abstract byte[] request();
 
   @Override
-  protected void ask(Connection connection) {
+  protected void sendRequest(Connection connection) {
     connection.open(this, path);
     connection.send(this, request(), true);
   }

@@ -14,7 +14,7 @@ import org.HdrHistogram.Histogram;
 /** Runs the phases of a load: waits, reports progress, and reads the resource usage. */
 final class Stopwatch {
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long COUNTED_SECONDS_MAX = 86_400;
+  private static final long MAX_COUNTED_SECONDS = 86_400;
 
   private final LoadPlan plan;
   private final long startNanos;
@@ -29,7 +29,7 @@ final class Stopwatch {
     this.startNanos = startNanos;
     boolean counted = plan.count() > 0;
     fromNanos = counted ? startNanos : startNanos + nanos(plan.warmupSeconds());
-    toNanos = fromNanos + nanos(counted ? COUNTED_SECONDS_MAX : plan.seconds());
+    toNanos = fromNanos + nanos(counted ? MAX_COUNTED_SECONDS : plan.seconds());
   }
 
   private static long nanos(double seconds) {

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeoutException;
  * Everything runs on one thread.
  */
 public final class WatchRun {
-  private static final int CREATE_SECONDS_MAX = 600;
-  private static final int LAST_EVENTS_SECONDS_MAX = 60;
+  private static final int MAX_CREATE_SECONDS = 600;
+  private static final int MAX_LAST_EVENTS_SECONDS = 60;
   private static final double NANOS_PER_SECOND = 1e9;
 
   /**
@@ -89,7 +89,7 @@ public final class WatchRun {
       created.add(stream.created());
       connection.loop().execute(stream::start);
     }
-    await(created, CREATE_SECONDS_MAX, "the watchers could not be created");
+    await(created, MAX_CREATE_SECONDS, "the watchers could not be created");
     return (System.nanoTime() - start) / NANOS_PER_SECOND;
   }
 
@@ -146,7 +146,7 @@ public final class WatchRun {
               lane.stop();
               events.endOfPuts();
             });
-    await(List.of(lane.ended(), events.allCame()), LAST_EVENTS_SECONDS_MAX, "events are missing");
+    await(List.of(lane.ended(), events.allCame()), MAX_LAST_EVENTS_SECONDS, "events are missing");
     return stopwatch.figures(name);
   }
 

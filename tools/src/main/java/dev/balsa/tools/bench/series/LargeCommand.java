@@ -60,10 +60,10 @@ public final class LargeCommand implements Callable<Integer> {
       series.fill(load, CallMaker::randomPuts);
       measure(series, load, "");
       series.servers().stop();
-      series.say("started again after a stop: %.2f s", series.servers().start());
+      series.report("started again after a stop: %.2f s", series.servers().start());
       measure(series, load, " after the stop");
       series.servers().killAndWait();
-      series.say("started again after a kill: %.2f s", series.servers().start());
+      series.report("started again after a kill: %.2f s", series.servers().start());
       measure(series, load, " after the kill");
     }
     return 0;

@@ -42,8 +42,8 @@ final class LoadSeries implements AutoCloseable {
     try {
       series.servers.start();
       String version = ComparedServer.of(command).version();
-      series.say("%s, members: %d. %s", version, members, ComparedServer.machine());
-      series.say(HEAD);
+      series.report("%s, members: %d. %s", version, members, ComparedServer.machine());
+      series.report(HEAD);
       return series;
     } catch (IOException | InterruptedException | RuntimeException e) {
       series.close();
@@ -88,7 +88,7 @@ final class LoadSeries implements AutoCloseable {
             .mapToLong(Map.Entry::getValue)
             .sum();
     sound &= done.failed() == refused && done.operations() > 0;
-    say(
+    report(
         "| %-24s | %,.0f | %,.0f | %,d | %.2f | %.2f | %.1f | %.1f | %,.0f |",
         done.name(),
         done.perSecond(),
@@ -101,11 +101,11 @@ final class LoadSeries implements AutoCloseable {
         done.usage().serverResidentBytes() / MEBIBYTE);
     done.errors().entrySet().stream()
         .filter(error -> !error.getKey().contains(TOO_MANY))
-        .forEach(error -> say("  %,d x %s", error.getValue(), error.getKey()));
+        .forEach(error -> report("  %,d x %s", error.getValue(), error.getKey()));
     return done;
   }
 
-  void say(String format, Object... values) {
+  void report(String format, Object... values) {
     out.println(String.format(Locale.ROOT, format, values));
     out.flush();
   }

@@ -116,7 +116,7 @@ public final class ScaleCommand implements Callable<Integer> {
     List<Long> places = curve.places();
     try (LoadSeries series = LoadSeries.start(command, 1, disk, spec.commandLine().getOut())) {
       for (long at : brief ? places.subList(0, places.size() - 1) : places) {
-        series.say("%s: %,d", curve.title(), at);
+        series.report("%s: %,d", curve.title(), at);
         curve.measure(
             new Probe(series, brief, done -> measured.add(Point.of(curve, version, at, done))), at);
       }

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeoutException;
 
 /** The event loops of the load generator and their connections. Thread-safe. */
 public final class Network implements AutoCloseable {
-  private static final int CONNECT_SECONDS_MAX = 20;
-  private static final int RECONNECT_SECONDS_MAX = 60;
+  private static final int MAX_CONNECT_SECONDS = 20;
+  private static final int MAX_RECONNECT_SECONDS = 60;
   private static final int RECONNECT_MILLIS = 100;
-  private static final int CLOSE_SECONDS_MAX = 5;
+  private static final int MAX_CLOSE_SECONDS = 5;
 
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup loops;
@@ -48,7 +48,7 @@ public final class Network implements AutoCloseable {
    */
   public Connection connect(String endpoint) throws IOException, InterruptedException {
     try {
-      return open(endpoint, loops).get(CONNECT_SECONDS_MAX, TimeUnit.SECONDS);
+      return open(endpoint, loops).get(MAX_CONNECT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new IOException(endpoint + ": " + e.getCause().getMessage(), e);
     } catch (TimeoutException e) {
@@ -87,7 +87,7 @@ public final class Network implements AutoCloseable {
    */
   public CompletableFuture<Connection> reconnect(Connection lost) {
     CompletableFuture<Connection> replaced = new CompletableFuture<>();
-    reconnect(lost, RECONNECT_SECONDS_MAX * 1_000 / RECONNECT_MILLIS, replaced);
+    reconnect(lost, MAX_RECONNECT_SECONDS * 1_000 / RECONNECT_MILLIS, replaced);
     return replaced;
   }
 
@@ -116,6 +116,6 @@ public final class Network implements AutoCloseable {
   public void close() {
     loops
         .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-        .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        .awaitUninterruptibly(MAX_CLOSE_SECONDS, TimeUnit.SECONDS);
   }
 }

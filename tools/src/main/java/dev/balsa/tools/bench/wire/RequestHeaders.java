@@ -21,7 +21,7 @@ final class RequestHeaders {
   private static final String AUTHORITY = ":authority";
   private static final String CONTENT_TYPE = "content-type";
   private static final String TE = "te";
-  private static final int SHORT_MAX = 127;
+  private static final int MAX_SHORT = 127;
   private static final int TABLE_BYTES_MIN = 2_048;
 
   private final byte[] authority;
@@ -95,7 +95,7 @@ final class RequestHeaders {
     }
     out.writeByte(WITH_INDEXING | staticName);
     for (byte[] text : texts) {
-      if (text.length >= SHORT_MAX) {
+      if (text.length >= MAX_SHORT) {
         throw new IllegalArgumentException("a header of " + text.length + " bytes");
       }
       out.writeByte(text.length);

@@ -16,7 +16,7 @@ import java.util.List;
  * an equal status.
  */
 final class Trailers {
-  private static final int REMEMBERED_MAX = 64;
+  private static final int MAX_REMEMBERED = 64;
 
   private record Known(ByteBuf block, Status status) {}
 
@@ -30,7 +30,7 @@ final class Trailers {
       }
     }
     Status status = decode(in.slice(offset, length));
-    if (known.size() < REMEMBERED_MAX) {
+    if (known.size() < MAX_REMEMBERED) {
       known.add(new Known(Unpooled.copiedBuffer(in.slice(offset, length)), status));
     }
     return status;

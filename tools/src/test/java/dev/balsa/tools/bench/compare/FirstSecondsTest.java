@@ -36,9 +36,9 @@ class FirstSecondsTest {
   private static final int EMPTY_STARTS = 10;
 
   /** For each member; on a busy machine, members retry longer until they are connected. */
-  private static final double START_WITH_TLS_MAX = 80;
+  private static final double MAX_START_WITH_TLS = 80;
 
-  private static final double TRANSACTION_MAX = 8;
+  private static final double MAX_TRANSACTION = 8;
 
   /** Processor time of all ended child processes, in ticks: field numbers in {@code stat}. */
   private static final int CHILDREN_USER = 13;
@@ -72,13 +72,13 @@ class FirstSecondsTest {
   }
 
   @Test
-  void threeMembersWithTlsServeBeforeAnybodyLosesPatience() throws Exception {
+  void threeMembersWithTlsStartWithinTheirCpuBudget() throws Exception {
     double unit = emptyStartSeconds();
     try (ServerGroup trio =
         new ServerGroup(PROGRAM + " --auto-tls --peer-auto-tls", MEMBERS, directory)) {
       var unused = trio.start();
       double each = ProcessUsage.now(trio.pids()).serverCpuSeconds() / MEMBERS;
-      assertTrue(each < START_WITH_TLS_MAX * unit, () -> each + " s, an empty Java " + unit + " s");
+      assertTrue(each < MAX_START_WITH_TLS * unit, () -> each + " s, an empty Java " + unit + " s");
       trio.stop();
     }
   }
@@ -88,7 +88,7 @@ class FirstSecondsTest {
    * The classes come from the archive that the build creates.
    */
   @Test
-  void aStartOpensNoJarsButThoseMadeForIt() throws Exception {
+  void aStartOpensOnlyTheFirstTwoJars() throws Exception {
     try (ServerGroup server = new ServerGroup(PROGRAM.toString(), 1, directory)) {
       var unused = server.start();
       Path open = Path.of("/proc", server.pids().get(0).toString(), "fd");
@@ -116,7 +116,7 @@ class FirstSecondsTest {
   }
 
   @Test
-  void theFirstTransactionIsNoSlowOne() throws Exception {
+  void theFirstTransactionStaysWithinItsCpuBudget() throws Exception {
     double unit = emptyStartSeconds();
     try (ServerGroup server = new ServerGroup(PROGRAM.toString(), 1, directory)) {
       var unused = server.start();
@@ -130,7 +130,7 @@ class FirstSecondsTest {
         ProcessUsage before = ProcessUsage.now(server.pids());
         assertTrue(KVGrpc.newBlockingStub(channel).txn(txn).getSucceeded());
         double taken = ProcessUsage.now(server.pids()).since(before).serverCpuSeconds();
-        assertTrue(taken < TRANSACTION_MAX * unit, () -> taken + " s, an empty Java " + unit);
+        assertTrue(taken < MAX_TRANSACTION * unit, () -> taken + " s, an empty Java " + unit);
       } finally {
         channel.shutdownNow();
       }

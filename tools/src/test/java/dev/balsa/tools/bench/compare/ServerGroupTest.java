@@ -66,10 +66,10 @@ class ServerGroupTest {
   void whatGoesWrongBesideServersThatRunIsWhatIsTold(@TempDir Path directory) {
     List<Long> pids = new ArrayList<>();
     List<Path> used = new ArrayList<>();
-    IllegalStateException told =
+    IllegalStateException thrown =
         assertThrows(IllegalStateException.class, () -> failBeside(directory, pids, used));
-    assertEquals("the load failed", told.getMessage());
-    assertEquals(List.of(), List.of(told.getSuppressed()));
+    assertEquals("the load failed", thrown.getMessage());
+    assertEquals(List.of(), List.of(thrown.getSuppressed()));
     assertTrue(pids.stream().allMatch(pid -> ProcessHandle.of(pid).isEmpty()), "all are gone");
     assertFalse(Files.exists(used.get(0)));
   }

@@ -114,14 +114,14 @@ final class LoadRunTest {
   }
 
   @Test
-  void nobodyListeningIsSaidWithTheAddress() {
+  void aRefusedConnectionNamesTheAddress() {
     LoadPlan plan = plan(1, 1, 0, 1, 1);
-    LoadPlan nobody =
+    LoadPlan unreachable =
         new LoadPlan(List.of("127.0.0.1:1"), 1, 1, 1, 0, 1, 0, 1, "k/", 1, 16, 1, false, List.of());
     IOException failure =
         assertThrows(
             IOException.class,
-            () -> LoadRun.run("echo", nobody, CallMaker.echoes(plan), LoadProgress.SILENT));
+            () -> LoadRun.run("echo", unreachable, CallMaker.echoes(plan), LoadProgress.SILENT));
     assertTrue(failure.getMessage().contains("127.0.0.1:1"), failure.getMessage());
   }
 

@@ -79,7 +79,7 @@ final class MessagesTest {
     TxnResponse done = TxnResponse.newBuilder().setHeader(header).setSucceeded(true).build();
     assertTrue(answered(update, done));
     assertEquals(900, TxnRequest.parseFrom(update.request()).getCompare(0).getModRevision());
-    assertFalse(answered(update, refused), "nobody else writes this key");
+    assertFalse(answered(update, refused), "no other client writes this key");
   }
 
   private static boolean answered(UpdateCall call, TxnResponse response) {
