@@ -25,6 +25,7 @@
     <module>server</module>
     <module>client/spring-boot-starter</module>
     <module>tools</module>
+    <module>tools/bench</module>
     <module>tools/dist</module>
   </modules>
 

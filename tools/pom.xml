@@ -18,8 +18,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- What JMH makes around its benchmarks. -->
-    <errorprone.excluded>.*/target/generated-(test-)?sources/.*</errorprone.excluded>
   </properties>
 
   <dependencies>
@@ -59,10 +57,6 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -86,7 +80,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>launch-self</id>
+            <id>launcher-jars</id>
             <phase>package</phase>
             <goals>
               <goal>run</goal>
@@ -150,17 +144,6 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- client-bench and microbench stand among the tests, so that what they need gets no further. -->
-        <dependency>
-          <groupId>io.etcd</groupId>
-          <artifactId>jetcd-core</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-          <scope>test</scope>
-        </dependency>
         <!-- Validates the manifests in deploy. Only the model classes are needed, and they depend on Gson alone. -->
         <dependency>
           <groupId>io.kubernetes</groupId>
@@ -182,35 +165,18 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
+            <artifactId>maven-jar-plugin</artifactId>
             <executions>
               <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <annotationProcessorPaths combine.children="append">
-                    <path>
-                      <groupId>org.openjdk.jmh</groupId>
-                      <artifactId>jmh-generator-annprocess</artifactId>
-                      <version>${jmh.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <!-- What client-bench and microbench need. -->
-              <execution>
-                <id>launch-class-path-of-benchmarks</id>
-                <phase>package</phase>
+                <!-- For the tests in tools/bench that cover all commands. -->
+                <id>test-jar</id>
                 <goals>
-                  <goal>build-classpath</goal>
+                  <goal>test-jar</goal>
                 </goals>
                 <configuration>
-                  <includeScope>test</includeScope>
-                  <outputFile>${project.build.directory}/benchmark.classpath</outputFile>
+                  <includes>
+                    <include>**/BalsaCtlRun.class</include>
+                  </includes>
                 </configuration>
               </execution>
             </executions>

@@ -1,4 +1,5 @@
 # Sourced by the commands in this directory, which set self to their path and main to their class: runs that class.
+# Commands from tools/bench also set needs to bench (its main code) or bench-tests (its test code).
 # "balsactl archive-classes" creates the class archive of the tools, which shortens every call.
 fail() {
   printf '%s: %s\n' "${self##*/}" "$1" >&2
@@ -9,9 +10,13 @@ fail() {
 home=${self%/*/*}
 server=$home/bin
 native=$home/native
+bench_home=$home
+bench_lib=$home/lib/bench
 if [ ! -d "$home/lib" ]; then
   server=${home%/*}/server/bin
   native=${home%/*}/server/target/launch/native
+  bench_home=$home/bench/target
+  bench_lib=$bench_home/lib
   home=$home/target
 fi
 export BALSA_SERVER="${BALSA_SERVER:-$server/balsa}" # for bench and local-cluster
@@ -19,11 +24,17 @@ user_options=${BALSA_TOOLS_JAVA_OPTS:-}
 . "$server/java.sh"
 
 name=tools
-if [ -n "${benchmark:-}" ]; then # a class among the tests, with dependencies of its own
-  name=benchmark
-  [ -r "$home/benchmark.classpath" ] || fail "not built: run mvn -q -Dmaven.test.skip.exec package first"
-  classpath=$home/test-classes:$home/classes:$(cat "$home/benchmark.classpath")
-fi
+case ${needs:-} in
+  bench)
+    [ -d "$bench_lib" ] || fail "not built: run mvn -q -DskipTests package first"
+    extra_lib=$bench_lib
+    ;;
+  bench-tests)
+    name=benchmark
+    [ -r "$bench_home/benchmark.classpath" ] || fail "not built: run mvn -q -Dmaven.test.skip.exec package first"
+    classpath=$bench_home/test-classes:$bench_home/classes:$(cat "$bench_home/benchmark.classpath")
+    ;;
+esac
 
 # The JVM refuses to start with two collectors.
 collector=

@@ -3,7 +3,7 @@
   Assembles target/balsa-VERSION/ and packs it. pom.xml sets root (of the checkout), version, platform, time, and a suffix for the file name.
 
     bin/          balsa, balsactl, balsautl, wal-dump, local-cluster, bench; on Windows the first four, as .cmd
-    lib/          all jars, without their native libraries
+    lib/          all jars, without their native libraries; those that only bench needs are in lib/bench
     native/       the native libraries of this platform, so that a start need not unpack them
     etc/          a config file and a systemd unit
     completions/  for bash and zsh
@@ -30,6 +30,9 @@
     <copy todir="${folder}/lib" flatten="true" preservelastmodified="true">
       <fileset dir="${root}/server/target/launch/lib" includes="*.jar" excludes="rocksdbjni-*,grpc-netty-shaded-*"/>
       <fileset dir="${root}/tools/target/lib" includes="*.jar" excludes="rocksdbjni-*,grpc-netty-shaded-*"/>
+    </copy>
+    <copy todir="${folder}/lib/bench" preservelastmodified="true">
+      <fileset dir="${root}/tools/bench/target/lib" includes="*.jar"/>
     </copy>
     <pathconvert property="engine.jar"><fileset dir="${root}/server/target/launch/lib" includes="rocksdbjni-*.jar"/></pathconvert>
     <pathconvert property="wire.jar"><fileset dir="${root}/server/target/launch/lib" includes="grpc-netty-shaded-*.jar"/></pathconvert>
@@ -90,6 +93,7 @@
 
   <target name="commands-for-windows" if="windows">
     <delete><fileset dir="${folder}/bin"/></delete>
+    <delete dir="${folder}/lib/bench"/>
     <macrodef name="command">
       <attribute name="name"/>
       <attribute name="main"/>

@@ -31,6 +31,11 @@
       <artifactId>balsa-tools</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
+      <artifactId>balsa-bench</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

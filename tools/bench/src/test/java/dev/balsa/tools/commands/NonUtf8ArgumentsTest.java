@@ -1,16 +1,17 @@
-package dev.balsa.tools.output;
+package dev.balsa.tools.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.tools.balsautl.BalsaUtl;
 import dev.balsa.tools.bench.Bench;
+import dev.balsa.tools.output.Program;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-class ProgramTest {
+class NonUtf8ArgumentsTest {
 
   /** Two directories with names in an older encoding would be decoded to the same one. */
   @Test

@@ -16,7 +16,7 @@ import picocli.CommandLine;
 @Timeout(120)
 class ReplicaCommandTest {
 
-  private static final Path SERVER = Path.of("../server/bin/balsa").toAbsolutePath().normalize();
+  private static final Path SERVER = Path.of("../../server/bin/balsa").toAbsolutePath().normalize();
 
   @Test
   void everyKindOfReadHasALatency(@TempDir Path directory) {
