@@ -2,8 +2,8 @@ package dev.balsa.tools.balsactl;
 
 import dev.balsa.api.Member;
 import dev.balsa.server.storage.store.DirectoryLock;
-import dev.balsa.tools.balsautl.EncryptionFlags;
 import dev.balsa.tools.balsautl.StoppedMemberDirectories;
+import dev.balsa.tools.encryption.EncryptionFlags;
 import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.ShellWords;
 import dev.balsa.wal.WalMetadata;

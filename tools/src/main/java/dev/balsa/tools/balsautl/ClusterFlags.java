@@ -7,6 +7,7 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.tools.encryption.EncryptionFlags;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;

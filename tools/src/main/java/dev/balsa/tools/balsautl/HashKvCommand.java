@@ -4,6 +4,7 @@ import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.server.storage.store.DirectoryLock;
+import dev.balsa.tools.encryption.EncryptionFlags;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

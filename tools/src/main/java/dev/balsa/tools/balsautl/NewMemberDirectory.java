@@ -6,6 +6,7 @@ import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
+import dev.balsa.tools.encryption.EncryptionFlags;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;

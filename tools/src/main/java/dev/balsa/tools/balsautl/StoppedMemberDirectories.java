@@ -14,6 +14,7 @@ import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
+import dev.balsa.tools.encryption.EncryptionFlags;
 import dev.balsa.wal.LogContents;
 import dev.balsa.wal.RecordType;
 import dev.balsa.wal.Wal;

@@ -1,5 +1,6 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.tools.encryption.EncryptionFlags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.balsa.tools.waldump;
 
-import dev.balsa.tools.balsautl.EncryptionFlags;
+import dev.balsa.tools.encryption.EncryptionFlags;
 import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.Program;
 import dev.balsa.wal.TornTail;

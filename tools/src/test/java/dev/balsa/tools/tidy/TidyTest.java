@@ -36,6 +36,11 @@ class TidyTest {
   }
 
   @Test
+  void packagesFormNoCycles() {
+    check(new PackageCycles(sources));
+  }
+
+  @Test
   void theServersPackageDocumentationListsItsGroupsInOrder() {
     SourceFile page =
         sources.stream()

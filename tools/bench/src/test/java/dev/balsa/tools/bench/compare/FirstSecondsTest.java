@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class FirstSecondsTest {
 
-  private static final Path PROGRAM = Path.of("../../server/bin/balsa").toAbsolutePath().normalize();
+  private static final Path PROGRAM =
+      Path.of("../../server/bin/balsa").toAbsolutePath().normalize();
 
   private static final int MEMBERS = 3;
   private static final int EMPTY_STARTS = 10;

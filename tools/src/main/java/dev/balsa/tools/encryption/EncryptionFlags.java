@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.tools.encryption;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
@@ -59,7 +59,7 @@ public final class EncryptionFlags {
   }
 
   /** Encrypts a new member if a key was given. */
-  DataEncryption create(Disk disk, Path memberDir, Path walDir) throws IOException {
+  public DataEncryption create(Disk disk, Path memberDir, Path walDir) throws IOException {
     BalsaConfig config =
         BalsaConfig.builder()
             .set(EncryptionSettings.KEY_FILE, keyFile)
@@ -72,7 +72,7 @@ public final class EncryptionFlags {
   }
 
   /** Begins to decrypt the data of a stopped member. */
-  DataEncryption disable(BalsaConfig.Builder config, Disk disk) throws IOException {
+  public DataEncryption disable(BalsaConfig.Builder config, Disk disk) throws IOException {
     config
         .set(EncryptionSettings.PREVIOUS_KEY_FILE, keyFile)
         .set(EncryptionSettings.PREVIOUS_COMMAND, command);
