@@ -40,9 +40,9 @@ public record AuditFilter(List<String> methods, List<String> keys, List<String> 
         List<String> choices = new ArrayList<>(List.of("writes", "reads", "all"));
         choices.addAll(names);
         throw new ConfigException(
-            "--balsa-audit-methods: there is no method \""
+            "--balsa-audit-methods: unknown method \""
                 + name
-                + "\"; there are "
+                + "\"; valid values are "
                 + String.join(", ", choices));
       }
     }

@@ -39,7 +39,7 @@ public record TopJson(UsageReport.Order order, int limit) {
         return new TopJson(order, limit);
       }
     }
-    throw new IllegalArgumentException("sort is requests, bytes or cpu, not " + sort);
+    throw new IllegalArgumentException("sort must be requests, bytes or cpu, not " + sort);
   }
 
   /**
@@ -52,7 +52,7 @@ public record TopJson(UsageReport.Order order, int limit) {
   public JsonObject of(UsageReport usage, List<StreamReport> streams, int[] expiring) {
     JsonObject json = new JsonObject();
     json.addProperty("seconds", rounded(usage.seconds()));
-    figures(json, usage.total());
+    addTotals(json, usage.total());
     json.add("prefixes", rows(usage.topPrefixes(order, limit), TopJson::prefix));
     json.add("keys", rows(UsageReport.top(usage.keys(), order, limit), TopJson::key));
     json.add("users", rows(UsageReport.top(usage.users(), order, limit), text("user")));
@@ -86,13 +86,13 @@ public record TopJson(UsageReport.Order order, int limit) {
     for (UsageReport.Row<T> row : rows) {
       JsonObject json = new JsonObject();
       named.accept(json, row.name());
-      figures(json, row);
+      addTotals(json, row);
       array.add(json);
     }
     return array;
   }
 
-  private static void figures(JsonObject json, UsageReport.Row<?> row) {
+  private static void addTotals(JsonObject json, UsageReport.Row<?> row) {
     json.addProperty("requests_per_second", rounded(row.requests()));
     json.addProperty("bytes_per_second", Math.round(row.bytes()));
     json.addProperty("cpu_percent", rounded(row.cpu() * 100));
@@ -195,7 +195,7 @@ public record TopJson(UsageReport.Order order, int limit) {
   }
 
   /** Rounds to three significant digits, which are enough to read and to compare. */
-  private static double rounded(double figure) {
-    return Double.parseDouble(String.format(Locale.ROOT, "%.3g", figure));
+  private static double rounded(double value) {
+    return Double.parseDouble(String.format(Locale.ROOT, "%.3g", value));
   }
 }

@@ -25,13 +25,13 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
   }
 
   /** Checks against this member's state: null if the call is permitted. */
-  EtcdError refusal(Credentials credentials, Authority.AccessRule question) {
-    return authority.check(credentials, question);
+  EtcdError refusal(Credentials credentials, Authority.AccessRule rule) {
+    return authority.check(credentials, rule);
   }
 
   /** Checks against this member's state and fails the call if it is not permitted. */
-  public boolean isPermitted(UnaryCall call, Authority.AccessRule question) {
-    EtcdError refused = isAuthDisabled() ? null : refusal(call.credentials(), question);
+  public boolean isPermitted(UnaryCall call, Authority.AccessRule rule) {
+    EtcdError refused = isAuthDisabled() ? null : refusal(call.credentials(), rule);
     if (refused != null) {
       call.fail(refused);
     }
@@ -39,8 +39,8 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
   }
 
   /** The same for a stream, which is ended if it is not permitted. */
-  public boolean isPermitted(StreamCall call, Authority.AccessRule question) {
-    EtcdError refused = isAuthDisabled() ? null : refusal(call.credentials(), question);
+  public boolean isPermitted(StreamCall call, Authority.AccessRule rule) {
+    EtcdError refused = isAuthDisabled() ? null : refusal(call.credentials(), rule);
     if (refused != null) {
       call.fail(refused);
     }
@@ -51,13 +51,13 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
    * Runs a step if the call is permitted, and fails the call otherwise. This member catches up
    * before it refuses a call.
    */
-  public void authorize(UnaryCall call, Authority.AccessRule question, Runnable go) {
-    if (isAuthDisabled() || refusal(call.credentials(), question) == null) {
+  public void authorize(UnaryCall call, Authority.AccessRule rule, Runnable go) {
+    if (isAuthDisabled() || refusal(call.credentials(), rule) == null) {
       go.run();
     } else {
       afterCatchUp(
           () -> {
-            if (isPermitted(call, question)) {
+            if (isPermitted(call, rule)) {
               go.run();
             }
           },

@@ -62,7 +62,7 @@ public record ReadPath(ApiContext context, LongReads longReads) {
    *
    * @param serializable whether this member's local state will do, however stale
    * @param isShort whether the read takes only microseconds
-   * @param question whether the caller may read it; checked when the view is available, so that a
+   * @param rule whether the caller may read it; checked when the view is available, so that a
    *     caller never sees what was written after a permission was revoked
    * @param read makes the response; may throw what {@link View} throws
    */
@@ -70,10 +70,9 @@ public record ReadPath(ApiContext context, LongReads longReads) {
       boolean serializable,
       boolean isShort,
       UnaryCall call,
-      Authority.AccessRule question,
+      Authority.AccessRule rule,
       Function<View, WireMessage> read) {
-    Consumer<View> ready =
-        view -> call.continueOnLoop(() -> read(view, isShort, call, question, read));
+    Consumer<View> ready = view -> call.continueOnLoop(() -> read(view, isShort, call, rule, read));
     if (serializable) {
       ready.accept(context.reads().view());
     } else {
@@ -110,9 +109,9 @@ public record ReadPath(ApiContext context, LongReads longReads) {
       View view,
       boolean isShort,
       UnaryCall call,
-      Authority.AccessRule question,
+      Authority.AccessRule rule,
       Function<View, WireMessage> read) {
-    if (!context.authorizer().isPermitted(call, question)) {
+    if (!context.authorizer().isPermitted(call, rule)) {
       return;
     }
     if (isShort) {

@@ -15,10 +15,10 @@ public record ServerStreamHandler(Answerer answerer) implements StreamHandler.Me
     /**
      * Starts answering and returns without blocking.
      *
-     * @param whenReady accepts the action to run each time that the client can take more
+     * @param onReady accepts the action to run each time that the client can take more
      * @throws IOException if the request cannot be parsed
      */
-    void answer(byte[] request, StreamCall call, Consumer<Runnable> whenReady) throws IOException;
+    void answer(byte[] request, StreamCall call, Consumer<Runnable> onReady) throws IOException;
   }
 
   @Override
@@ -35,7 +35,7 @@ public record ServerStreamHandler(Answerer answerer) implements StreamHandler.Me
     private byte[] message;
 
     /** Used by transport threads and replica threads. */
-    private volatile Runnable whenReady = () -> {};
+    private volatile Runnable onReady = () -> {};
 
     Listener(Answerer answerer, StreamCall call) {
       this.answerer = answerer;
@@ -59,7 +59,7 @@ public record ServerStreamHandler(Answerer answerer) implements StreamHandler.Me
         return;
       }
       try {
-        answerer.answer(message, call, action -> whenReady = action);
+        answerer.answer(message, call, action -> onReady = action);
       } catch (IOException e) {
         call.end(StatusMapper.malformed(e));
       } catch (RuntimeException e) {
@@ -69,7 +69,7 @@ public record ServerStreamHandler(Answerer answerer) implements StreamHandler.Me
 
     @Override
     public void onReady() {
-      whenReady.run();
+      onReady.run();
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class StreamCall {
   private final CallTrace trace;
 
   /** Null if the transport does not take batches. */
-  private final BatchSink bundles;
+  private final BatchSink batchSink;
 
   /** Guards the fields below and every use of {@link #call} that changes its state. */
   private final Object lock = new Object();
@@ -57,7 +57,7 @@ public final class StreamCall {
   private volatile AuditedRequest audited;
 
   /** The client's last message, which shows which keys the stream is about. */
-  private volatile byte[] asked = NOTHING;
+  private volatile byte[] lastRequest = NOTHING;
 
   StreamCall(
       ServerCall<byte[], WireMessage> call,
@@ -70,7 +70,7 @@ public final class StreamCall {
     this.startedNanos = meter.started();
     this.trace = meter.trace(headers);
     this.maxReceiveBytes = maxReceiveBytes;
-    this.bundles = call instanceof BatchSink taker ? taker : null;
+    this.batchSink = call instanceof BatchSink sink ? sink : null;
     this.caller = meter.audit() == null ? null : meter.audit().caller(credentials());
   }
 
@@ -158,16 +158,16 @@ public final class StreamCall {
       end(StatusMapper.tooLargeToReceive(message.length, maxReceiveBytes));
       return false;
     }
-    asked = message.length <= SlowCalls.MAX_KEPT_BYTES ? message : NOTHING;
+    lastRequest = message.length <= SlowCalls.MAX_KEPT_BYTES ? message : NOTHING;
     count(message.length);
     return meter.audit() == null || log(meter.audit(), message);
   }
 
   /** Adds a message, in either direction, to the usage statistics. */
   private void count(long bytes) {
-    UsageSample sample = meter.sample(asked, meter.now());
+    UsageSample sample = meter.sample(lastRequest, meter.now());
     if (sample != null) {
-      sample.addBytes(bytes - asked.length);
+      sample.addBytes(bytes - lastRequest.length);
       sample.ended(credentials(), call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
   }
@@ -212,18 +212,18 @@ public final class StreamCall {
 
   /** Whether batches of messages can be sent. */
   public boolean acceptsBatches() {
-    return bundles != null;
+    return batchSink != null;
   }
 
   /**
    * Sends several messages at hardly more than the cost of one; drops them if the call has ended.
    *
-   * @param bundle can be reused by the caller afterwards
+   * @param batch can be reused by the caller afterwards
    */
-  public void send(MessageBatch bundle) {
-    if (pass(() -> bundles.sendBatch(new MessageMarshallers.ResponseStream(bundle)))) {
-      meter.sent(bundle.messages(), bundle.contentBytes());
-      count(bundle.contentBytes());
+  public void send(MessageBatch batch) {
+    if (pass(() -> batchSink.sendBatch(new MessageMarshallers.ResponseStream(batch)))) {
+      meter.sent(batch.messages(), batch.contentBytes());
+      count(batch.contentBytes());
     }
   }
 

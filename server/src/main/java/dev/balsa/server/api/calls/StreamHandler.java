@@ -74,8 +74,8 @@ public record StreamHandler(
     private boolean readySignalled;
 
     /** Forwards the queued events and all later ones to the listener. */
-    synchronized void setDelegate(ServerCall.Listener<byte[]> made) {
-      listener = made;
+    synchronized void setDelegate(ServerCall.Listener<byte[]> created) {
+      listener = created;
       waiting.forEach(Runnable::run);
       waiting.clear();
     }

@@ -57,21 +57,21 @@ final class ConsoleApi {
 
   private final MemberApi memberApi;
   private final ConsoleSettings settings;
-  private final MetricsHistory figures;
+  private final MetricsHistory metricsHistory;
   private final UsageMeter usage;
   private final ConsoleAudit audit;
 
   ConsoleApi(
       MemberApi memberApi,
       ConsoleSettings settings,
-      MetricsHistory figures,
+      MetricsHistory metricsHistory,
       UsageMeter usage,
       ConsoleAudit audit) {
     this.audit = audit;
     this.usage = usage;
     this.memberApi = memberApi;
     this.settings = settings;
-    this.figures = figures;
+    this.metricsHistory = metricsHistory;
   }
 
   /**
@@ -85,15 +85,15 @@ final class ConsoleApi {
       return;
     }
     try {
-      Arguments given = Arguments.of(request.body());
+      Arguments arguments = Arguments.of(request.body());
       switch (name) {
         case "about" -> reply.accept(ConsoleAnswer.json(about()));
-        case "tree" -> tree(given, request, reply);
-        case "changes" -> changes(given, request, reply);
-        case "moment" -> moment(given, request, reply);
-        case "member" -> member(given, request, reply);
-        case "top" -> top(given, request, reply);
-        case "figures" -> run(request, AuthSnapshot::mustBeKnown, figures::toJson, reply);
+        case "tree" -> tree(arguments, request, reply);
+        case "changes" -> changes(arguments, request, reply);
+        case "moment" -> moment(arguments, request, reply);
+        case "member" -> member(arguments, request, reply);
+        case "top" -> top(arguments, request, reply);
+        case "figures" -> run(request, AuthSnapshot::mustBeKnown, metricsHistory::toJson, reply);
         default -> reply.accept(ConsoleAnswer.error(404, 5, "Not Found"));
       }
     } catch (IllegalArgumentException e) {
@@ -127,8 +127,8 @@ final class ConsoleApi {
   }
 
   /** The status of a member; of this one if no ID is given. */
-  private void member(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
-    long id = given.id("id");
+  private void member(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    long id = arguments.id("id");
     audit.log(
         ConsoleAudit.MEMBER,
         null,
@@ -156,7 +156,7 @@ final class ConsoleApi {
               status ->
                   reply.accept(
                       status == null
-                          ? ConsoleAnswer.error(503, UNAVAILABLE, "this member does not reach it")
+                          ? ConsoleAnswer.error(503, UNAVAILABLE, "unreachable from this member")
                           : ConsoleAnswer.json(status(status))));
     }
   }
@@ -179,12 +179,14 @@ final class ConsoleApi {
    * The current load of the member. The response contains keys, so the caller needs permission to
    * read all keys.
    */
-  private void top(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  private void top(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
     TopJson top =
-        TopJson.of(given.text("sort", "requests"), given.number("limit", 10, MAX_ENTRIES));
+        TopJson.of(arguments.text("sort", "requests"), arguments.number("limit", 10, MAX_ENTRIES));
     UsageFilter filter =
         UsageFilter.of(
-            given.text("client", ""), given.bytes("key", ""), given.bytes("range_end", ""));
+            arguments.text("client", ""),
+            arguments.bytes("key", ""),
+            arguments.bytes("range_end", ""));
     KeyRange all = KeyRange.prefix(new byte[0]);
     audit.log(
         ConsoleAudit.TOP,
@@ -226,13 +228,13 @@ final class ConsoleApi {
                     reply));
   }
 
-  private void tree(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
-    byte[] prefix = given.bytes("prefix", "");
-    byte[] separator = given.bytes("separator", "Lw==");
-    byte[] from = given.bytes("from", "");
-    int limit = given.number("limit", 200, MAX_ENTRIES);
-    byte[] contains = given.bytes("contains", "");
-    long revision = given.revision("revision");
+  private void tree(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    byte[] prefix = arguments.bytes("prefix", "");
+    byte[] separator = arguments.bytes("separator", "Lw==");
+    byte[] from = arguments.bytes("from", "");
+    int limit = arguments.number("limit", 200, MAX_ENTRIES);
+    byte[] contains = arguments.bytes("contains", "");
+    long revision = arguments.revision("revision");
     KeyRange range = KeyRange.prefix(prefix);
     Supplier<JsonElement> answer =
         () -> {
@@ -277,13 +279,13 @@ final class ConsoleApi {
     return json;
   }
 
-  private void changes(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
-    byte[] end = given.bytes("range_end", "");
-    byte[] key = given.bytes("key", end.length == 0 ? "" : "AA==");
+  private void changes(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    byte[] end = arguments.bytes("range_end", "");
+    byte[] key = arguments.bytes("key", end.length == 0 ? "" : "AA==");
     KeyRange range = key.length == 0 ? KeyRange.prefix(key) : KeyRange.of(key, end);
-    long before = given.revision("before");
-    int limit = given.number("limit", 50, MAX_CHANGES);
-    int preview = given.number("preview", PREVIEW_BYTES, Integer.MAX_VALUE);
+    long before = arguments.revision("before");
+    int limit = arguments.number("limit", 50, MAX_CHANGES);
+    int preview = arguments.number("preview", PREVIEW_BYTES, Integer.MAX_VALUE);
     Supplier<JsonElement> answer =
         () -> {
           ChangeHistory.Part part =
@@ -331,18 +333,18 @@ final class ConsoleApi {
   }
 
   /** The revision that was current at a given time, or the time at which a revision was written. */
-  private void moment(Arguments given, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
-    Moment asked = asked(given);
+  private void moment(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+    Moment requestedMoment = requestedMoment(arguments);
     Supplier<JsonElement> answer =
         () -> {
           RevisionTimes times = memberApi.reads().times();
           View view = memberApi.reads().view();
           long found = view.revision();
           String name = "now";
-          if (asked instanceof Moment.Revision revision) {
+          if (requestedMoment instanceof Moment.Revision revision) {
             found = revision.number();
             name = Long.toString(found);
-          } else if (asked instanceof Moment.Time time) {
+          } else if (requestedMoment instanceof Moment.Time time) {
             found = new RevisionByTime(times).revisionAt(time.instant(), view);
             name = time.instant().truncatedTo(ChronoUnit.SECONDS).toString();
           }
@@ -355,7 +357,9 @@ final class ConsoleApi {
           return json;
         };
     audit.log(
-        asked instanceof Moment.Revision ? ConsoleAudit.TIME_OF : ConsoleAudit.REVISION_AT,
+        requestedMoment instanceof Moment.Revision
+            ? ConsoleAudit.TIME_OF
+            : ConsoleAudit.REVISION_AT,
         null,
         request,
         credentials(request),
@@ -363,13 +367,13 @@ final class ConsoleApi {
         logged -> run(request, AuthSnapshot::mustBeKnown, answer, logged));
   }
 
-  private Moment asked(Arguments given) {
-    String typed = given.text("at", "");
-    if (!typed.isEmpty()) {
-      return Moment.parse(typed, memberApi.reads().times().now().atZone(given.zone("zone")));
+  private Moment requestedMoment(Arguments arguments) {
+    String input = arguments.text("at", "");
+    if (!input.isEmpty()) {
+      return Moment.parse(input, memberApi.reads().times().now().atZone(arguments.zone("zone")));
     }
-    long revision = given.revision("revision");
-    long millis = given.millis("time_ms");
+    long revision = arguments.revision("revision");
+    long millis = arguments.millis("time_ms");
     return revision > 0
         ? new Moment.Revision(revision)
         : millis == 0 ? new Moment.Now() : new Moment.Time(Instant.ofEpochMilli(millis));
@@ -394,10 +398,10 @@ final class ConsoleApi {
   /** Answers in the background, if the caller has permission. */
   private void run(
       ConsoleRequest request,
-      Authority.AccessRule question,
+      Authority.AccessRule rule,
       Supplier<JsonElement> answer,
       Consumer<ConsoleAnswer> reply) {
-    EtcdError refused = refusal(request, question);
+    EtcdError refused = refusal(request, rule);
     if (refused != null) {
       reply.accept(refusal(refused));
     } else if (!memberApi.background().execute(() -> answer(answer, reply))) {
@@ -407,18 +411,18 @@ final class ConsoleApi {
   }
 
   private static void answer(Supplier<JsonElement> answer, Consumer<ConsoleAnswer> reply) {
-    ConsoleAnswer given =
-        ConsoleAnswer.error(500, INTERNAL, "the server's log says what went wrong");
+    ConsoleAnswer arguments =
+        ConsoleAnswer.error(500, INTERNAL, "internal error; see the server log");
     try {
-      given = answerTo(answer);
+      arguments = answerTo(answer);
     } finally {
-      reply.accept(given); // even after an unexpected error, because the client waits
+      reply.accept(arguments); // even after an unexpected error, because the client waits
     }
   }
 
   /** Null if the caller has permission. */
-  private EtcdError refusal(ConsoleRequest request, Authority.AccessRule question) {
-    return memberApi.authority().check(credentials(request), question);
+  private EtcdError refusal(ConsoleRequest request, Authority.AccessRule rule) {
+    return memberApi.authority().check(credentials(request), rule);
   }
 
   private static Credentials credentials(ConsoleRequest request) {

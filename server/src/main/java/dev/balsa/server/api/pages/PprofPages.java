@@ -63,7 +63,7 @@ final class PprofPages {
       }
       Runnable task = () -> reply.accept(HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, content.get()));
       if (!background.execute(task)) {
-        reply.accept(HttpAnswer.error(503, "too much to do; try again"));
+        reply.accept(HttpAnswer.error(503, "server is busy; try again"));
       }
     };
   }
@@ -79,16 +79,16 @@ final class PprofPages {
                   new Object[] {arguments},
                   new String[] {String[].class.getName()});
     } catch (JMException e) {
-      return "this JVM does not tell: " + e + "\n";
+      return "not supported by this JVM: " + e + "\n";
     }
   }
 
   private void record(HttpRequestIn request, int seconds, Consumer<HttpAnswer> reply) {
-    String asked = request.query().all("seconds").stream().findFirst().orElse("" + seconds);
+    String requested = request.query().all("seconds").stream().findFirst().orElse("" + seconds);
     try {
-      recording.make(Integer.parseInt(asked), reply);
+      recording.make(Integer.parseInt(requested), reply);
     } catch (NumberFormatException e) {
-      reply.accept(HttpAnswer.error(400, "seconds is a whole number, not " + asked));
+      reply.accept(HttpAnswer.error(400, "seconds must be an integer, not " + requested));
     }
   }
 }

@@ -22,9 +22,9 @@ final class KeyWatch implements WatchSink, AutoCloseable {
   private final CompletableFuture<Event> first = new CompletableFuture<>();
   private final WatchSession session;
 
-  private KeyWatch(ReplicaCalls steps, WatchRequest request) {
-    this.session = steps.memberApi().watches().openWatch(this, this::overloaded);
-    StatusRuntimeException refused = steps.refusal(KeyRange.of(request.key(), request.rangeEnd()));
+  private KeyWatch(ReplicaCalls calls, WatchRequest request) {
+    this.session = calls.memberApi().watches().openWatch(this, this::overloaded);
+    StatusRuntimeException refused = calls.refusal(KeyRange.of(request.key(), request.rangeEnd()));
     if (refused != null) {
       first.completeExceptionally(refused);
     } else if (!session.create(request)) {
@@ -35,15 +35,15 @@ final class KeyWatch implements WatchSink, AutoCloseable {
   }
 
   /** Waits for the deletion of the key. */
-  static KeyWatch deletion(ReplicaCalls steps, byte[] key, long fromRevision) {
+  static KeyWatch deletion(ReplicaCalls calls, byte[] key, long fromRevision) {
     return new KeyWatch(
-        steps, request(key, new byte[0], fromRevision, Set.of(WatchRequest.Filter.NO_PUT)));
+        calls, request(key, new byte[0], fromRevision, Set.of(WatchRequest.Filter.NO_PUT)));
   }
 
   /** Waits for a put of any key with the prefix, whose range ends before {@code end}. */
-  static KeyWatch put(ReplicaCalls steps, byte[] prefix, byte[] end, long fromRevision) {
+  static KeyWatch put(ReplicaCalls calls, byte[] prefix, byte[] end, long fromRevision) {
     return new KeyWatch(
-        steps, request(prefix, end, fromRevision, Set.of(WatchRequest.Filter.NO_DELETE)));
+        calls, request(prefix, end, fromRevision, Set.of(WatchRequest.Filter.NO_DELETE)));
   }
 
   private static WatchRequest request(

@@ -40,7 +40,7 @@ public final class LeaderWatch implements AutoCloseable {
     void failed(Throwable cause);
   }
 
-  private final ReplicaCalls steps;
+  private final ReplicaCalls calls;
   private final byte[] prefix;
   private final BooleanSupplier transportReady;
   private final Listener listener;
@@ -57,8 +57,8 @@ public final class LeaderWatch implements AutoCloseable {
   private boolean closed;
 
   public LeaderWatch(
-      ReplicaCalls steps, ByteString name, BooleanSupplier transportReady, Listener listener) {
-    this.steps = steps;
+      ReplicaCalls calls, ByteString name, BooleanSupplier transportReady, Listener listener) {
+    this.calls = calls;
     this.prefix = QueueAcquisition.prefix(name);
     this.transportReady = transportReady;
     this.listener = listener;
@@ -66,17 +66,17 @@ public final class LeaderWatch implements AutoCloseable {
 
   /** Reads the leader's key: one key, or none. */
   public static CompletableFuture<OpResult.RangeResult> leaderOf(
-      ReplicaCalls steps, ByteString name) {
-    return steps.read(QueueAcquisition.owner(QueueAcquisition.prefix(name)));
+      ReplicaCalls calls, ByteString name) {
+    return calls.read(QueueAcquisition.owner(QueueAcquisition.prefix(name)));
   }
 
   /** Reads the current leader, and continues from there. */
-  public void look() {
+  public void readLeader() {
     then(
-        steps.read(QueueAcquisition.owner(prefix)),
+        calls.read(QueueAcquisition.owner(prefix)),
         found -> {
           if (found.kvs().isEmpty()) {
-            awaitAnybody(found);
+            awaitCandidate(found);
           } else {
             listener.leader(found.kvs().get(0), found.revision());
             follow(found.kvs().get(0).key(), found.revision() + 1);
@@ -84,11 +84,11 @@ public final class LeaderWatch implements AutoCloseable {
         });
   }
 
-  private void awaitAnybody(OpResult.RangeResult found) {
+  private void awaitCandidate(OpResult.RangeResult found) {
     KeyWatch watch =
-        KeyWatch.put(steps, prefix, KeyRange.prefix(prefix).end(), found.revision() + 1);
+        KeyWatch.put(calls, prefix, KeyRange.prefix(prefix).end(), found.revision() + 1);
     if (waitsFor(watch::close, null)) {
-      then(watch.first(), event -> look());
+      then(watch.first(), event -> readLeader());
     } else {
       watch.close();
     }
@@ -97,14 +97,14 @@ public final class LeaderWatch implements AutoCloseable {
   private void follow(byte[] key, long fromRevision) {
     Follower follower = new Follower();
     follower.session =
-        steps
+        calls
             .memberApi()
             .watches()
             .openWatch(
                 follower, () -> listener.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException()));
     WatchRequest request =
         new WatchRequest(key, new byte[0], fromRevision, false, Set.of(), false, 0, false);
-    StatusRuntimeException refused = steps.refusal(KeyRange.single(key));
+    StatusRuntimeException refused = calls.refusal(KeyRange.single(key));
     if (refused != null) {
       follower.session.close();
       listener.failed(refused);
@@ -159,7 +159,7 @@ public final class LeaderWatch implements AutoCloseable {
     /**
      * Apply thread only: whether the leader's key is gone and the next leader is being looked up.
      */
-    private boolean over;
+    private boolean done;
 
     @Override
     public boolean isReady() {
@@ -169,24 +169,24 @@ public final class LeaderWatch implements AutoCloseable {
     @Override
     public void send(WatchMessage message) {
       for (Event event : message.events()) {
-        if (over) {
+        if (done) {
           return;
         }
         if (event.type() == Event.Type.DELETE) {
-          lookAgain();
+          rereadLeader();
         } else {
           listener.leader(event.kv(), message.revision());
         }
       }
-      if (message.canceled() && !over) {
-        lookAgain(); // the history to watch was compacted: the current state shows the leader
+      if (message.canceled() && !done) {
+        rereadLeader(); // the history to watch was compacted: the current state shows the leader
       }
     }
 
-    private void lookAgain() {
-      over = true;
+    private void rereadLeader() {
+      done = true;
       session.close();
-      look();
+      readLeader();
     }
   }
 }

@@ -209,7 +209,7 @@ public final class QueueAcquisition {
    *
    * @param gone the error if it no longer exists
    */
-  public CompletableFuture<Place> stillThere(Place mine, EtcdError gone) {
+  public CompletableFuture<Place> verifyExists(Place mine, EtcdError gone) {
     return hasWaited() && ownLease() != 0
         ? calls.renewLease(ownLease()).thenCompose(done -> present(mine, gone))
         : present(mine, gone);

@@ -210,7 +210,7 @@ final class AuthService {
   /** Every caller may ask whether authentication is enabled. */
   private void status(byte[] bytes, UnaryCall call) throws IOException {
     RequestChecks.verify(AuthStatusRequest.parser(), bytes);
-    look(
+    query(
         call,
         Credentials.NONE,
         (now, caller) -> null,
@@ -223,7 +223,7 @@ final class AuthService {
 
   private void userGet(byte[] bytes, UnaryCall call) throws IOException {
     String name = AuthUserGetRequest.parseFrom(bytes).getName();
-    look(
+    query(
         call,
         (now, caller) -> {
           EtcdError refused = now.maySeeUser(caller, name);
@@ -238,7 +238,7 @@ final class AuthService {
 
   private void userList(byte[] bytes, UnaryCall call) throws IOException {
     RequestChecks.verify(AuthUserListRequest.parser(), bytes);
-    look(
+    query(
         call,
         CallAuthorizer.ROOT,
         now -> AuthUserListResponse.newBuilder().addAllUsers(now.userNames()).build());
@@ -246,7 +246,7 @@ final class AuthService {
 
   private void roleGet(byte[] bytes, UnaryCall call) throws IOException {
     String name = AuthRoleGetRequest.parseFrom(bytes).getRole();
-    look(
+    query(
         call,
         (now, caller) -> {
           EtcdError refused = now.maySeeRole(caller, name);
@@ -264,29 +264,29 @@ final class AuthService {
 
   private void roleList(byte[] bytes, UnaryCall call) throws IOException {
     RequestChecks.verify(AuthRoleListRequest.parser(), bytes);
-    look(
+    query(
         call,
         CallAuthorizer.ROOT,
         now -> AuthRoleListResponse.newBuilder().addAllRoles(now.roleNames()).build());
   }
 
-  private void look(
-      UnaryCall call, Authority.AccessRule question, Function<AuthSnapshot, MessageLite> answer) {
-    look(call, call.credentials(), question, answer);
+  private void query(
+      UnaryCall call, Authority.AccessRule rule, Function<AuthSnapshot, MessageLite> answer) {
+    query(call, call.credentials(), rule, answer);
   }
 
   /** Answers from the users and roles after every acknowledged change. */
-  private void look(
+  private void query(
       UnaryCall call,
       Credentials credentials,
-      Authority.AccessRule question,
+      Authority.AccessRule rule,
       Function<AuthSnapshot, MessageLite> answer) {
     reads.view(
         false,
         view -> {
           Authority authority = context.authority();
           AuthSnapshot now = authority.snapshot();
-          EtcdError refused = authority.check(credentials, now, question);
+          EtcdError refused = authority.check(credentials, now, rule);
           if (refused != null) {
             call.fail(refused);
           } else {

@@ -171,10 +171,10 @@ final class ClusterService {
   }
 
   /** The URLs of a request, without surrounding blanks; null if one is not a valid peer URL. */
-  private static List<String> urls(List<String> asked) {
+  private static List<String> urls(List<String> requested) {
     List<String> urls = new ArrayList<>();
     try {
-      for (String url : asked) {
+      for (String url : requested) {
         urls.add(UrlList.parseOne(url.strip()).toString());
       }
     } catch (IllegalArgumentException e) {

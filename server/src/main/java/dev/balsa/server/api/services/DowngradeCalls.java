@@ -36,19 +36,19 @@ record DowngradeCalls(ApiContext context) {
   /** Runs after this member has applied everything that was acknowledged before. */
   private void decide(DowngradeRequest request, UnaryCall call) {
     String target = "";
-    EtcdError fault;
+    EtcdError error;
     if (request.getAction() == DowngradeRequest.DowngradeAction.CANCEL) {
       if (!context.cluster().downgrade().enabled()) {
         answer(call); // no downgrade to cancel; etcd only logs this
         return;
       }
-      fault = null;
+      error = null;
     } else {
       target = minorOf(request.getVersion());
-      fault = target == null ? EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT : validate(target);
+      error = target == null ? EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT : validate(target);
     }
-    if (fault != null) {
-      call.fail(fault);
+    if (error != null) {
+      call.fail(error);
       return;
     }
     switch (request.getAction()) {

@@ -51,37 +51,38 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
         .build();
   }
 
-  private ReplicaCalls steps(Credentials credentials) {
+  private ReplicaCalls calls(Credentials credentials) {
     return new ReplicaCalls(context.memberApi(), credentials);
   }
 
   private void campaign(byte[] bytes, UnaryCall call) throws IOException {
     CampaignRequest request = CampaignRequest.parseFrom(bytes);
-    ReplicaCalls steps = steps(call.credentials());
-    QueueAcquisition contest = new QueueAcquisition(steps, request.getName());
-    if (waiting.add(call, contest)) {
+    ReplicaCalls calls = calls(call.credentials());
+    QueueAcquisition acquisition = new QueueAcquisition(calls, request.getName());
+    if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
-          contest
+          acquisition
               .enter(request.getLease(), request.getValue())
-              .thenCompose(entered -> proclaimed(steps, entered, request.getValue()))
-              .thenCompose(contest::whenFirst)
+              .thenCompose(entered -> proclaimed(calls, entered, request.getValue()))
+              .thenCompose(acquisition::whenFirst)
               .thenCompose(
                   place ->
-                      contest
-                          .stillThere(place, EtcdError.LEASE_NOT_FOUND)
+                      acquisition
+                          .verifyExists(place, EtcdError.LEASE_NOT_FOUND)
                           .thenApply(present -> place))
-              .whenComplete((place, failure) -> elected(call, request, contest, place, failure));
+              .whenComplete(
+                  (place, failure) -> elected(call, request, acquisition, place, failure));
     }
   }
 
   /** Updates the value of a candidate that campaigned before with another one. */
   private CompletableFuture<QueueAcquisition.Place> proclaimed(
-      ReplicaCalls steps, QueueAcquisition.Entered entered, ByteString value) {
+      ReplicaCalls calls, QueueAcquisition.Entered entered, ByteString value) {
     QueueAcquisition.Place place = entered.place();
     if (Arrays.equals(entered.presentValue(), value.toByteArray())) {
       return CompletableFuture.completedFuture(place);
     }
-    return steps
+    return calls
         .txn(
             QueueAcquisition.proclamation(
                 ByteString.copyFrom(place.key()), place.createRevision(), value, place.leaseId()))
@@ -95,12 +96,12 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
   private void elected(
       UnaryCall call,
       CampaignRequest request,
-      QueueAcquisition contest,
+      QueueAcquisition acquisition,
       QueueAcquisition.Place place,
       Throwable failure) {
     if (failure != null) {
       if (waiting.done(call)) {
-        contest.leave();
+        acquisition.leave();
       }
       call.fail(StatusMapper.ofStep(failure));
     } else if (waiting.done(call)) {
@@ -125,10 +126,10 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
       return;
     }
     LeaderKey leader = request.getLeader();
-    ReplicaCalls steps = steps(call.credentials());
+    ReplicaCalls calls = calls(call.credentials());
     answer(
         call,
-        steps.txn(
+        calls.txn(
             QueueAcquisition.proclamation(
                 leader.getKey(), leader.getRev(), request.getValue(), leader.getLease())),
         result -> {
@@ -150,7 +151,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     LeaderRequest request = LeaderRequest.parseFrom(bytes);
     answer(
         call,
-        LeaderWatch.leaderOf(steps(call.credentials()), request.getName()),
+        LeaderWatch.leaderOf(calls(call.credentials()), request.getName()),
         found -> {
           if (found.kvs().isEmpty()) {
             throw EtcdError.ELECTION_NO_LEADER.asException();
@@ -166,7 +167,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
           .setKv(KeyValue.parseFrom(kv.wire()))
           .build();
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a stored key-value is no message", e);
+      throw new IllegalStateException("failed to parse a stored key-value", e);
     }
   }
 
@@ -179,7 +180,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     // Resigning without being the leader succeeds and changes nothing.
     answer(
         call,
-        steps(call.credentials())
+        calls(call.credentials())
             .txn(QueueAcquisition.resignation(leader.getKey(), leader.getRev())),
         result ->
             WireMessage.of(
@@ -222,9 +223,9 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
       }
       try {
         ByteString name = LeaderRequest.parseFrom(message).getName();
-        watch = new LeaderWatch(steps(call.credentials()), name, call::isReady, this);
+        watch = new LeaderWatch(calls(call.credentials()), name, call::isReady, this);
         call.onEnd(watch::close);
-        watch.look();
+        watch.readLeader();
       } catch (InvalidProtocolBufferException e) {
         call.end(StatusMapper.malformed(e));
       }

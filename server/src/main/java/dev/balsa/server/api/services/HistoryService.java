@@ -20,11 +20,11 @@ import java.time.Instant;
 final class HistoryService {
 
   private final ApiContext context;
-  private final RevisionByTime moments;
+  private final RevisionByTime revisionByTime;
 
   HistoryService(ApiContext context) {
     this.context = context;
-    this.moments = new RevisionByTime(context.reads().times());
+    this.revisionByTime = new RevisionByTime(context.reads().times());
   }
 
   ServerServiceDefinition bind(MethodBinder binder) {
@@ -36,12 +36,13 @@ final class HistoryService {
   }
 
   private void revisionAt(byte[] bytes, UnaryCall call) throws IOException {
-    Timestamp asked = Timestamp.parseFrom(bytes);
+    Timestamp requested = Timestamp.parseFrom(bytes);
     whenKnown(
         call,
         () -> {
-          Instant moment = Instant.ofEpochSecond(asked.getSeconds(), asked.getNanos());
-          return WireMessage.of(Int64Value.of(moments.revisionAt(moment, context.reads().view())));
+          Instant moment = Instant.ofEpochSecond(requested.getSeconds(), requested.getNanos());
+          return WireMessage.of(
+              Int64Value.of(revisionByTime.revisionAt(moment, context.reads().view())));
         });
   }
 
@@ -65,29 +66,28 @@ final class HistoryService {
   }
 
   /** Answers authenticated callers once this member has applied all acknowledged writes. */
-  private void whenKnown(UnaryCall call, Question question) {
+  private void whenKnown(UnaryCall call, Question query) {
     context
         .authorizer()
         .authorize(
             call,
             CallAuthorizer.KNOWN,
-            () ->
-                context.authorizer().afterCatchUp(() -> inBackground(call, question), call::fail));
+            () -> context.authorizer().afterCatchUp(() -> inBackground(call, query), call::fail));
   }
 
   /**
    * Answers in the background: if the clock has gone back, up to a hundred thousand marks are
    * searched.
    */
-  private void inBackground(UnaryCall call, Question question) {
-    if (!context.background().execute(() -> answer(call, question))) {
+  private void inBackground(UnaryCall call, Question query) {
+    if (!context.background().execute(() -> answer(call, query))) {
       call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
 
-  private static void answer(UnaryCall call, Question question) {
+  private static void answer(UnaryCall call, Question query) {
     try {
-      call.answer(question.answer());
+      call.answer(query.answer());
     } catch (StatusRuntimeException refusal) {
       call.fail(refusal.getStatus());
     } catch (DateTimeException e) {

@@ -116,16 +116,16 @@ final class KeepAliveHandler implements StreamHandler.Method {
     }
 
     private void answered() {
-      boolean over;
+      boolean done;
       synchronized (lock) {
         renewing = false;
-        over = halfClosed;
-        readLater = !over && !call.isReady();
+        done = halfClosed;
+        readLater = !done && !call.isReady();
         if (readLater) {
           return;
         }
       }
-      if (over) {
+      if (done) {
         call.end(Status.OK);
       } else {
         call.request(1);

@@ -78,12 +78,12 @@ final class KvService {
 
   private void range(byte[] bytes, UnaryCall call) throws IOException {
     RangeRequest request = RangeRequest.parseFrom(bytes);
-    EtcdError fault = RequestChecks.range(request);
+    EtcdError error = RequestChecks.range(request);
     if (!request.getSerializable() && !context.cluster().status().servesClients()) {
-      fault = EtcdError.NOT_SUPPORTED_FOR_LEARNER;
+      error = EtcdError.NOT_SUPPORTED_FOR_LEARNER;
     }
-    if (fault != null) {
-      call.fail(fault);
+    if (error != null) {
+      call.fail(error);
       return;
     }
     Op.Range range = new OpDecoder(bytes).range();
@@ -102,7 +102,7 @@ final class KvService {
 
   /** Answers from this member's store if that is current enough. */
   private void boundedRange(long boundNanos, RangeRequest request, Op.Range range, UnaryCall call) {
-    long began = context.clock().nanoTime();
+    long startNanos = context.clock().nanoTime();
     boolean fresh = freshness.isWithin(boundNanos);
     reads.run(
         fresh,
@@ -111,7 +111,7 @@ final class KvService {
         mayRead(request),
         view -> {
           if (!fresh) {
-            freshness.confirmed(began);
+            freshness.confirmed(startNanos);
           }
           return answerRange(view, range);
         });
@@ -122,12 +122,12 @@ final class KvService {
   }
 
   /** Streams a range in pages, at the pace of the client. */
-  private void rangeStream(byte[] bytes, StreamCall call, Consumer<Runnable> whenReady)
+  private void rangeStream(byte[] bytes, StreamCall call, Consumer<Runnable> onReady)
       throws IOException {
     RangeRequest request = RangeRequest.parseFrom(bytes);
-    EtcdError fault = RequestChecks.rangeStream(request);
-    if (fault != null) {
-      call.fail(fault);
+    EtcdError error = RequestChecks.rangeStream(request);
+    if (error != null) {
+      call.fail(error);
       return;
     }
     Op.Range range = new OpDecoder(bytes).range();
@@ -136,7 +136,7 @@ final class KvService {
         view -> {
           if (context.authorizer().isPermitted(call, mayRead(request))) {
             RangePages pages = new RangePages(context, view, range, call);
-            whenReady.accept(pages::proceed);
+            onReady.accept(pages::proceed);
             pages.proceed();
           }
         },
@@ -144,15 +144,15 @@ final class KvService {
   }
 
   private WireMessage answerRange(View view, Op.Range range) {
-    long began = context.clock().nanoTime();
+    long startNanos = context.clock().nanoTime();
     boolean success = false;
     try {
-      WireMessage answer = range.isPlainList() ? list(view, range) : found(view, range);
+      WireMessage response = range.isPlainList() ? list(view, range) : found(view, range);
       success = true;
-      return answer;
+      return response;
     } finally {
       context.metrics().mvcc.ranges.inc();
-      double seconds = (context.clock().nanoTime() - began) / NANOS_PER_SECOND;
+      double seconds = (context.clock().nanoTime() - startNanos) / NANOS_PER_SECOND;
       (success ? rangeSeconds : failedRangeSeconds).observe(seconds);
     }
   }
@@ -191,17 +191,17 @@ final class KvService {
   private void txn(byte[] bytes, UnaryCall call) throws IOException {
     long cost = FlatTxn.cost(bytes, context.settings().maxTxnOps());
     if (cost == FlatTxn.OTHER) {
-      unusualTxn(bytes, call);
+      generalTxn(bytes, call);
     } else if (WriteCall.hasRoom(context, cost, call)) {
       WriteCall.propose(
           context, CommandKind.TXN, bytes, call, PermissionCheck.txn(bytes), this::executed);
     }
   }
 
-  private void unusualTxn(byte[] bytes, UnaryCall call) throws IOException {
+  private void generalTxn(byte[] bytes, UnaryCall call) throws IOException {
     TxnRequest request = RequestParser.parse(TxnRequest.parser(), bytes);
-    EtcdError fault = RequestChecks.txn(request, context.settings().maxTxnOps());
-    if (!WriteCall.hasRoom(context, TxnCost.puts(request), call) || !call.isValid(fault)) {
+    EtcdError error = RequestChecks.txn(request, context.settings().maxTxnOps());
+    if (!WriteCall.hasRoom(context, TxnCost.puts(request), call) || !call.isValid(error)) {
       return;
     }
     // The original bytes may have unknown fields that are nested too deeply for other decoders.

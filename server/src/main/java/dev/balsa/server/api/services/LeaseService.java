@@ -146,21 +146,21 @@ final class LeaseService {
   private void leases(byte[] bytes, UnaryCall call) throws IOException {
     RequestChecks.verify(LeaseLeasesRequest.parser(), bytes);
     if (context.authorizer().isAuthDisabled()) {
-      tellLeases(call);
+      sendLeases(call);
     } else if (context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
       context
           .leases()
           .keysOfLeases(
               keys -> {
                 if (context.authorizer().isPermitted(call, readable(keys))) {
-                  tellLeases(call);
+                  sendLeases(call);
                 }
               },
               call::fail);
     }
   }
 
-  private void tellLeases(UnaryCall call) {
+  private void sendLeases(UnaryCall call) {
     context
         .leases()
         .leases(

@@ -33,28 +33,32 @@ record LockService(ApiContext context, WaitingCalls waiting) {
         .build();
   }
 
-  private ReplicaCalls steps(Credentials credentials) {
+  private ReplicaCalls calls(Credentials credentials) {
     return new ReplicaCalls(context.memberApi(), credentials);
   }
 
   private void lock(byte[] bytes, UnaryCall call) throws IOException {
     LockRequest request = LockRequest.parseFrom(bytes);
-    QueueAcquisition contest = new QueueAcquisition(steps(call.credentials()), request.getName());
-    if (waiting.add(call, contest)) {
+    QueueAcquisition acquisition =
+        new QueueAcquisition(calls(call.credentials()), request.getName());
+    if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
-          contest
+          acquisition
               .enter(request.getLease(), ByteString.EMPTY)
-              .thenCompose(entered -> contest.whenFirst(entered.place()))
-              .thenCompose(place -> contest.stillThere(place, EtcdError.SESSION_EXPIRED))
-              .whenComplete((place, failure) -> locked(call, contest, place, failure));
+              .thenCompose(entered -> acquisition.whenFirst(entered.place()))
+              .thenCompose(place -> acquisition.verifyExists(place, EtcdError.SESSION_EXPIRED))
+              .whenComplete((place, failure) -> locked(call, acquisition, place, failure));
     }
   }
 
   private void locked(
-      UnaryCall call, QueueAcquisition contest, QueueAcquisition.Place place, Throwable failure) {
+      UnaryCall call,
+      QueueAcquisition acquisition,
+      QueueAcquisition.Place place,
+      Throwable failure) {
     if (failure != null) {
       if (waiting.done(call)) {
-        contest.leave();
+        acquisition.leave();
       }
       call.fail(StatusMapper.ofStep(failure));
     } else if (waiting.done(call)) {
@@ -69,7 +73,7 @@ record LockService(ApiContext context, WaitingCalls waiting) {
   private void unlock(byte[] bytes, UnaryCall call) throws IOException {
     ByteString key = UnlockRequest.parseFrom(bytes).getKey();
     CompletableFuture<Void> unused =
-        steps(call.credentials())
+        calls(call.credentials())
             .delete(key)
             .thenAccept(
                 deleted ->

@@ -72,22 +72,22 @@ final class MaintenanceService {
   }
 
   /** Streams the whole state as a bbolt file, followed by its SHA-256. */
-  private void snapshot(byte[] bytes, StreamCall call, Consumer<Runnable> whenReady)
+  private void snapshot(byte[] bytes, StreamCall call, Consumer<Runnable> onReady)
       throws IOException {
     RequestChecks.verify(SnapshotRequest.parser(), bytes);
     if (context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
-      whenReady.accept(SnapshotStream.start(context, call)::proceed);
+      onReady.accept(SnapshotStream.start(context, call)::proceed);
     }
   }
 
   private void alarm(byte[] bytes, UnaryCall call) throws IOException {
-    boolean asks = AlarmRequest.parseFrom(bytes).getAction() == AlarmRequest.AlarmAction.GET;
+    boolean isGet = AlarmRequest.parseFrom(bytes).getAction() == AlarmRequest.AlarmAction.GET;
     WriteCall.propose(
         context,
         CommandKind.ALARM,
         bytes,
         call,
-        asks ? CallAuthorizer.KNOWN : CallAuthorizer.ROOT,
+        isGet ? CallAuthorizer.KNOWN : CallAuthorizer.ROOT,
         outcome -> {
           CommandOutcome.Alarms alarms = (CommandOutcome.Alarms) outcome;
           AlarmResponse.Builder response =
@@ -139,7 +139,7 @@ final class MaintenanceService {
       response.addErrors("the last backup failed, see the log of this member");
     }
     if (metrics.archive.failing.get() > 0) {
-      response.addErrors("changes are not archived beside the backups, see the log of this member");
+      response.addErrors("log archiving is failing, see the log of this member");
     }
     if (metrics.archive.deliveryFailing.get() > 0) {
       response.addErrors("--balsa-backup-command fails, see the log of this member");
@@ -184,9 +184,9 @@ final class MaintenanceService {
     local(
         call,
         view -> {
-          long began = context.clock().nanoTime();
+          long startNanos = context.clock().nanoTime();
           int hash = view.hash();
-          context.metrics().mvcc.hashSeconds.observe(secondsSince(began));
+          context.metrics().mvcc.hashSeconds.observe(secondsSince(startNanos));
           return WireMessage.of(
               HashResponse.newBuilder()
                   .setHeader(context.headers().message(view.revision()))
@@ -200,9 +200,9 @@ final class MaintenanceService {
     local(
         call,
         view -> {
-          long began = context.clock().nanoTime();
+          long startNanos = context.clock().nanoTime();
           HashKv hash = view.rememberedHashKv(revision);
-          context.metrics().mvcc.hashRevSeconds.observe(secondsSince(began));
+          context.metrics().mvcc.hashRevSeconds.observe(secondsSince(startNanos));
           return WireMessage.of(
               HashKVResponse.newBuilder()
                   .setHeader(context.headers().message(hash.currentRevision()))

@@ -43,16 +43,16 @@ record MoveService(ApiContext context) {
         .authorize(
             call,
             CallAuthorizer.ROOT,
-            () -> context.authorizer().afterCatchUp(() -> askMembers(call, next), call::fail));
+            () -> context.authorizer().afterCatchUp(() -> queryMembers(call, next), call::fail));
   }
 
-  private void askMembers(UnaryCall call, Runnable next) {
+  private void queryMembers(UnaryCall call, Runnable next) {
     ClusterView cluster = context.cluster();
     List<MemberInfo> others =
         cluster.members().stream().filter(member -> member.id() != cluster.memberId()).toList();
-    Map<Long, MoveReadiness> answers = new ConcurrentHashMap<>();
+    Map<Long, MoveReadiness> responses = new ConcurrentHashMap<>();
     if (others.isEmpty() || !cluster.etcdMode().isOn()) {
-      decide(List.of(), answers, call, next);
+      decide(List.of(), responses, call, next);
       return;
     }
     AtomicInteger missing = new AtomicInteger(others.size());
@@ -61,21 +61,21 @@ record MoveService(ApiContext context) {
           .membership()
           .queriesTo(other.id())
           .moveReadiness(
-              answer -> {
-                answers.put(other.id(), answer);
+              readiness -> {
+                responses.put(other.id(), readiness);
                 if (missing.decrementAndGet() == 0) {
-                  call.continueOnLoop(() -> decide(others, answers, call, next));
+                  call.continueOnLoop(() -> decide(others, responses, call, next));
                 }
               });
     }
   }
 
   private void decide(
-      List<MemberInfo> asked, Map<Long, MoveReadiness> answers, UnaryCall call, Runnable next) {
+      List<MemberInfo> queried, Map<Long, MoveReadiness> responses, UnaryCall call, Runnable next) {
     String obstacles =
-        asked.stream()
-            .filter(member -> answers.get(member.id()) != MoveReadiness.READY)
-            .map(member -> obstacle(member, answers.get(member.id())))
+        queried.stream()
+            .filter(member -> responses.get(member.id()) != MoveReadiness.READY)
+            .map(member -> obstacle(member, responses.get(member.id())))
             .collect(Collectors.joining("; "));
     if (!context.cluster().etcdMode().isOn()) {
       call.answer(reply(false));
@@ -88,15 +88,15 @@ record MoveService(ApiContext context) {
     }
   }
 
-  private static String obstacle(MemberInfo member, MoveReadiness answer) {
+  private static String obstacle(MemberInfo member, MoveReadiness readiness) {
     return "member %s (%s) %s"
         .formatted(
             Long.toHexString(member.id()),
             member.name().isEmpty() ? String.join(",", member.peerUrls()) : member.name(),
-            switch (answer) {
+            switch (readiness) {
               case RUNS_ETCD -> "runs etcd: replace it with Balsa, or remove it";
               case RUNS_OLDER_BALSA -> "runs an older release of Balsa: upgrade it";
-              default -> "does not answer: start it, or remove it";
+              default -> "does not respond: start it, or remove it";
             });
   }
 

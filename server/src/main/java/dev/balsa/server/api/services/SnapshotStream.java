@@ -29,8 +29,8 @@ final class SnapshotStream {
   private static final int BLOB_BYTES = 32 << 10;
 
   private static final double NANOS_PER_SECOND = 1e9;
-  private static final int RECORDS_A_STEP = 2_000;
-  private static final int BLOBS_A_STEP = 16;
+  private static final int RECORDS_PER_STEP = 2_000;
+  private static final int BLOBS_PER_STEP = 16;
 
   private final ApiContext context;
   private final StreamCall call;
@@ -43,11 +43,11 @@ final class SnapshotStream {
 
   private final long beganNanos;
 
-  /** Whether the connection's event loop is going to call {@link #rested}. */
-  private volatile boolean resting;
+  /** Whether the connection's event loop is going to call {@link #resume}. */
+  private volatile boolean paused;
 
   // Fields below: used by the background task only.
-  private final BackgroundThrottle pace = new BackgroundThrottle();
+  private final BackgroundThrottle throttle = new BackgroundThrottle();
 
   /**
    * The bytes received from clients up to the last check; an increase means that there are other
@@ -67,7 +67,7 @@ final class SnapshotStream {
     try {
       this.sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 
@@ -111,7 +111,7 @@ final class SnapshotStream {
 
   /** Does a bounded part of the work; true if more can be done at once. */
   private boolean step() {
-    if (closed || (resting && !call.isEnded())) {
+    if (closed || (paused && !call.isEnded())) {
       return false;
     }
     long startNanos = context.clock().nanoTime();
@@ -126,33 +126,33 @@ final class SnapshotStream {
       file.close();
       return false;
     }
-    return !rests(startNanos) && more;
+    return !pauseIfBusy(startNanos) && more;
   }
 
   /** Pauses to leave the processor to other calls, if there were any during the last step. */
-  private boolean rests(long startNanos) {
+  private boolean pauseIfBusy(long startNanos) {
     double received = context.metrics().network.clientReceivedBytes.get();
     boolean alone = received == receivedBytes;
     receivedBytes = received;
-    long restNanos = alone ? 0 : pace.worked(context.clock().nanoTime() - startNanos);
-    if (restNanos == 0) {
+    long pauseNanos = alone ? 0 : throttle.worked(context.clock().nanoTime() - startNanos);
+    if (pauseNanos == 0) {
       return false;
     }
-    resting = true; // set before the event loop can call rested()
-    if (call.loop().runLater(this::rested, restNanos)) {
+    paused = true; // set before the event loop can call rested()
+    if (call.loop().runLater(this::resume, pauseNanos)) {
       return true;
     }
-    resting = false;
+    paused = false;
     return false;
   }
 
-  private void rested() {
-    resting = false;
+  private void resume() {
+    paused = false;
     proceed();
   }
 
   private boolean measure() {
-    measured = !file.measure(RECORDS_A_STEP);
+    measured = !file.measure(RECORDS_PER_STEP);
     if (measured) {
       begin();
     }
@@ -160,7 +160,7 @@ final class SnapshotStream {
   }
 
   private boolean sendBlobs() {
-    for (int i = 0; i < BLOBS_A_STEP && call.isReady(); i++) {
+    for (int i = 0; i < BLOBS_PER_STEP && call.isReady(); i++) {
       sendBlob();
     }
     return call.isReady();

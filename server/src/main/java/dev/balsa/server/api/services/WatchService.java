@@ -34,7 +34,7 @@ final class WatchService {
   private final ApiContext context;
 
   /** Used by the hub's thread only. */
-  private final WatchResponseStream.SpareBatches spareBundles =
+  private final WatchResponseStream.SpareBatches spareBatches =
       new WatchResponseStream.SpareBatches();
 
   WatchService(ApiContext context) {
@@ -94,7 +94,7 @@ final class WatchService {
           context
               .watches()
               .openWatch(
-                  new WatchResponseStream(call, context, spareBundles),
+                  new WatchResponseStream(call, context, spareBatches),
                   () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS));
     }
 

@@ -47,7 +47,7 @@ final class Connections {
   }
 
   /**
-   * Counts a new connection; false if it has to be closed at once. {@link #gone} must follow in
+   * Counts a new connection; false if it has to be closed at once. {@link #release} must follow in
    * both cases.
    */
   boolean admit() {
@@ -67,7 +67,7 @@ final class Connections {
     return rejected;
   }
 
-  void gone() {
+  void release() {
     if (open.decrementAndGet() <= ALWAYS_FINE) {
       warned = false;
     }

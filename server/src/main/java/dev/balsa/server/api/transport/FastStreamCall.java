@@ -111,7 +111,9 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     }
     long bytes = from.getUnsignedInt(from.readerIndex() + 1);
     if (from.getByte(from.readerIndex()) != 0) {
-      throw Status.INTERNAL.withDescription("compressed, and no word of how").asRuntimeException();
+      throw Status.INTERNAL
+          .withDescription("compressed message without grpc-encoding")
+          .asRuntimeException();
     } else if (bytes > responses.maxRequestBytes()) {
       throw StatusMapper.tooLargeToReceive(bytes, responses.maxRequestBytes()).asRuntimeException();
     }
@@ -123,7 +125,9 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
       halfCloseSignalled = true;
       listener().onHalfClose();
     } else if (demand > 0) {
-      throw Status.INTERNAL.withDescription("the requests end within one").asRuntimeException();
+      throw Status.INTERNAL
+          .withDescription("request stream ended in the middle of a message")
+          .asRuntimeException();
     }
   }
 

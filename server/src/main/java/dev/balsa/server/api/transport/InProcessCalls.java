@@ -38,7 +38,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
   /** {@link Long#MAX_VALUE} if a client port calls {@link ApiServices#tick}. */
   private long nextTickNanos;
 
-  private volatile boolean over;
+  private volatile boolean closed;
 
   /**
    * @param ticks whether this thread has to call {@link ApiServices#tick}
@@ -52,7 +52,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable step) {
-    if (over) {
+    if (closed) {
       step.run(); // no handler is called any more: the remaining steps end calls
       return;
     }
@@ -61,7 +61,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
       throw new RejectedExecutionException("too many calls");
     }
     waiting.add(step);
-    if (over) {
+    if (closed) {
       drain(Integer.MAX_VALUE); // the last turn may have missed it
     } else {
       handle.wake();
@@ -115,7 +115,7 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
   @Override
   public void close() {
     handle.close();
-    over = true;
+    closed = true;
     drain(Integer.MAX_VALUE);
   }
 }

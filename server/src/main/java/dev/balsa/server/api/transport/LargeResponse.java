@@ -14,7 +14,7 @@ import java.util.function.Function;
 final class LargeResponse implements Runnable {
 
   /** Small enough for a tenth of a millisecond, large enough for the turn to cost little. */
-  static final int PIECE_BYTES = 256 << 10;
+  static final int CHUNK_BYTES = 256 << 10;
 
   private final TurnQueue turns;
   private final ArrayDeque<ByteBuf> rest;
@@ -35,14 +35,14 @@ final class LargeResponse implements Runnable {
   }
 
   static boolean isLarge(List<ByteBuf> message) {
-    return message.size() > 1 || message.get(0).readableBytes() > PIECE_BYTES;
+    return message.size() > 1 || message.get(0).readableBytes() > CHUNK_BYTES;
   }
 
   @Override
   public void run() {
     ByteBuf next = rest.element();
-    boolean fits = next.readableBytes() <= PIECE_BYTES;
-    Future<?> written = write.apply(fits ? rest.remove() : next.readRetainedSlice(PIECE_BYTES));
+    boolean fits = next.readableBytes() <= CHUNK_BYTES;
+    Future<?> written = write.apply(fits ? rest.remove() : next.readRetainedSlice(CHUNK_BYTES));
     if (rest.isEmpty()) {
       end.run();
     } else {

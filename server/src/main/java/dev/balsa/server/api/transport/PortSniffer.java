@@ -80,7 +80,7 @@ final class PortSniffer extends ByteToMessageDecoder {
     deadline =
         ctx.executor().schedule(() -> ctx.close(), DETECTION_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     if (!security.isSecure()) {
-      ctx.channel().closeFuture().addListener(closed -> rules.connections().gone());
+      ctx.channel().closeFuture().addListener(closed -> rules.connections().release());
       if (!rules.connections().admit()) {
         ctx.close();
       }

@@ -20,7 +20,7 @@ public final class MessageBatch implements WireMessage {
 
   private static final int FIRST_BYTES = 1 << 10;
 
-  private final WireOutput content = WireOutput.keeping(FIRST_BYTES);
+  private final WireOutput content = WireOutput.inMemory(FIRST_BYTES);
   private int messages;
 
   /** Whether a batch of this message alone has at most {@code maxBytes}. */

@@ -35,7 +35,7 @@ public final class MethodCatalog {
     return methods(name.substring(0, name.indexOf('/'))).stream()
         .filter(method -> method.getFullMethodName().equals(name))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("there is no method " + name));
+        .orElseThrow(() -> new IllegalArgumentException("unknown method " + name));
   }
 
   /** An empty request of a method. */

@@ -48,7 +48,7 @@ public record ResponseHeaderBytes(byte[] identity, long revision, long term)
 
   /** The header as field 1 of a response, for many responses that start with the same header. */
   public byte[] field() {
-    WireOutput out = WireOutput.keeping((int) fieldSize());
+    WireOutput out = WireOutput.inMemory((int) fieldSize());
     writeField(out);
     return out.toArray();
   }

@@ -51,7 +51,7 @@ final class WireOutput {
   }
 
   /** An output in memory; {@link #reserve} makes room for what is written. */
-  static WireOutput keeping(int firstBytes) {
+  static WireOutput inMemory(int firstBytes) {
     return new WireOutput(null, firstBytes);
   }
 

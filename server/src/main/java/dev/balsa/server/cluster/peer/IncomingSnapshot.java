@@ -44,7 +44,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
 
   // ---- Background thread only.
 
-  private final CRC32C whole = new CRC32C();
+  private final CRC32C totalChecksum = new CRC32C();
   private StoreLocation.Incoming receiver;
   private long index;
   private long sizeBytes;
@@ -172,7 +172,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
       if (PeerMethods.SnapshotPart.checksumOf(part.data()) != part.checksum()) {
         throw new IOException("snapshot chunk was corrupted in transit after byte " + received);
       }
-      whole.update(part.data());
+      totalChecksum.update(part.data());
       received += part.data().length;
       receiver.write(part.data());
     }
@@ -190,7 +190,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
   }
 
   private void finish(int checksum) throws IOException {
-    if (received != sizeBytes || (int) whole.getValue() != checksum) {
+    if (received != sizeBytes || (int) totalChecksum.getValue() != checksum) {
       throw new IOException(
           "snapshot is incomplete or corrupt: expected "
               + sizeBytes

@@ -44,7 +44,7 @@ final class OutgoingSnapshot {
   // ---- Background thread only.
 
   private final CRC32C checksum = new CRC32C();
-  private boolean begun;
+  private boolean callStarted;
   private boolean sent;
   private boolean done;
 
@@ -142,8 +142,8 @@ final class OutgoingSnapshot {
   }
 
   private void sendParts() throws IOException {
-    if (!begun) {
-      begun = true;
+    if (!callStarted) {
+      callStarted = true;
       call.sendMessage(PeerMethods.SnapshotPart.first(message, snapshot.sizeBytes()));
     }
     while (end == null && !sent && call.isReady()) {

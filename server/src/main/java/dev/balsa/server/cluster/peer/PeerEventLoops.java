@@ -108,11 +108,11 @@ public final class PeerEventLoops implements AutoCloseable {
   /** Creates a channel to another member's peer URL; it connects on first use. */
   ManagedChannel open(URI url, EventLoopGroup threads, int connectMillis) {
     boolean file = SocketFiles.isSocketUrl(url);
-    SocketAddress place = file ? SocketFiles.of(url) : INTERNET;
-    NettyChannelBuilder builder = file ? toFile(url, place) : toHost(url);
+    SocketAddress socketAddress = file ? SocketFiles.of(url) : INTERNET;
+    NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
     builder
         .eventLoopGroup(threads)
-        .channelType(ChannelTypes.calling(place))
+        .channelType(ChannelTypes.calling(socketAddress))
         .directExecutor()
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .proxyDetector(address -> null)
@@ -128,8 +128,8 @@ public final class PeerEventLoops implements AutoCloseable {
   }
 
   /** Creates a channel to an address inside this JVM; it connects on first use. */
-  ManagedChannel openInProcess(SocketAddress place, int connectMillis) {
-    return NettyChannelBuilder.forAddress(place)
+  ManagedChannel openInProcess(SocketAddress socketAddress, int connectMillis) {
+    return NettyChannelBuilder.forAddress(socketAddress)
         .overrideAuthority(DEFAULT_SOCKET_HOST)
         .withOption(ChannelOption.SO_KEEPALIVE, null)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
@@ -148,9 +148,9 @@ public final class PeerEventLoops implements AutoCloseable {
   }
 
   /** As in etcd, the server's certificate must match the host in the URL, if there is one. */
-  private static NettyChannelBuilder toFile(URI url, SocketAddress place) {
+  private static NettyChannelBuilder toFile(URI url, SocketAddress socketAddress) {
     String host = HostPort.of(url).host();
-    return NettyChannelBuilder.forAddress(ChannelTypes.forChannel(place))
+    return NettyChannelBuilder.forAddress(ChannelTypes.forChannel(socketAddress))
         .overrideAuthority(host == null ? DEFAULT_SOCKET_HOST : host)
         .withOption(ChannelOption.SO_KEEPALIVE, null); // gRPC's default, which only TCP supports
   }

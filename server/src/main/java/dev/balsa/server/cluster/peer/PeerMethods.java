@@ -262,8 +262,8 @@ final class PeerMethods {
     }
 
     /** The last part. */
-    static SnapshotPart last(CRC32C whole) {
-      return new SnapshotPart(null, 0, NOTHING, (int) whole.getValue(), true);
+    static SnapshotPart last(CRC32C totalChecksum) {
+      return new SnapshotPart(null, 0, NOTHING, (int) totalChecksum.getValue(), true);
     }
 
     static int checksumOf(byte[] data) {

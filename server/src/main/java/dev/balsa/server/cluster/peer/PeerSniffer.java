@@ -67,7 +67,7 @@ final class PeerSniffer extends ByteToMessageDecoder {
         .closeFuture()
         .addListener(
             closed -> {
-              connections.gone();
+              connections.release();
               deadline.cancel(false);
             });
     if (!connections.admit()) {
@@ -134,14 +134,14 @@ final class PeerSniffer extends ByteToMessageDecoder {
     private final AtomicInteger open = new AtomicInteger();
 
     /**
-     * Counts a new connection; false if it must be closed at once. {@link #gone} must be called in
-     * both cases.
+     * Counts a new connection; false if it must be closed at once. {@link #release} must be called
+     * in both cases.
      */
     boolean admit() {
       return open.incrementAndGet() <= MAX_OPEN;
     }
 
-    void gone() {
+    void release() {
       open.decrementAndGet();
     }
   }

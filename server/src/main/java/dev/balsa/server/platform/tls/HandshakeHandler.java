@@ -64,13 +64,13 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext ctx, Object news) {
-    if (news instanceof SslHandshakeCompletionEvent end) {
+  public void userEventTriggered(ChannelHandlerContext ctx, Object userEvent) {
+    if (userEvent instanceof SslHandshakeCompletionEvent end) {
       handshakeEnded(ctx, end);
     } else if (event == null) {
-      event = news;
+      event = userEvent;
     } else {
-      ctx.fireUserEventTriggered(news);
+      ctx.fireUserEventTriggered(userEvent);
     }
   }
 

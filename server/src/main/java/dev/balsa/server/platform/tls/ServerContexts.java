@@ -37,7 +37,7 @@ final class ServerContexts {
   private final TlsLibrary defaultLibrary;
 
   /** Each context is created for the first connection that needs it. */
-  private final Map<Kind, SslContext> made = new HashMap<>();
+  private final Map<Kind, SslContext> contextsByKind = new HashMap<>();
 
   private ServerContexts(TlsPlan plan, KeyPairFiles self) throws IOException {
     this.plan = plan;
@@ -111,10 +111,10 @@ final class ServerContexts {
    */
   synchronized SslContext get(TlsLibrary needed, boolean http2) throws IOException {
     Kind kind = new Kind(needed == null ? defaultLibrary : recipe(http2).usable(needed), http2);
-    SslContext context = made.get(kind);
+    SslContext context = contextsByKind.get(kind);
     if (context == null) {
       context = recipe(http2).with(kind.library());
-      made.put(kind, context);
+      contextsByKind.put(kind, context);
     }
     return context;
   }

@@ -27,7 +27,7 @@ public final class TimestampSearch {
   /** The index of the last entry before the given second; at least that of the backup. */
   public long lastBefore(Instant moment) throws IOException {
     long from = restorePath.indexAt(moment.minus(MAX_CLOCK_SKEW).toEpochMilli());
-    boolean told = false;
+    boolean hasTimestamp = false;
     for (Archive.LogSegment segment : restorePath.pieces()) {
       if (segment.name().lastIndex() <= from) {
         continue;
@@ -38,13 +38,13 @@ public final class TimestampSearch {
           if (second >= moment.getEpochSecond()) {
             return entry.index() - 1;
           }
-          told |= second != 0;
+          hasTimestamp |= second != 0;
         }
       }
-      if (!told && segment.lastMillis() > moment.plus(MAX_CLOCK_SKEW).toEpochMilli()) {
+      if (!hasTimestamp && segment.lastMillis() > moment.plus(MAX_CLOCK_SKEW).toEpochMilli()) {
         return restorePath.indexAt(moment.toEpochMilli());
       }
     }
-    return told ? restorePath.lastIndex() : restorePath.indexAt(moment.toEpochMilli());
+    return hasTimestamp ? restorePath.lastIndex() : restorePath.indexAt(moment.toEpochMilli());
   }
 }

@@ -88,7 +88,7 @@ class AuditedRequestTest {
   }
 
   @Test
-  void aLineThatCannotBeWrittenIsReportedAndTheOthersOfItsTurnAreComplete() {
+  void reportsAFailedLineAndCompletesTheRestOfItsBatch() {
     try (AuditLog log = open(false)) {
       MethodAudit puts = puts(log);
       end(start(puts, put("first", 1)), ANSWER);

@@ -53,7 +53,7 @@ class UsageFilterTest {
   }
 
   @Test
-  void aKeyIsUsedByThoseWhoNameItAndByThoseWhoListIt() {
+  void countsBothPointAndRangeAccessToAKey() {
     read("192.0.2.1", "app/a", "");
     read("192.0.2.2", "app/", "app0");
     read("192.0.2.3", "app/b", "\0");
@@ -64,7 +64,7 @@ class UsageFilterTest {
   }
 
   @Test
-  void keysThatAreTooLongToKeepAreFoundByTheirBeginning() {
+  void matchesTruncatedKeysByPrefix() {
     String start = "k".repeat(2 * KeyNames.MAX_BYTES);
     read("192.0.2.1", start + "5", "");
     read("192.0.2.2", start + "1", start + "9");
@@ -98,21 +98,21 @@ class UsageFilterTest {
     "::1, [0:0:0:0:0:0:0:1]:41234",
     "2001:db8::a, [2001:DB8::A]"
   })
-  void anAddressMayBeCopiedFromAnyLogOrTool(String host, String typed) {
+  void anAddressMayBeCopiedFromAnyLogOrTool(String host, String input) {
     read(host, "a", "");
     read("192.0.2.10", "b", "");
     assertEquals(
         List.of("a"),
-        meter.report(filter(typed, "", "")).keys().stream()
+        meter.report(filter(input, "", "")).keys().stream()
             .map(row -> row.name().toStringUtf8())
             .toList());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"localhost", "bob:1", "192.0.2", "192.0.2.0/24", "[]", ":1"})
-  void whatIsNoAddressIsRefused(String typed) {
-    Exception refusal = assertThrows(IllegalArgumentException.class, () -> filter(typed, "", ""));
-    assertTrue(refusal.getMessage().endsWith("not " + typed), refusal::getMessage);
+  void rejectsInvalidAddresses(String input) {
+    Exception refusal = assertThrows(IllegalArgumentException.class, () -> filter(input, "", ""));
+    assertTrue(refusal.getMessage().endsWith("not " + input), refusal::getMessage);
   }
 
   @Test

@@ -47,7 +47,7 @@ class UsageMeterTest {
   }
 
   @Test
-  void whatCostsMoreThanItsShareIsFoundAmongAMillionNames() {
+  void findsHeavyHittersAmongAMillionNames() {
     Random random = new Random(7);
     HeavyHitters hitters = new HeavyHitters(100);
     Map<Object, Long> all = new HashMap<>();
@@ -67,7 +67,7 @@ class UsageMeterTest {
   }
 
   @Test
-  void ofACrowdSomeAreLookedAtAndStandForTheOthers() {
+  void samplesAndExtrapolatesUnderLoad() {
     int looked = 0;
     for (int i = 0; i < 1_000_000; i++) {
       nanos += 10_000; // 100,000 requests per second

@@ -72,7 +72,7 @@ class CallPolicyTest {
   }
 
   @Test
-  void aClientThatWantsALeaderIsToldWhenThereIsNone() {
+  void rejectsRequireLeaderCallsWithoutALeader() {
     KVGrpc.KVBlockingStub careful = kv.withInterceptors(header("hasleader", "true"));
     careful.range(GET);
     server.replica.leaderId = 0;
@@ -99,7 +99,7 @@ class CallPolicyTest {
   }
 
   @Test
-  void aMessageBeyondTheReceiveLimitIsRefusedInEtcdsWords() {
+  void rejectsAMessageBeyondTheReceiveLimitWithEtcdsError() {
     int limit = ApiSettings.DEFAULT.maxReceiveBytes();
     PutRequest large = putOf("a", "x".repeat(limit)).build();
     fails(
@@ -120,7 +120,7 @@ class CallPolicyTest {
   }
 
   @Test
-  void whatIsNoMessageIsRefused() {
+  void rejectsMalformedMessages() {
     MethodDescriptor<byte[], byte[]> put =
         KVGrpc.getPutMethod().toBuilder(new RawMessages(), new RawMessages()).build();
     Status status =

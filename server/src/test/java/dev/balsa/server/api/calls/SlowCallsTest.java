@@ -49,7 +49,7 @@ final class SlowCallsTest {
     }
   }
 
-  private static void tell(Predicate<Runnable> background) {
+  private static void log(Predicate<Runnable> background) {
     byte[] request = CompactionRequest.newBuilder().setRevision(42).build().toByteArray();
     new SlowCalls(KVGrpc.getCompactMethod(), LIMIT, background)
         .log(new AnonymousCall(), LIMIT + 1, List.of(), request, request.length, 7);
@@ -59,11 +59,11 @@ final class SlowCallsTest {
   void theThreadThatEndsACallDoesNotFormatItsRequest() {
     List<Runnable> tasks = new ArrayList<>();
     try (LogTap written = new LogTap("dev.balsa.server.api.services")) {
-      tell(tasks::add);
+      log(tasks::add);
       assertEquals(List.of(), written.lines, "it is the member's own thread, and others wait");
       tasks.forEach(Runnable::run);
       assertTrue(written.lines.get(0).contains("revision:42"), written.lines::toString);
-      tell(SlowCallsTest::isFull);
+      log(SlowCallsTest::isFull);
       assertEquals(
           2, written.lines.size(), "told without the request where the background is full");
       assertFalse(written.lines.get(1).contains("revision:42"), written.lines::toString);
@@ -73,11 +73,11 @@ final class SlowCallsTest {
   @Test
   void samplesSlowCallsEverySecond() {
     SlowCalls slow = new SlowCalls(KVGrpc.getPutMethod(), LIMIT, SlowCallsTest::isFull);
-    int told = 0;
+    int logged = 0;
     for (int i = 0; i < 16_000; i++) {
-      told += slow.shouldLog(LIMIT + 1, 1_000 + i) ? 1 : 0;
+      logged += slow.shouldLog(LIMIT + 1, 1_000 + i) ? 1 : 0;
     }
-    assertEquals(100 + 159, told);
+    assertEquals(100 + 159, logged);
     assertTrue(slow.shouldLog(LIMIT + 1, 2_000_000_000L), "a second later");
   }
 

@@ -38,7 +38,7 @@ class BrokenReadTest {
   }
 
   @Test
-  void isToldToWhoeverAsked() {
+  void isReportedToTheCaller() {
     api.serve("tree", request("POST", "/balsa/tree"), answers::add);
 
     assertEquals(List.of(500), answers.stream().map(ConsoleAnswer::status).toList());

@@ -51,12 +51,12 @@ class ConsoleAccessFilterTest {
 
   @Test
   void allowsConfiguredOriginsAndHosts() {
-    ConsoleAccessFilter told =
+    ConsoleAccessFilter configured =
         new ConsoleAccessFilter(
             new ConsoleSettings(
                 false, Set.of("https://admin.example"), Set.of("db.example"), "", ""));
-    assertNull(told.refusal(request("db.example:2379", "http://db.example:2379", false)));
-    assertNull(told.refusal(request("127.0.0.1:2379", "https://admin.example", false)));
+    assertNull(configured.refusal(request("db.example:2379", "http://db.example:2379", false)));
+    assertNull(configured.refusal(request("127.0.0.1:2379", "https://admin.example", false)));
   }
 
   @Test

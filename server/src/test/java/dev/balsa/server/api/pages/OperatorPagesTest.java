@@ -51,35 +51,36 @@ class OperatorPagesTest {
   }
 
   @Test
-  void theLogLevelIsToldAndChangedAsEtcdUpTo34TookIt() {
+  void getsAndSetsTheLogLevelLikeEtcd34() {
     try (DirectReplica replica = new DirectReplica()) {
       Level level = new Level();
       HttpPages pages =
           new HttpPages(
               replica.api(), ApiSettings.DEFAULT, new Metrics(), Optional.of(level), false);
-      assertEquals("200 {\"Level\":\"info\"}\n", ask(pages, "GET", LOG, ""));
-      assertEquals("204 ", ask(pages, "PUT", LOG, "{\"Level\":\"DEBUG\"}"));
+      assertEquals("200 {\"Level\":\"info\"}\n", request(pages, "GET", LOG, ""));
+      assertEquals("204 ", request(pages, "PUT", LOG, "{\"Level\":\"DEBUG\"}"));
       assertEquals("debug", level.get());
       for (String body : List.of("", "{", "[]", "{Level:\"warn\"}", "{\"Level\":[]}")) {
-        assertEquals("400 {\"message\":\"Invalid json body\"}", ask(pages, "PUT", LOG, body), body);
+        assertEquals(
+            "400 {\"message\":\"Invalid json body\"}", request(pages, "PUT", LOG, body), body);
       }
       assertEquals(
           "400 {\"message\":\"Invalid log level Loud\"}",
-          ask(pages, "PUT", LOG, "{\"Level\":\"Loud\"}"));
-      assertEquals("400 {\"message\":\"Invalid log level \"}", ask(pages, "PUT", LOG, "{}"));
-      assertEquals("405 Method Not Allowed\n", ask(pages, "POST", LOG, "{\"Level\":\"warn\"}"));
+          request(pages, "PUT", LOG, "{\"Level\":\"Loud\"}"));
+      assertEquals("400 {\"message\":\"Invalid log level \"}", request(pages, "PUT", LOG, "{}"));
+      assertEquals("405 Method Not Allowed\n", request(pages, "POST", LOG, "{\"Level\":\"warn\"}"));
       assertEquals("debug", level.get());
-      assertEquals("204 ", ask(pages, "PUT", LOG, "{\"level\":\"WARNING\"}"));
+      assertEquals("204 ", request(pages, "PUT", LOG, "{\"level\":\"WARNING\"}"));
       assertEquals("warn", level.get());
       String missing = "404 404 page not found\n";
-      assertEquals(missing, ask(pages.forMonitoring(() -> true), "GET", LOG, ""));
-      assertEquals(missing, ask(pages, "GET", "/debug/pprof/", ""), "not asked for");
+      assertEquals(missing, request(pages.forMonitoring(() -> true), "GET", LOG, ""));
+      assertEquals(missing, request(pages, "GET", "/debug/pprof/", ""), "not asked for");
       HttpPages embedded = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
-      assertEquals(missing, ask(embedded, "GET", LOG, ""));
+      assertEquals(missing, request(embedded, "GET", LOG, ""));
     }
   }
 
-  private static String ask(HttpPages pages, String method, String path, String body) {
+  private static String request(HttpPages pages, String method, String path, String body) {
     CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
     pages.serve(
         new HttpRequestIn(
@@ -96,7 +97,7 @@ class OperatorPagesTest {
   }
 
   @Test
-  void theJvmCanBeLookedIntoByRootAlone() throws Exception {
+  void onlyRootCanProfileTheJvm() throws Exception {
     CompletableFuture<HttpResponse<byte[]>> last;
     try (EmbeddedBalsa balsa =
         EmbeddedBalsa.builder().listen().flag("enable-pprof", "true").start()) {

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 class AdminPermissionTest extends AuthEnabledFixture {
 
   @Test
-  void aLeaseBelongsToWhoMayWriteWhatItHolds() throws Exception {
+  void aLeaseRequiresWritePermissionOnItsKeys() throws Exception {
     LeaseGrpc.LeaseBlockingStub hers = LeaseGrpc.newBlockingStub(alice);
     LeaseGrpc.LeaseBlockingStub roots = LeaseGrpc.newBlockingStub(root);
     var unused = roots.leaseGrant(LeaseGrantRequest.newBuilder().setID(5).setTTL(60).build());
@@ -68,9 +68,9 @@ class AdminPermissionTest extends AuthEnabledFixture {
     RequestOp attach = RequestOp.newBuilder().setRequestPut(putOf("a/l", "1").setLease(5)).build();
     denied(() -> kv(alice).txn(TxnRequest.newBuilder().addSuccess(attach).build()));
     denied(() -> hers.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(5).build()));
-    LeaseTimeToLiveRequest asks = LeaseTimeToLiveRequest.newBuilder().setID(5).build();
-    assertEquals(60, hers.leaseTimeToLive(asks).getGrantedTTL());
-    denied(() -> hers.leaseTimeToLive(asks.toBuilder().setKeys(true).build()));
+    LeaseTimeToLiveRequest ttlRequest = LeaseTimeToLiveRequest.newBuilder().setID(5).build();
+    assertEquals(60, hers.leaseTimeToLive(ttlRequest).getGrantedTTL());
+    denied(() -> hers.leaseTimeToLive(ttlRequest.toBuilder().setKeys(true).build()));
     denied(() -> hers.leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
     assertEquals(2, roots.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount());
     keepAliveEnds(alice, 5, EtcdError.PERMISSION_DENIED);
@@ -112,7 +112,7 @@ class AdminPermissionTest extends AuthEnabledFixture {
 
   /** CVE-2026-33413: several calls did not check the caller's permission. */
   @Test
-  void onlyRootLooksAfterTheCluster() throws Exception {
+  void onlyRootCanAdministerTheCluster() throws Exception {
     forRootAlone(alice, EtcdError.PERMISSION_DENIED);
     forRootAlone(server.channel, EtcdError.USER_EMPTY);
     forRootAlone(TestUsers.with("token", "x", server.channel), EtcdError.INVALID_AUTH_TOKEN);
@@ -158,7 +158,7 @@ class AdminPermissionTest extends AuthEnabledFixture {
    * permissions are checked again when a command is applied.
    */
   @Test
-  void whatWasNotAskedForBeforeTheLogIsAskedForWhenItIsApplied() {
+  void permissionsNotCheckedBeforeProposingAreCheckedOnApply() {
     Map<CommandKind, MessageLite> commands =
         Map.of(
             CommandKind.PUT, putOf("r", "1").build(),
@@ -191,7 +191,7 @@ class AdminPermissionTest extends AuthEnabledFixture {
   }
 
   @Test
-  void everybodyWhoIsSomebodyMayLook() {
+  void anyAuthenticatedUserCanReadClusterInformation() {
     AlarmRequest get = alarm(AlarmRequest.AlarmAction.GET);
     for (Channel who : List.of(alice, root)) {
       MaintenanceGrpc.MaintenanceBlockingStub maintenance = MaintenanceGrpc.newBlockingStub(who);
@@ -203,10 +203,10 @@ class AdminPermissionTest extends AuthEnabledFixture {
               .memberList(MemberListRequest.getDefaultInstance())
               .getMembersCount());
     }
-    MaintenanceGrpc.MaintenanceBlockingStub nobody =
+    MaintenanceGrpc.MaintenanceBlockingStub anonymous =
         MaintenanceGrpc.newBlockingStub(server.channel);
-    fails(EtcdError.USER_EMPTY, () -> nobody.status(StatusRequest.getDefaultInstance()));
-    fails(EtcdError.USER_EMPTY, () -> nobody.alarm(get));
+    fails(EtcdError.USER_EMPTY, () -> anonymous.status(StatusRequest.getDefaultInstance()));
+    fails(EtcdError.USER_EMPTY, () -> anonymous.alarm(get));
     fails(
         EtcdError.USER_EMPTY,
         () ->
@@ -215,7 +215,7 @@ class AdminPermissionTest extends AuthEnabledFixture {
   }
 
   @Test
-  void locksAndElectionsAreTheirCallers() {
+  void locksAndElectionsUseTheCallersPermissions() {
     LockGrpc.LockBlockingStub hers = LockGrpc.newBlockingStub(alice);
     ByteString key = hers.lock(LockRequest.newBuilder().setName(bytes("a/lock")).build()).getKey();
     assertTrue(key.toStringUtf8().startsWith("a/lock/"));

@@ -81,7 +81,8 @@ class AuditLogTest {
     assertTrue(
         assertThrows(ConfigException.class, () -> logged(filter("Push", "")))
             .getMessage()
-            .startsWith("--balsa-audit-methods: there is no method \"Push\"; there are writes,"));
+            .startsWith(
+                "--balsa-audit-methods: unknown method \"Push\"; valid values are writes,"));
   }
 
   @Test

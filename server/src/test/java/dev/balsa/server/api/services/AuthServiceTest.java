@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AuthServiceTest extends AuthEnabledFixture {
 
   @Test
-  void whoDoesNotSayWhoTheyAreGetsNothing() {
+  void rejectsRequestsWithoutAUser() {
     fails(EtcdError.USER_EMPTY, () -> kv(server.channel).range(range("a/1", ONE)));
     fails(EtcdError.USER_EMPTY, () -> put(server.channel, "a/1", "2"));
     fails(
@@ -59,7 +59,7 @@ class AuthServiceTest extends AuthEnabledFixture {
   }
 
   @Test
-  void aTokenThatIsNotGoodIsToldAsSuch() {
+  void rejectsAnInvalidToken() {
     for (String token : List.of("nonsense", "aaaaaaaaaaaaaaaa.1", "aaaaaaaaaaaaaaaa.999999", "")) {
       Channel stranger = TestUsers.with("token", token, server.channel);
       fails(EtcdError.INVALID_AUTH_TOKEN, () -> kv(stranger).range(range("a/1", ONE)));
@@ -93,7 +93,7 @@ class AuthServiceTest extends AuthEnabledFixture {
   }
 
   @Test
-  void anybodyMayAskWhetherPermissionsCount() {
+  void anyClientCanQueryAuthStatus() {
     AuthStatusResponse status =
         AuthGrpc.newBlockingStub(server.channel).authStatus(AuthStatusRequest.getDefaultInstance());
     assertTrue(status.getEnabled());
@@ -102,7 +102,7 @@ class AuthServiceTest extends AuthEnabledFixture {
   }
 
   @Test
-  void whatSomebodyLogsInWithMustBeRight() {
+  void rejectsWrongCredentials() {
     AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(server.channel);
     fails(EtcdError.AUTH_FAILED, () -> auth.authenticate(logIn("alice", "wrong")));
     fails(EtcdError.AUTH_FAILED, () -> auth.authenticate(logIn("nobody", "x")));
@@ -158,7 +158,7 @@ class AuthServiceTest extends AuthEnabledFixture {
   }
 
   @Test
-  void whoShowsACertificateIsTheUserOfItsNameUnlessTheyShowAToken() throws Exception {
+  void aCertificateIdentifiesTheUserUnlessATokenIsSent() throws Exception {
     for (String name : List.of("alice", "stranger")) {
       io.grpc.Server shown = serverFor(name);
       ManagedChannel channel =
@@ -190,9 +190,9 @@ class AuthServiceTest extends AuthEnabledFixture {
     String get = "{\"key\":\"YS8x\"}"; // a/1
     assertTrue(post("/v3/kv/range", get, token).body().contains("\"count\":\"1\""));
     assertTrue(post("/v3/kv/range", get, "Bearer " + token).body().contains("\"count\":\"1\""));
-    HttpResponse<String> nobody = post("/v3/kv/range", get, "");
-    assertEquals(400, nobody.statusCode());
-    assertTrue(nobody.body().contains(EtcdError.USER_EMPTY.text()));
+    HttpResponse<String> anonymous = post("/v3/kv/range", get, "");
+    assertEquals(400, anonymous.statusCode());
+    assertTrue(anonymous.body().contains(EtcdError.USER_EMPTY.text()));
     assertEquals(401, post("/v3/kv/range", get, "nonsense").statusCode());
     assertEquals(403, post("/v3/kv/range", "{\"key\":\"cg==\"}", token).statusCode());
   }
@@ -202,7 +202,7 @@ class AuthServiceTest extends AuthEnabledFixture {
   }
 
   @Test
-  void aTokenEndsWithItsUserOrTheirPassword() {
+  void deletingAUserOrChangingItsPasswordRevokesItsTokens() {
     people.add("short", Permission.Type.READWRITE, "s", ONE);
     Channel first = people.as("short");
     put(first, "s", "1");
@@ -227,7 +227,7 @@ class AuthServiceTest extends AuthEnabledFixture {
   }
 
   @Test
-  void whenPermissionsCountNoLongerEverybodyMayAndTokensEnd() {
+  void disablingAuthenticationAllowsAllRequestsAndRevokesTokens() {
     try (ServerFixture other = new ServerFixture()) {
       TestUsers there = new TestUsers(other.channel);
       fails(

@@ -360,13 +360,13 @@ public class DirectReplica
   }
 
   @Override
-  public void defragment(Consumer<Throwable> whenDone) {
-    background.execute(() -> whenDone.accept(defragmentFailure));
+  public void defragment(Consumer<Throwable> onDone) {
+    background.execute(() -> onDone.accept(defragmentFailure));
   }
 
   @Override
-  public void moveLeader(long target, Consumer<EtcdError> whenDone) {
-    whenDone.accept(EtcdError.TIMEOUT_LEADER_TRANSFER);
+  public void moveLeader(long target, Consumer<EtcdError> onDone) {
+    onDone.accept(EtcdError.TIMEOUT_LEADER_TRANSFER);
   }
 
   @Override

@@ -34,7 +34,7 @@ class DowngradeTest {
   @ParameterizedTest
   @ValueSource(strings = {"3.6", "3.6.0", "3.6.9"})
   void oneMinorVersionBackIsAllowedWhateverThePatch(String version) {
-    assertEquals("3.7", ask(DowngradeAction.VALIDATE, version));
+    assertEquals("3.7", request(DowngradeAction.VALIDATE, version));
     assertFalse(status().getDowngradeInfo().getEnabled(), "asking changes nothing");
   }
 
@@ -55,8 +55,8 @@ class DowngradeTest {
 
   @Test
   void aDowngradeIsEnabledOnceAndCanBeCancelled() {
-    assertEquals("3.7", ask(DowngradeAction.CANCEL, ""), "there is nothing to leave");
-    assertEquals("3.7", ask(DowngradeAction.ENABLE, "3.6.0"));
+    assertEquals("3.7", request(DowngradeAction.CANCEL, ""), "there is nothing to leave");
+    assertEquals("3.7", request(DowngradeAction.ENABLE, "3.6.0"));
     StatusResponse status = status();
     assertTrue(status.getDowngradeInfo().getEnabled());
     assertEquals("3.6.0", status.getDowngradeInfo().getTargetVersion());
@@ -64,24 +64,24 @@ class DowngradeTest {
     String inProcess = "etcdserver: cluster has a downgrade job in progress";
     assertEquals(inProcess, refusal(DowngradeAction.ENABLE, "3.6.0"));
     assertEquals(inProcess, refusal(DowngradeAction.VALIDATE, "3.6.0"));
-    ask(DowngradeAction.CANCEL, "");
+    request(DowngradeAction.CANCEL, "");
     assertFalse(status().getDowngradeInfo().getEnabled());
     assertEquals("3.7.0", status().getStorageVersion());
-    assertEquals("3.7", ask(DowngradeAction.ENABLE, "3.6"));
+    assertEquals("3.7", request(DowngradeAction.ENABLE, "3.6"));
   }
 
   private StatusResponse status() {
     return maintenance.status(StatusRequest.getDefaultInstance());
   }
 
-  private String ask(DowngradeAction action, String version) {
+  private String request(DowngradeAction action, String version) {
     return maintenance
         .downgrade(DowngradeRequest.newBuilder().setAction(action).setVersion(version).build())
         .getVersion();
   }
 
   private String refusal(DowngradeAction action, String version) {
-    return assertThrows(StatusRuntimeException.class, () -> ask(action, version))
+    return assertThrows(StatusRuntimeException.class, () -> request(action, version))
         .getStatus()
         .getDescription();
   }

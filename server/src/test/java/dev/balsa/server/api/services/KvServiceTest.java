@@ -37,7 +37,7 @@ class KvServiceTest {
   }
 
   @Test
-  void passesOnWhyALinearizableReadFailed() {
+  void propagatesLinearizableReadFailures() {
     server.replica.readFailure = EtcdError.LEADER_CHANGED;
     fails(EtcdError.LEADER_CHANGED, () -> kv.range(rangeOf("a").build()));
     fails(EtcdError.LEADER_CHANGED, () -> kv.range(allKeys().build()));
@@ -52,7 +52,7 @@ class KvServiceTest {
   }
 
   @Test
-  void refusesWithoutRoomBeforeItLooksAtTheFields() {
+  void checksTheQuotaBeforeValidatingFields() {
     server.replica.hasRoom = false;
     fails(EtcdError.NO_SPACE, () -> kv.put(PutRequest.newBuilder().build()));
     fails(
@@ -68,14 +68,14 @@ class KvServiceTest {
   }
 
   @Test
-  void takesALogEntryJustBelowTheLimit() {
+  void acceptsALogEntryJustBelowTheLimit() {
     ByteString large = ByteString.copyFrom(new byte[1_572_864 - 64]);
     kv.put(putOf("k", "").setValue(large).build());
     assertEquals(large, kv.range(rangeOf("k").build()).getKvs(0).getValue());
   }
 
   @Test
-  void passesOnWhyAWriteFailed() {
+  void propagatesWriteFailures() {
     server.replica.writeFailure = EtcdError.TIMEOUT;
     fails(EtcdError.TIMEOUT, () -> kv.put(putOf("k", "v").build()));
   }
@@ -104,7 +104,7 @@ class KvServiceTest {
   }
 
   @Test
-  void takesATransactionAsDeepAsTheBudgetAllows() {
+  void acceptsNestingUpToTheOperationLimit() {
     TxnRequest txn = txn(RequestOp.newBuilder().setRequestPut(putOf("deep", "1")).build());
     for (int i = 1; i < 127; i++) {
       txn = txn(RequestOp.newBuilder().setRequestTxn(txn).build());

@@ -34,7 +34,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void refusesWithoutRoom() {
+  void rejectsGrantsOverQuota() {
     server.replica.hasRoom = false;
     fails(EtcdError.NO_SPACE, () -> grant(2, 9_000_000_001L));
   }
@@ -58,7 +58,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void answersWhatWasAskedBeforeTheClientClosedItsSide() throws Exception {
+  void respondsToRequestsSentBeforeHalfClose() throws Exception {
     StreamProbe<LeaseKeepAliveResponse> probe = new StreamProbe<>();
     StreamObserver<LeaseKeepAliveRequest> stream = keepAlive(probe);
     stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(99).build());

@@ -56,7 +56,7 @@ class LockAndElectionChecksTest {
   }
 
   @Test
-  void nobodyGetsAPlaceWhereThereIsNoRoom() {
+  void rejectsLocksAndCampaignsOverQuota() {
     server.replica.hasRoom = false;
     refuses(
         EtcdError.NO_SPACE,

@@ -57,7 +57,7 @@ class MaintenanceServiceTest {
   }
 
   @Test
-  void reportsWhatIsWrongInStatus() {
+  void reportsErrorsInStatus() {
     server.replica.leaderId = 0;
     server.replica.extraAlarms = List.of(new Alarm(-1L, Alarm.NOSPACE), new Alarm(5, 77));
     assertEquals(
@@ -144,7 +144,7 @@ class MaintenanceServiceTest {
   }
 
   @Test
-  void saysWhatIsNotServedInTheWordsOfEtcdsTransport() {
+  void rejectsUnknownMethodsWithEtcdsErrors() {
     fails(
         Status.Code.UNIMPLEMENTED,
         "unknown method Nothing for service etcdserverpb.Maintenance",

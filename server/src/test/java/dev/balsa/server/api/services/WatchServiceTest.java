@@ -57,7 +57,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void goesOnWhenTheClientClosesItsSide() throws Exception {
+  void continuesAfterHalfClose() throws Exception {
     create(key("a"));
     probe.next();
     requests.onCompleted();
@@ -67,7 +67,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void splitsLargeMessagesOnlyForThoseWhoAsked() throws Exception {
+  void fragmentsLargeResponsesOnlyOnRequest() throws Exception {
     ByteString large = ByteString.copyFrom(new byte[900_000]);
     create(key("a").setRangeEnd(bytes("z")).setFragment(true).setStartRevision(2));
     probe.next();
@@ -97,7 +97,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void endsWithoutALeaderWhenTheClientWantsOne() throws Exception {
+  void aRequireLeaderStreamEndsWithoutALeader() throws Exception {
     StreamProbe<WatchResponse> careful = new StreamProbe<>();
     StreamObserver<WatchRequest> stream = requiringLeader().watch(careful);
     stream.onNext(requestOf(key("a")));
@@ -115,7 +115,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void isRefusedWithoutALeaderWhenTheClientWantsOne() throws Exception {
+  void aRequireLeaderStreamIsRejectedWithoutALeader() throws Exception {
     server.replica.leaderId = 0;
     StreamProbe<WatchResponse> careful = new StreamProbe<>();
     requiringLeader().watch(careful);
@@ -150,7 +150,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void tellsEveryWatcherOfAStreamInAResponseOfItsOwn() throws Exception {
+  void sendsASeparateResponseToEachWatcherOfAStream() throws Exception {
     int watchers = 300;
     for (int i = 0; i < watchers; i++) {
       create(key("a").setPrevKv(i % 3 == 0));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class AnswerThreadTest {
 
   @Test
-  void theThreadThatAppliesLeavesTheAnswerToTheThreadOfTheConnection() throws IOException {
+  void responsesAreWrittenOnTheEventLoopNotTheApplyThread() throws IOException {
     Set<String> whoLookedAtTheClock =
         ConcurrentHashMap.newKeySet(); // the end of each call reads the clock
     Metrics metrics = new Metrics();

@@ -83,7 +83,7 @@ class ClientPortTest {
   }
 
   @Test
-  void tellsApartWhatBeginsLikeHttp2() throws IOException {
+  void distinguishesRequestsThatStartLikeTheHttp2Preface() throws IOException {
     try (HttpClientProbe probe = new HttpClientProbe(server.address())) {
       probe.send("PRI");
       probe.send("NT /version HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -92,7 +92,7 @@ class ClientPortTest {
   }
 
   @Test
-  void closesWhatIsNeitherProtocol() throws IOException {
+  void closesConnectionsWithAnUnknownProtocol() throws IOException {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(new byte[] {0x16, 3, 1, 0, 5, 1, 0, 0, 1, 0});
       assertEnds(socket.getInputStream());
@@ -100,7 +100,7 @@ class ClientPortTest {
   }
 
   @Test
-  void closesAnHttp2ConnectionThatGoesWrong() throws IOException {
+  void closesAnHttp2ConnectionOnAProtocolError() throws IOException {
     try (Socket socket = connect()) {
       OutputStream out = socket.getOutputStream();
       out.write(PREFACE);
@@ -162,7 +162,7 @@ class ClientPortTest {
   }
 
   @Test
-  void refusesWhatIsNoRequest() throws IOException {
+  void rejectsMalformedRequests() throws IOException {
     try (HttpClientProbe probe = new HttpClientProbe(server.address())) {
       probe.send("HELLO\r\n\r\n");
       assertEquals(400, probe.read().status());
@@ -211,7 +211,7 @@ class ClientPortTest {
   }
 
   @Test
-  void saysWhenAPortIsTaken() throws IOException {
+  void reportsAPortThatIsInUse() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         DirectReplica replica = new DirectReplica()) {
       InetSocketAddress address = (InetSocketAddress) taken.getLocalSocketAddress();
@@ -278,7 +278,7 @@ class ClientPortTest {
   }
 
   @Test
-  void whoeverStillWaitsWhenTheServerEndsIsToldSoInEtcdsWords() throws InterruptedException {
+  void pendingCallsFailWithEtcdsErrorAtShutdown() throws InterruptedException {
     BlockingQueue<CommandReply> waiting = new LinkedBlockingQueue<>();
     DirectReplica slow =
         new DirectReplica() {

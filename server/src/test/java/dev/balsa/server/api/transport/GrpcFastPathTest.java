@@ -62,7 +62,7 @@ class GrpcFastPathTest {
 
   private record Question<Q extends MessageLite>(MethodDescriptor<Q, ?> method, Q request) {
     /** The result of a call; grpc-java handles compressed requests. */
-    String ask(ServerFixture server, boolean compressed) {
+    String request(ServerFixture server, boolean compressed) {
       CallOptions options =
           compressed ? CallOptions.DEFAULT.withCompression("gzip") : CallOptions.DEFAULT;
       try {
@@ -73,7 +73,7 @@ class GrpcFastPathTest {
     }
   }
 
-  static Stream<Question<?>> questions() {
+  static Stream<Question<?>> cases() {
     RangeRequest get = RangeRequest.newBuilder().setKey(bytes("a")).build();
     return Stream.of(
         new Question<>(KVGrpc.getRangeMethod(), get),
@@ -97,13 +97,13 @@ class GrpcFastPathTest {
   }
 
   @ParameterizedTest
-  @MethodSource("questions")
-  void aClientHearsTheSameAsThroughGrpc(Question<?> question) {
+  @MethodSource("cases")
+  void respondsTheSameAsGrpcJava(Question<?> testCase) {
     KVGrpc.newBlockingStub(server.channel)
         .put(PutRequest.newBuilder().setKey(bytes("a")).setValue(bytes("value")).build());
-    String first = question.ask(server, false); // the first response of a connection is written
-    assertEquals(question.ask(server, true), first); // in another way than later ones
-    assertEquals(first, question.ask(server, false));
+    String first = testCase.request(server, false); // the first response of a connection is written
+    assertEquals(testCase.request(server, true), first); // in another way than later ones
+    assertEquals(first, testCase.request(server, false));
   }
 
   @ParameterizedTest
@@ -139,7 +139,7 @@ class GrpcFastPathTest {
   }
 
   @Test
-  void whoNeverBreaksOffHearsThatTheTimeIsUp() throws IOException, Http2Exception {
+  void sendsDeadlineExceededToAClientThatNeverCancels() throws IOException, Http2Exception {
     LockGrpc.newBlockingStub(server.channel)
         .lock(LockRequest.newBuilder().setName(bytes("job")).build());
     byte[] lock = message(LockRequest.newBuilder().setName(bytes("job")).build());
@@ -163,7 +163,7 @@ class GrpcFastPathTest {
   }
 
   @Test
-  void requestsInPiecesAndInAnyOrderAreServed() throws IOException, Http2Exception {
+  void servesFragmentedAndInterleavedRequests() throws IOException, Http2Exception {
     byte[] get = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       for (int stream : new int[] {1, 3, 5}) {
@@ -213,12 +213,12 @@ class GrpcFastPathTest {
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       client.head(1, "/etcdserverpb.Lease/LeaseKeepAlive", GRPC);
       client.send(DATA, END_STREAM, 1, new byte[] {0, 0, 0, 0, 9, 8});
-      assertEquals("13 the requests end within one", statusIn(client.endOf(1)));
+      assertEquals("13 request stream ended in the middle of a message", statusIn(client.endOf(1)));
     }
   }
 
   @Test
-  void ofAWordSaidTwiceTheLastCounts() throws IOException, Http2Exception {
+  void theLastValueOfARepeatedHeaderWins() throws IOException, Http2Exception {
     server.replica.leaderId = 0;
     byte[] get = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
@@ -230,7 +230,7 @@ class GrpcFastPathTest {
   }
 
   @Test
-  void aCallWhoseTimeIsUpBeforeItBeginsIsNotServed() throws IOException, Http2Exception {
+  void doesNotServeAnAlreadyExpiredCall() throws IOException, Http2Exception {
     byte[] get = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     byte[] put = message(PutRequest.newBuilder().setKey(bytes("a")).build());
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
@@ -249,7 +249,7 @@ class GrpcFastPathTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"soon", "5", "S", "-1S", "123456789S"})
-  void aTimeThatIsNoneIsNamed(String time) throws IOException, Http2Exception {
+  void reportsAMalformedTimeout(String time) throws IOException, Http2Exception {
     byte[] get = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       String[] paths = {RANGE, "/etcdserverpb.Watch/Watch"};
@@ -264,7 +264,7 @@ class GrpcFastPathTest {
   /** Refused as soon as its length is known, with the same text for every length. */
   @ParameterizedTest
   @ValueSource(ints = {3_000_000, 5_000_000})
-  void aMessageThatIsTooLargeIsRefusedInEtcdsWords(int bytes) {
+  void rejectsAnOversizedMessageWithEtcdsError(int bytes) {
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(bytes("a"))
@@ -288,7 +288,7 @@ class GrpcFastPathTest {
 
   @ParameterizedTest
   @MethodSource("malformedRequests")
-  void aMalformedRequestIsResetAndTheConnectionGoesOn(List<String> fields) throws Exception {
+  void resetsAMalformedRequestAndKeepsTheConnection(List<String> fields) throws Exception {
     byte[] get = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       List<String> all = new ArrayList<>(fields);
@@ -307,17 +307,17 @@ class GrpcFastPathTest {
   }
 
   @Test
-  void whatIsNoRequestIsRefused() throws IOException, Http2Exception {
+  void rejectsInvalidRequests() throws IOException, Http2Exception {
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       client.head(1, RANGE, GRPC);
       client.send(DATA, END_STREAM, 1, new byte[] {0, 0, 0, 0, 2, 0x0a, 0x7f});
-      String said = statusIn(client.endOf(1));
-      assertEquals("13", said.substring(0, 2), said);
+      String output = statusIn(client.endOf(1));
+      assertEquals("13", output.substring(0, 2), output);
     }
   }
 
   @Test
-  void whoPingsWithEachQuestionIsNoNuisance() throws IOException, Http2Exception {
+  void allowsAPingWithEachRequest() throws IOException, Http2Exception {
     byte[] get = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       for (int i = 0; i < 20; i++) { // Go's client does so, to measure the bandwidth
@@ -331,8 +331,7 @@ class GrpcFastPathTest {
 
   /** RFC 7541, section 4.2: the client's decoder refuses headers that do not begin with it. */
   @Test
-  void aClientThatShrinksItsHeaderTableIsToldThatTheServerFollows()
-      throws IOException, Http2Exception {
+  void acknowledgesAReducedHeaderTableSize() throws IOException, Http2Exception {
     byte[] get = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       for (int i = 0; i < 6; i++) {
@@ -357,7 +356,7 @@ class GrpcFastPathTest {
                 .build());
     byte[] large = message(RangeRequest.newBuilder().setKey(bytes("a")).build());
     byte[] small = message(RangeRequest.newBuilder().setKey(bytes("b")).build());
-    int firstPiece = LargeResponse.PIECE_BYTES;
+    int firstPiece = LargeResponse.CHUNK_BYTES;
     try (FrameClient client = new FrameClient(server, firstPiece - 1)) {
       client.grant(0, 1 << 20);
       client.head(1, RANGE, GRPC);

@@ -19,7 +19,7 @@ class HttpPagesTest {
   @AutoClose private final ServerFixture server = new ServerFixture();
 
   @Test
-  void tellsVersions() throws IOException {
+  void reportsVersions() throws IOException {
     HttpClientProbe.Response response = get("/version");
     assertEquals(200, response.status());
     assertEquals("application/json", response.header("Content-Type"));
@@ -154,7 +154,7 @@ class HttpPagesTest {
   }
 
   @Test
-  void knowsNoOtherPage() throws IOException {
+  void returnsNotFoundForOtherPaths() throws IOException {
     for (String path : List.of("/", "/nothing", "/livez/", "/livez/non_learner", "/version/x")) {
       HttpClientProbe.Response response = get(path);
       assertEquals(404, response.status());
@@ -165,7 +165,7 @@ class HttpPagesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/version", "/health", "/livez", "/readyz/non_learner", "/metrics"})
-  void isOnlyToBeGot(String path) throws IOException {
+  void rejectsOtherMethodsThanGet(String path) throws IOException {
     for (String method : List.of("POST", "PUT", "DELETE", "HEADER")) {
       HttpClientProbe.Response response = HttpClientProbe.request(server.address(), method, path);
       assertEquals(405, response.status());
@@ -176,7 +176,7 @@ class HttpPagesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/version", "/health", "/livez", "/readyz/non_learner", "/metrics"})
-  void itsHeadCanBeAskedForAlone(String path) throws IOException {
+  void supportsHeadRequests(String path) throws IOException {
     try (HttpClientProbe probe = new HttpClientProbe(server.address())) {
       probe.send("HEAD " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
       assertEquals("HTTP/1.1 200 OK", probe.head().statusLine());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Large responses leave the event loop to other connections after each piece. */
 class LargeResponseTest {
 
-  private static final int PIECE = LargeResponse.PIECE_BYTES;
+  private static final int PIECE = LargeResponse.CHUNK_BYTES;
 
   private final ArrayDeque<Runnable> nextTurn = new ArrayDeque<>();
   private final TurnQueue turns = new TurnQueue(nextTurn::add);

@@ -34,7 +34,7 @@ class LimitsTest {
   private static final int MAX_HEADER_LIST_SIZE = 6;
 
   @Test
-  void aRequestThatTricklesInIsCutOffInTheEnd() {
+  void timesOutARequestThatTricklesIn() {
     EmbeddedChannel connection = frozen(new HttpTimeouts());
     for (int i = 0; i < 29; i++) {
       after(connection, 1_000);
@@ -74,21 +74,21 @@ class LimitsTest {
   }
 
   @Test
-  void aConnectionMoreThanThereAreDescriptorsForIsNotAdmitted() {
+  void rejectsConnectionsBeyondTheDescriptorLimit() {
     Connections connections = new Connections(() -> 1_000);
     for (int i = 0; i < 1_000 - Connections.RESERVED_DESCRIPTORS; i++) {
       assertTrue(connections.admit(), "connection " + i);
     }
     assertFalse(connections.admit());
-    connections.gone(); // the one that was refused
-    connections.gone();
+    connections.release(); // the one that was refused
+    connections.release();
     assertTrue(connections.admit());
     Connections few = new Connections(() -> 64);
     assertTrue(few.admit(), "some are admitted however few descriptors there are");
   }
 
   @Test
-  void aClientIsToldHowManyStreamsAndHowLongHeadersItMaySend() throws IOException {
+  void advertisesStreamAndHeaderLimits() throws IOException {
     Metrics metrics = new Metrics();
     try (DirectReplica replica = new DirectReplica();
         ClientPort port =
@@ -101,13 +101,15 @@ class LimitsTest {
                 new ApiServices(
                     replica.api(), ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK),
                 new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics))) {
-      Map<Integer, Integer> told = settingsOf(port.addresses().get(0).getPort());
-      assertEquals(17, told.get(MAX_CONCURRENT_STREAMS));
-      assertTrue(told.get(MAX_HEADER_LIST_SIZE) > 0 && told.get(MAX_HEADER_LIST_SIZE) <= 1 << 20);
+      Map<Integer, Integer> advertised = settingsOf(port.addresses().get(0).getPort());
+      assertEquals(17, advertised.get(MAX_CONCURRENT_STREAMS));
+      assertTrue(
+          advertised.get(MAX_HEADER_LIST_SIZE) > 0
+              && advertised.get(MAX_HEADER_LIST_SIZE) <= 1 << 20);
     }
     try (ServerFixture boundless = new ServerFixture()) {
-      Map<Integer, Integer> told = settingsOf(boundless.address().getPort());
-      assertEquals(GrpcServerFactory.MAX_STREAMS, told.get(MAX_CONCURRENT_STREAMS));
+      Map<Integer, Integer> advertised = settingsOf(boundless.address().getPort());
+      assertEquals(GrpcServerFactory.MAX_STREAMS, advertised.get(MAX_CONCURRENT_STREAMS));
     }
   }
 

@@ -82,7 +82,7 @@ class LostAnswerTest {
         }
       };
 
-  private static final MethodDescriptor<byte[], byte[]> ASK =
+  private static final MethodDescriptor<byte[], byte[]> METHOD =
       MethodDescriptor.newBuilder(BYTES, BYTES)
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName("test.Lost/Ask")
@@ -99,7 +99,7 @@ class LostAnswerTest {
     ServerServiceDefinition service =
         ServerServiceDefinition.builder("test.Lost")
             .addMethod(
-                ASK,
+                METHOD,
                 (call, headers) -> {
                   BlockingQueue<String> events = new LinkedBlockingQueue<>();
                   seen.add(new Seen(call, events));
@@ -142,14 +142,14 @@ class LostAnswerTest {
   @Test
   void aResponseThatCannotBeAllocatedEndsItsCall() throws InterruptedException {
     var answer =
-        ClientCalls.futureUnaryCall(channel.newCall(ASK, CallOptions.DEFAULT), new byte[1]);
+        ClientCalls.futureUnaryCall(channel.newCall(METHOD, CallOptions.DEFAULT), new byte[1]);
     ServerCall<byte[], byte[]> call = seen.take().call();
     call.sendHeaders(new Metadata());
     assertThrows(OutOfMemoryError.class, () -> call.sendMessage(null));
-    var heard =
+    var events =
         assertThrows(
             java.util.concurrent.ExecutionException.class, () -> answer.get(20, TimeUnit.SECONDS));
-    Status status = ((StatusRuntimeException) heard.getCause()).getStatus();
+    Status status = ((StatusRuntimeException) events.getCause()).getStatus();
     // grpc-java handles a request that arrives in two parts, and reports the call as cancelled.
     assertTrue(
         Set.of(Status.Code.INTERNAL, Status.Code.CANCELLED).contains(status.getCode()),
@@ -160,14 +160,14 @@ class LostAnswerTest {
   void releasesResponsesOfCancelledCalls() throws InterruptedException {
     long before = 0;
     for (int i = 0; i < 2 * CALLS; i++) {
-      ClientCall<byte[], byte[]> call = channel.newCall(ASK, CallOptions.DEFAULT);
+      ClientCall<byte[], byte[]> call = channel.newCall(METHOD, CallOptions.DEFAULT);
       var unused = ClientCalls.futureUnaryCall(call, new byte[1]);
-      Seen asked = seen.take();
+      Seen received = seen.take();
       call.cancel("not needed any more", null);
-      assertEquals("cancelled", asked.events().poll(20, TimeUnit.SECONDS));
-      asked.call().sendHeaders(new Metadata());
-      asked.call().sendMessage(new byte[ANSWER_BYTES]);
-      asked.call().close(Status.OK, new Metadata());
+      assertEquals("cancelled", received.events().poll(20, TimeUnit.SECONDS));
+      received.call().sendHeaders(new Metadata());
+      received.call().sendMessage(new byte[ANSWER_BYTES]);
+      received.call().close(Status.OK, new Metadata());
       if (i == CALLS) {
         before = PlatformDependent.usedDirectMemory();
       }

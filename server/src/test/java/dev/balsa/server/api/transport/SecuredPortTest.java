@@ -155,7 +155,7 @@ class SecuredPortTest {
   }
 
   @Test
-  void refusesWhoShowsNothingOrNothingGood() {
+  void rejectsMissingOrInvalidCertificates() {
     refuses(null);
     refuses(stranger.issue("alice", Wish.of("alice", "client.test")));
     refuses(authority.issue("expired", Wish.of("alice", "client.test").expired()));
@@ -168,7 +168,7 @@ class SecuredPortTest {
   }
 
   @Test
-  void takesOverNewFilesAtTheNextHandshakeAndKeepsTheOldOnesIfTheNewMakeNoSense() throws Exception {
+  void reloadsCertificatesAtTheNextHandshakeAndKeepsTheOldOnesIfInvalid() throws Exception {
     TestAuthority own = TestAuthority.in(directory.resolve("renewed"), "renewed");
     TlsPlan.KeyFiles files = own.issue("server", Wish.of("first", "localhost"));
     try (ClientPort renewed =
@@ -202,7 +202,7 @@ class SecuredPortTest {
   }
 
   @Test
-  void tellsAPlainClientThatItCameToThePortForTls() throws IOException {
+  void respondsWithAnErrorToPlaintextOnATlsPort() throws IOException {
     HttpClientProbe.Response answer = answerTo(mutual, "GET /health HTTP/1.1\r\nHost: x\r\n\r\n");
     assertEquals(400, answer.status());
     assertEquals("Client sent an HTTP request to an HTTPS server.\n", answer.body());
@@ -259,7 +259,7 @@ class SecuredPortTest {
   }
 
   @Test
-  void servesASocketInTheFileSystem() throws IOException {
+  void servesAUnixDomainSocket() throws IOException {
     assertEquals("unix://" + socket, port.endpoints().get(2));
     try (SocketChannel unix = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       unix.write(
@@ -277,7 +277,7 @@ class SecuredPortTest {
   }
 
   @Test
-  void doesNotTakeASocketAwayFromWhoListensThere() {
+  void doesNotReplaceASocketThatIsInUse() {
     IOException taken =
         assertThrows(
             IOException.class,
@@ -289,7 +289,7 @@ class SecuredPortTest {
   }
 
   @Test
-  void servesOthersWhileHandshakesStandStill() throws Exception {
+  void stalledHandshakesDoNotBlockOtherClients() throws Exception {
     List<Socket> stalled = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       Socket silent = new Socket(mutual.getAddress(), mutual.getPort());
@@ -303,7 +303,7 @@ class SecuredPortTest {
   }
 
   @Test
-  void speaksTheVersionsAndSuitesThatWereAskedFor() throws Exception {
+  void usesTheConfiguredVersionsAndCipherSuites() throws Exception {
     String suite = "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384";
     Listener listener =
         new Listener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), false, true);

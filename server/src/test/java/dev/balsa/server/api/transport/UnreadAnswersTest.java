@@ -102,7 +102,7 @@ class UnreadAnswersTest {
    * Starts a call without reading its response; a status that arrives nevertheless goes to {@code
    * ends}.
    */
-  private <Q, A> ClientCall<Q, A> ask(
+  private <Q, A> ClientCall<Q, A> request(
       MethodDescriptor<Q, A> method, Q request, BlockingQueue<Status> ends) {
     ClientCall<Q, A> call = sleeper.newCall(method, CallOptions.DEFAULT);
     call.start(
@@ -151,7 +151,7 @@ class UnreadAnswersTest {
     BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
     List<ClientCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      calls.add(ask(KVGrpc.getRangeMethod(), get(), ends));
+      calls.add(request(KVGrpc.getRangeMethod(), get(), ends));
     }
     until(() -> unread.bytes() > 8 * VALUE_BYTES); // half of the limit is this connection's
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(reader);
@@ -192,7 +192,7 @@ class UnreadAnswersTest {
     List<ClientCall<?, ?>> calls = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       calls.add(
-          ask(
+          request(
               KVGrpc.getPutMethod(),
               putOf("a", "").setIgnoreValue(true).setPrevKv(true).build(),
               ends));
@@ -206,11 +206,11 @@ class UnreadAnswersTest {
   void writesOfAClientThatNeverReadsAreRefusedBeforeTheyAreApplied() throws Exception {
     putLargeValues(10);
     BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
-    ask(KVGrpc.getRangeMethod(), list(), ends);
+    request(KVGrpc.getRangeMethod(), list(), ends);
     until(() -> unread.bytes() > 10 * VALUE_BYTES);
     long revision = replica.view().revision();
     for (int i = 0; i < 20; i++) {
-      ask(KVGrpc.getPutMethod(), put(true), ends);
+      request(KVGrpc.getPutMethod(), put(true), ends);
     }
     for (Status end : take(20 - 8, ends)) { // eight wait
       assertEquals(EtcdError.REQUEST_TOO_MANY_REQUESTS.text(), end.getDescription());
@@ -234,7 +234,7 @@ class UnreadAnswersTest {
     replica.paused(
         () -> {
           for (int i = 0; i < 8; i++) {
-            ask(KVGrpc.getTxnMethod(), txn, ends);
+            request(KVGrpc.getTxnMethod(), txn, ends);
           }
           KVGrpc.newBlockingStub(sleeper).range(rangeOf("none").build()); // the others have arrived
         });

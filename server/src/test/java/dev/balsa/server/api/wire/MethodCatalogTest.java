@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MethodCatalogTest {
 
   @Test
-  void everyMethodThatIsServedStandsInItsProtocolFileAndIsOfThatKind() {
+  void everyServedMethodMatchesItsProtoDefinition() {
     try (DirectReplica replica = new DirectReplica()) {
       List<? extends MethodDescriptor<?, ?>> served =
           new ApiServices(
@@ -39,9 +39,9 @@ class MethodCatalogTest {
   }
 
   @Test
-  void aMethodThatIsNotThereIsNamed() {
+  void reportsAnUnknownMethod() {
     assertEquals(
-        "there is no method etcdserverpb.KV/Push",
+        "unknown method etcdserverpb.KV/Push",
         assertThrows(
                 IllegalArgumentException.class, () -> MethodCatalog.method("etcdserverpb.KV/Push"))
             .getMessage());

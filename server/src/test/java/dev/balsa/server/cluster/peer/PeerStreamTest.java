@@ -81,7 +81,7 @@ class PeerStreamTest {
     }
   }
 
-  private static final PeerStream.Listener NOBODY =
+  private static final PeerStream.Listener NO_LISTENER =
       new PeerStream.Listener() {
         @Override
         public void connected() {
@@ -107,7 +107,7 @@ class PeerStreamTest {
         () -> new PeerHandshake(PeerHandshake.PROTOCOL, 1, 2, 3, List.of()),
         10,
         () -> 0,
-        NOBODY);
+        NO_LISTENER);
   }
 
   /** The number of ticks between one attempt and the next. */

@@ -246,7 +246,7 @@ class PeerTransportTest {
     port.close();
     assertEquals(B, a.unreachable.take()); // both streams, before any tick: no timeout
     assertEquals(B, a.unreachable.take());
-    assertEquals(B, tickUntilToldGone(from, a));
+    assertEquals(B, tickUntilReportedGone(from, a));
     tryInVain();
     assertTrue(a.gone.isEmpty());
   }
@@ -261,7 +261,7 @@ class PeerTransportTest {
     }
   }
 
-  private static long tickUntilToldGone(PeerTransport from, StubHost to)
+  private static long tickUntilReportedGone(PeerTransport from, StubHost to)
       throws InterruptedException {
     Long gone = null;
     while (gone == null) {
@@ -274,9 +274,9 @@ class PeerTransportTest {
   @Test
   void doesNotReportAPeerAsGoneIfItNeverConnectedOrReconnectedAtOnce() throws Exception {
     PeerPort port = listen(to, 0);
-    int nobodyListensAt = port.addresses().get(0).getPort();
+    int unusedPort = port.addresses().get(0).getPort();
     port.close(); // before the first connection, which introduce() opens
-    introduce(a, from, nobodyListensAt);
+    introduce(a, from, unusedPort);
     tryInVain();
     assertTrue(a.gone.isEmpty());
     PeerPort second = listen(to, portOf(a));
@@ -350,12 +350,12 @@ class PeerTransportTest {
 
   @Test
   void aPromotionWithALostResponseHasAnUnknownOutcome() throws Exception {
-    CountDownLatch asked = new CountDownLatch(1);
+    CountDownLatch requested = new CountDownLatch(1);
     StubHost leader =
         new StubHost(B, CLUSTER) {
           @Override
           public void promote(long learnerId, CommandReply reply) {
-            asked.countDown(); // and never reports the result
+            requested.countDown(); // and never reports the result
           }
         };
     PeerPort port = listen(join(leader), 0);
@@ -364,7 +364,7 @@ class PeerTransportTest {
     introduce(a, from, wire.port());
     BlockingQueue<CommandOutcome> outcomes = new LinkedBlockingQueue<>();
     from.promote(B, 7, outcomes::add);
-    asked.await();
+    requested.await();
     wire.close();
     assertEquals(new CommandOutcome.Failed(EtcdError.TIMEOUT), outcomes.take());
   }

@@ -16,20 +16,20 @@ final class SerialBackgroundWorkTest {
   void reportsAFailureAndRunsAgainWhenWoken() throws InterruptedException {
     SystemEnvironment environment = new SystemEnvironment("test");
     IllegalStateException broken = new IllegalStateException("broken on purpose");
-    CompletableFuture<RuntimeException> told = new CompletableFuture<>();
+    CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
     Semaphore looks = new Semaphore(0);
     SerialBackgroundWork background =
         new SerialBackgroundWork(
             environment,
             () -> {
               looks.release();
-              if (!told.isDone()) {
+              if (!failure.isDone()) {
                 throw broken;
               }
             },
-            told::complete);
+            failure::complete);
     assertTrue(background.wake());
-    assertSame(broken, told.join());
+    assertSame(broken, failure.join());
     looks.acquire();
     assertTrue(background.wake());
     assertTrue(looks.tryAcquire(60, TimeUnit.SECONDS));

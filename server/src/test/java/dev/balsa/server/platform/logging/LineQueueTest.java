@@ -44,13 +44,13 @@ class LineQueueTest {
     long arrived = written.lines().filter(each -> each.startsWith("x")).count();
     assertTrue(arrived < lines, "a queue without a bound");
     // Reported in one line or in two, because the writer may wake after some lines were dropped.
-    long told =
+    long reported =
         written
             .lines()
             .filter(each -> each.startsWith(LOST))
             .mapToLong(LineQueueTest::number)
             .sum();
-    assertEquals(lines - arrived, told);
+    assertEquals(lines - arrived, reported);
   }
 
   @Test

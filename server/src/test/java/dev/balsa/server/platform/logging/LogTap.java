@@ -29,12 +29,12 @@ public final class LogTap extends Handler implements AutoCloseable {
 
   /** Captures the messages of one of Balsa's loggers, without time and caller. */
   public LogTap(String logger) {
-    this(logger, said -> String.valueOf(said.getParameters()[0]));
+    this(logger, logRecord -> String.valueOf(logRecord.getParameters()[0]));
   }
 
   @Override
-  public void publish(LogRecord said) {
-    lines.add(form.apply(said));
+  public void publish(LogRecord logRecord) {
+    lines.add(form.apply(logRecord));
   }
 
   @Override

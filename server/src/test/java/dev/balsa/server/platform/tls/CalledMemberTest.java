@@ -39,9 +39,9 @@ class CalledMemberTest {
     KeyFiles guest = authority.issue("guest", Wish.of("guest", "127.0.0.1", "guest.test"));
     TlsPlan byName = plan(member, authority, List.of("x", "member"), List.of());
     TlsPlan byHost = plan(member, authority, List.of(), List.of("m.test"));
-    TlsPlan anybody = plan(guest, authority, List.of(), List.of());
+    TlsPlan anyName = plan(guest, authority, List.of(), List.of());
     try (TlsGreeter other = new TlsGreeter(TlsServer.open(byName));
-        TlsGreeter stranger = new TlsGreeter(TlsServer.open(anybody))) {
+        TlsGreeter stranger = new TlsGreeter(TlsServer.open(anyName))) {
       assertEquals("member", other.greets(TlsClient.open(byName).context()));
       assertEquals("member", other.greets(TlsClient.open(byHost).context()));
       assertEquals("", stranger.greets(TlsClient.open(byName).context()));

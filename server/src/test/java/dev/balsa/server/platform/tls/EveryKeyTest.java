@@ -119,7 +119,7 @@ class EveryKeyTest {
       """;
 
   @Test
-  void aServerIsBelievedWhateverItsKey() throws Exception {
+  void trustsAServerWithAnyKeyType() throws Exception {
     assertEquals(
         ALL_AT_ONCE,
         table(
@@ -132,7 +132,7 @@ class EveryKeyTest {
   }
 
   @Test
-  void aClientIsBelievedWhateverItsKey() throws Exception {
+  void trustsAClientWithAnyKeyType() throws Exception {
     TestAuthority other = TestAuthority.in(directory.resolve("other"), "other");
     KeyFiles own = other.issue("server", Wish.of("server", "localhost", "127.0.0.1"));
     assertEquals(
@@ -147,7 +147,7 @@ class EveryKeyTest {
   }
 
   @Test
-  void aMemberCallsAServerWhateverItsKey() throws Exception {
+  void aMemberCallsAServerWithAnyKeyType() throws Exception {
     assertEquals(
         ODD_ONES_AT_THE_SECOND_CALL,
         table(
@@ -160,7 +160,7 @@ class EveryKeyTest {
   }
 
   @Test
-  void membersBelieveEachOtherWhateverTheirKeys() throws Exception {
+  void membersTrustEachOtherWithAnyKeyType() throws Exception {
     assertEquals(
         ALL_AT_ONCE,
         table(

@@ -181,10 +181,10 @@ class TracingTest {
   void withoutTracingNoClassOfOpenTelemetryIsLoaded() throws Exception {
     try (WithoutOpenTelemetry apart = new WithoutOpenTelemetry()) {
       apart.run(ServeOnce.class);
-      assertEquals(List.of(), apart.askedFor());
+      assertEquals(List.of(), apart.requestedClasses());
       Throwable missing = assertThrows(Throwable.class, () -> apart.run(ServeTraced.class));
       assertTrue(told(missing).contains("tracing needs OpenTelemetry's exporter"), told(missing));
-      assertFalse(apart.askedFor().isEmpty());
+      assertFalse(apart.requestedClasses().isEmpty());
     }
   }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 final class WithoutOpenTelemetry extends URLClassLoader {
 
-  private final List<String> askedFor = new CopyOnWriteArrayList<>();
+  private final List<String> requestedClasses = new CopyOnWriteArrayList<>();
 
   WithoutOpenTelemetry() {
     super(classPath(), ClassLoader.getPlatformClassLoader());
@@ -48,7 +48,7 @@ final class WithoutOpenTelemetry extends URLClassLoader {
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
     if (name.startsWith("io.opentelemetry.")) {
-      askedFor.add(name);
+      requestedClasses.add(name);
       throw new ClassNotFoundException(name);
     }
     if (!name.startsWith("dev.balsa.")) {
@@ -58,8 +58,8 @@ final class WithoutOpenTelemetry extends URLClassLoader {
   }
 
   /** Returns the requested classes of OpenTelemetry. */
-  List<String> askedFor() {
-    return askedFor;
+  List<String> requestedClasses() {
+    return requestedClasses;
   }
 
   /** Runs a task whose class this loader loads. */
