@@ -30,9 +30,9 @@ public final class HistoryMethods {
   private HistoryMethods() {}
 
   private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
-      String name, Q request, A answer) {
+      String name, Q request, A response) {
     return MethodDescriptor.<Q, A>newBuilder(
-            ProtoUtils.marshaller(request), ProtoUtils.marshaller(answer))
+            ProtoUtils.marshaller(request), ProtoUtils.marshaller(response))
         .setType(MethodDescriptor.MethodType.UNARY)
         .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, name))
         .build();

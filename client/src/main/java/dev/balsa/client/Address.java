@@ -49,15 +49,15 @@ record Address(String host, int port, String socket, boolean secure) {
       throw wrong(endpoint);
     }
     String scheme = uri.getScheme();
-    HostPort place = HostPort.of(uri);
-    if (place.host() == null || !("http".equals(scheme) || "https".equals(scheme))) {
+    HostPort hostPort = HostPort.of(uri);
+    if (hostPort.host() == null || !("http".equals(scheme) || "https".equals(scheme))) {
       throw wrong(endpoint);
     }
-    int port = place.port() < 0 ? DEFAULT_PORT : place.port();
+    int port = hostPort.port() < 0 ? DEFAULT_PORT : hostPort.port();
     if (port == 0 || port > MAX_PORT) {
       throw wrong(endpoint);
     }
-    return new Address(place.host(), port, "", "https".equals(scheme));
+    return new Address(hostPort.host(), port, "", "https".equals(scheme));
   }
 
   private static Address socket(String endpoint) {

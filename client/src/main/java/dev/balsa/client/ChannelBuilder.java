@@ -35,7 +35,7 @@ final class ChannelBuilder implements AutoCloseable {
 
   private final ClientSettings settings;
   private final boolean otherTransport;
-  private final OddServers odd = new OddServers();
+  private final OddServers oddServers = new OddServers();
   private final FreshDns names = new FreshDns();
 
   /** Null until the first channel needs them, because they hold file descriptors. */
@@ -74,7 +74,7 @@ final class ChannelBuilder implements AutoCloseable {
     boolean foreign = otherTransport && !address.isSocket();
     ChannelCredentials credentials =
         address.secure()
-            ? foreign ? settings.tls().credentials() : settings.tls().credentials(odd)
+            ? foreign ? settings.tls().credentials() : settings.tls().credentials(oddServers)
             : InsecureChannelCredentials.create();
     ManagedChannelBuilder<?> builder =
         foreign

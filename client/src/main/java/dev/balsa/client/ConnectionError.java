@@ -58,8 +58,8 @@ record ConnectionError(String text, Throwable cause) {
 
   /** Returns the mistake that causes this exception; empty if unknown. */
   private static String mistake(Throwable thrown) {
-    String said = messageOf(thrown);
-    String alert = said.toLowerCase(Locale.ROOT).replace(' ', '_');
+    String causeMessage = messageOf(thrown);
+    String alert = causeMessage.toLowerCase(Locale.ROOT).replace(' ', '_');
     if (thrown instanceof UnknownHostException) {
       return "unknown host";
     } else if (thrown instanceof CertificateExpiredException) {
@@ -67,14 +67,15 @@ record ConnectionError(String text, Throwable cause) {
     } else if (thrown instanceof CertificateNotYetValidException) {
       return "its certificate is not valid yet";
     } else if (thrown instanceof UnknownAuthorityException
-        || said.contains("valid certification path")
-        || said.contains("trust anchors")) {
+        || causeMessage.contains("valid certification path")
+        || causeMessage.contains("trust anchors")) {
       return "its certificate is signed by an untrusted authority";
-    } else if (said.startsWith("x509: certificate is valid for")
-        || said.startsWith("No name matching")
-        || said.startsWith("No subject alternative")) {
+    } else if (causeMessage.startsWith("x509: certificate is valid for")
+        || causeMessage.startsWith("No name matching")
+        || causeMessage.startsWith("No subject alternative")) {
       return "its certificate does not match the host name";
-    } else if (said.startsWith("Empty issuer DN") || said.contains("subject field is empty")) {
+    } else if (causeMessage.startsWith("Empty issuer DN")
+        || causeMessage.contains("subject field is empty")) {
       return "Java's TLS cannot read its certificate; " + TlsLibrary.REMEDY;
     } else if (thrown.getClass().getSimpleName().equals(NO_TLS)) {
       return "it does not speak TLS; try http://";

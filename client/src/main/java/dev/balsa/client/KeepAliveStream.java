@@ -86,7 +86,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     Asked first;
     synchronized (renewer) {
       first = ended ? null : pending.poll();
-      renewer.answered();
+      renewer.onResponse();
     }
     if (first != null && first.lease().id() == response.getID()) {
       first.lease().renewed(first.nanos(), response.getTTL());

@@ -42,7 +42,7 @@ public final class Lease implements AutoCloseable {
   // Guarded by this.
   private long endNanos;
   private long nextNanos;
-  private boolean over;
+  private boolean finished;
   private long alarmsSet;
   private ClientTimer.Alarm alarm = () -> {};
 
@@ -83,7 +83,7 @@ public final class Lease implements AutoCloseable {
 
   /** Returns how long the lease certainly lasts without another renewal; zero if it has ended. */
   public synchronized Duration remaining() {
-    return over ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+    return finished ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
   }
 
   /** Completes when the lease is lost; cancelled when its owner ends or detaches it. */
@@ -221,10 +221,10 @@ public final class Lease implements AutoCloseable {
   private boolean finish() {
     ClientTimer.Alarm last;
     synchronized (this) {
-      if (over) {
+      if (finished) {
         return false;
       }
-      over = true;
+      finished = true;
       last = alarm;
     }
     last.cancel();
@@ -252,7 +252,7 @@ public final class Lease implements AutoCloseable {
     }
     synchronized (this) {
       long grantedNanos = requestedNanos + TimeUnit.SECONDS.toNanos(seconds);
-      if (over || grantedNanos - endNanos < 0) { // the answer to an earlier renewal came later
+      if (finished || grantedNanos - endNanos < 0) { // the answer to an earlier renewal came later
         return;
       }
       endNanos = grantedNanos;
@@ -261,10 +261,10 @@ public final class Lease implements AutoCloseable {
     schedule();
   }
 
-  void lose(String why, Throwable cause) {
+  void lose(String explanation, Throwable cause) {
     if (finish()) {
       LeaseLostException reason =
-          new LeaseLostException("lease " + Long.toHexString(id) + ": " + why, cause);
+          new LeaseLostException("lease " + Long.toHexString(id) + ": " + explanation, cause);
       renewer.calls.execute(() -> lost.complete(reason));
     }
   }
@@ -290,7 +290,7 @@ public final class Lease implements AutoCloseable {
         renewer.calls.timer().after(Math.max(0, wakeNanos - System.nanoTime()), this::step);
     ClientTimer.Alarm obsolete = fresh;
     synchronized (this) {
-      if (!over && number == alarmsSet) {
+      if (!finished && number == alarmsSet) {
         obsolete = alarm;
         alarm = fresh;
       }
@@ -303,7 +303,7 @@ public final class Lease implements AutoCloseable {
     boolean ended;
     boolean due;
     synchronized (this) {
-      if (over) {
+      if (finished) {
         return;
       }
       ended = now - endNanos >= 0;

@@ -87,7 +87,7 @@ final class LeaseRenewer extends StreamOpener {
   }
 
   /** Resets the failures after a response. */
-  void answered() {
+  void onResponse() {
     succeeded();
     lastFailure = null;
   }

@@ -38,7 +38,7 @@ final class QueueTicket {
   private volatile CompletableFuture<Void> enqueueDone;
 
   private Watcher watcher;
-  private boolean over;
+  private boolean released;
 
   QueueTicket(Kv kv, Watches watches, String name, Lease lease) {
     this(kv, watches, name, lease, QueuePolicy.exclusive());
@@ -239,7 +239,7 @@ final class QueueTicket {
   }
 
   private synchronized void waitFor(Watch others, long seenRevision) {
-    if (over) {
+    if (released) {
       return;
     }
     watcher =
@@ -264,7 +264,7 @@ final class QueueTicket {
 
   private void recheckQueue() {
     synchronized (this) {
-      if (over || watcher == null) {
+      if (released || watcher == null) {
         return;
       }
       watcher.close();
@@ -303,16 +303,16 @@ final class QueueTicket {
    */
   Reply<Void> leave() {
     synchronized (this) {
-      over = true;
+      released = true;
       if (watcher != null) {
         watcher.close();
         watcher = null;
       }
     }
-    CompletableFuture<Void> asked = enqueueDone;
-    return asked == null
+    CompletableFuture<Void> request = enqueueDone;
+    return request == null
         ? Reply.of(null)
-        : lease.queueKeys().remove(prefix, this, asked, this::removeKey);
+        : lease.queueKeys().remove(prefix, this, request, this::removeKey);
   }
 
   private Reply<?> removeKey() {

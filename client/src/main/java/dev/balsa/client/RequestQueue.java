@@ -129,14 +129,14 @@ final class RequestQueue {
   /**
    * Removes a completed request and sends those that fit now.
    *
-   * @param answered whether a server responded
+   * @param responded whether a server responded
    */
-  void leave(QueuedRequest request, boolean answered) {
+  void leave(QueuedRequest request, boolean responded) {
     lock.lock();
     try {
       inFlight--;
       inFlightBytes -= request.bytes();
-      if (answered) {
+      if (responded) {
         lastResponseNanos = System.nanoTime();
       }
       if (sending) { // another call is sending and will check again; it may be further up this

@@ -121,7 +121,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         () -> {
           Attempt attempt = current;
           if (attempt != null) {
-            attempt.giveUp();
+            attempt.abort();
           }
         });
   }
@@ -361,7 +361,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       call.halfClose();
       sent = call;
       if (reply.isCancelled()) { // meanwhile, when there was no call to cancel yet
-        giveUp();
+        abort();
       }
       calls.deadlines().add(this);
       if (ended) {
@@ -369,7 +369,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       }
     }
 
-    private void giveUp() {
+    private void abort() {
       ClientCall<Q, A> call = sent;
       if (call != null) {
         call.cancel("cancelled by the caller", null);

@@ -202,9 +202,9 @@ public final class Tls {
   /**
    * Returns credentials for the client's own transport.
    *
-   * @param odd the servers that are known from earlier connections to need one TLS library
+   * @param oddServers the servers that are known from earlier connections to need one TLS library
    */
-  ChannelCredentials credentials(OddServers odd) {
+  ChannelCredentials credentials(OddServers oddServers) {
     if (context.isPresent()) {
       return credentialsOf(context.get());
     }
@@ -216,7 +216,7 @@ public final class Tls {
               new ContextRecipe(
                   true,
                   keys,
-                  new OutgoingTrust(() -> authorities, server -> {}, odd),
+                  new OutgoingTrust(() -> authorities, server -> {}, oddServers),
                   false,
                   ContextRecipe.ALL_VERSIONS,
                   ContextRecipe.suites(List.of()),
@@ -225,7 +225,7 @@ public final class Tls {
               ownAuthorities ? List.of(authorities.getAcceptedIssuers()) : List.of();
           List<X509Certificate> own = keys instanceof OwnKeys files ? files.chain() : List.of();
           return NettySslContextChannelCredentials.create(
-              new CallingContext(recipe, TlsLibrary.forPeersLike(own, examples), odd));
+              new CallingContext(recipe, TlsLibrary.forPeersLike(own, examples), oddServers));
         });
   }
 

@@ -43,8 +43,8 @@ public final class WatchIterator implements Iterator<WatchBatch>, AutoCloseable 
               }
 
               @Override
-              public void onEnd(RuntimeException why) {
-                ended(why);
+              public void onEnd(RuntimeException closeCause) {
+                ended(closeCause);
               }
             },
             PREFETCH_BATCHES);
@@ -60,8 +60,8 @@ public final class WatchIterator implements Iterator<WatchBatch>, AutoCloseable 
     notifyAll();
   }
 
-  private synchronized void ended(RuntimeException why) {
-    reason = why;
+  private synchronized void ended(RuntimeException closeCause) {
+    reason = closeCause;
     notifyAll();
   }
 

@@ -45,7 +45,7 @@ public final class Watcher implements AutoCloseable {
   // Guarded by the monitor of streams.
   private SharedWatchStream stream;
   private long id;
-  private boolean over;
+  private boolean terminated;
   private boolean disconnected;
   private long nextRevision;
   private long epoch;
@@ -111,10 +111,10 @@ public final class Watcher implements AutoCloseable {
   @Override
   public void close() {
     synchronized (streams) {
-      if (over) {
+      if (terminated) {
         return;
       }
-      over = true;
+      terminated = true;
       leaveStream();
       streams.forget(this);
     }
@@ -162,7 +162,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   boolean hasEnded() {
-    return over;
+    return terminated;
   }
 
   void created(long storeRevision) {
@@ -193,10 +193,10 @@ public final class Watcher implements AutoCloseable {
   }
 
   void end(RuntimeException reason) {
-    if (over) {
+    if (terminated) {
       return;
     }
-    over = true;
+    terminated = true;
     stream = null;
     streams.forget(this);
     deliver(
@@ -301,7 +301,7 @@ public final class Watcher implements AutoCloseable {
       bytesWaiting += bytes;
       overLimit =
           !paused
-              && !over
+              && !terminated
               && (eventsWaiting > MAX_EVENTS_WAITING || bytesWaiting > MAX_BYTES_WAITING);
       if (overLimit) {
         paused = true;
@@ -367,7 +367,7 @@ public final class Watcher implements AutoCloseable {
       }
     }
     synchronized (streams) {
-      if (paused && !over) {
+      if (paused && !terminated) {
         paused = false;
         streams.assign(this);
       }

@@ -34,10 +34,10 @@ class AddressTest {
   void anInvalidEndpointIsNamedInTheError() {
     for (String wrong :
         List.of("my server:2379", "etcd://a:2379", "http://", "::1", "a:b", "a:65536", "a_b:0")) {
-      IllegalArgumentException told =
+      IllegalArgumentException error =
           assertThrows(IllegalArgumentException.class, () -> endpoints(wrong));
-      assertTrue(told.getMessage().contains("invalid endpoint"), told::getMessage);
-      assertTrue(told.getMessage().endsWith(": " + wrong), told::getMessage);
+      assertTrue(error.getMessage().contains("invalid endpoint"), error::getMessage);
+      assertTrue(error.getMessage().endsWith(": " + wrong), error::getMessage);
     }
     assertThrows(IllegalArgumentException.class, () -> endpoints(" "));
     String unset = null;

@@ -71,7 +71,7 @@ class DeadlineMonitorTest {
   }
 
   @Test
-  void whatIsAnsweredIsLeftAlone() throws InterruptedException {
+  void aCompletedRequestDoesNotExpire() throws InterruptedException {
     Request answered = begin(TimeUnit.MILLISECONDS.toNanos(20));
     deadlines.remove(answered);
     begin(TimeUnit.MILLISECONDS.toNanos(40)).awaitEnd();
@@ -79,7 +79,7 @@ class DeadlineMonitorTest {
   }
 
   @Test
-  void eachIsGivenUpOnceAndNotBeforeItsTime() throws InterruptedException {
+  void eachRequestExpiresOnceAndNotBeforeItsDeadline() throws InterruptedException {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     List<Request> requests =

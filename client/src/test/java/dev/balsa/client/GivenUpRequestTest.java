@@ -102,10 +102,10 @@ class GivenUpRequestTest {
     Leases leases = new Leases(calls, keys, new Kv(calls, keys), keeper);
     try {
       Reply<Lease> first = leases.grant(LONG);
-      giveUpAndAnswer(first, held);
+      cancelAndRespond(first, held);
       Reply<Lease> second = leases.grant(LONG);
       held.take().run();
-      giveUpAndAnswer(second.join().regrant(), held);
+      cancelAndRespond(second.join().regrant(), held);
       Reply<Lease> third = leases.grant(LONG);
       held.take().run();
       keeper.renew(third.join()); // with all other leases that are kept alive, in order
@@ -134,11 +134,11 @@ class GivenUpRequestTest {
     }
   }
 
-  private static void giveUpAndAnswer(Reply<?> reply, BlockingQueue<Runnable> held)
+  private static void cancelAndRespond(Reply<?> reply, BlockingQueue<Runnable> held)
       throws InterruptedException {
-    Runnable answer = held.take();
+    Runnable response = held.take();
     assertTrue(reply.cancel(true));
-    answer.run();
+    response.run();
   }
 
   private ClientSettings settings(Executor executor) {
@@ -284,7 +284,7 @@ class GivenUpRequestTest {
               KVGrpc.getPutMethod(),
               put,
               RetrySafety.ONCE,
-              answer -> answer,
+              response -> response,
               Duration.ofMillis(500));
       assertThrows(OutcomeUnknownException.class, unanswered::await);
       assertTrue(calls.endpoints().ready().get(0).isPenalized());
@@ -307,7 +307,7 @@ class GivenUpRequestTest {
                   KVGrpc.getPutMethod(),
                   PutRequest.getDefaultInstance(),
                   RetrySafety.ONCE,
-                  answer -> answer,
+                  response -> response,
                   Duration.ofMillis(500),
                   null,
                   true)

@@ -30,7 +30,7 @@ class RefusalsTest {
 
   private static final Duration SHORT = Duration.ofMillis(50);
 
-  private final Queue<Status> answers = new ConcurrentLinkedQueue<>();
+  private final Queue<Status> responses = new ConcurrentLinkedQueue<>();
   private Server server;
   private BalsaClient client;
 
@@ -40,7 +40,7 @@ class RefusalsTest {
         new KVGrpc.KVImplBase() {
           @Override
           public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-            caller.onError(answers.remove().asException());
+            caller.onError(responses.remove().asException());
           }
 
           @Override
@@ -69,7 +69,7 @@ class RefusalsTest {
   }
 
   private Class<?> failureOf(Put put, Status... script) {
-    answers.addAll(List.of(script));
+    responses.addAll(List.of(script));
     return assertThrows(BalsaException.class, () -> client.kv().put(put).await()).getClass();
   }
 

@@ -55,15 +55,15 @@ final class ScriptedServer {
     return "http://127.0.0.1:" + server.getPort();
   }
 
-  private static <A> void answer(StreamObserver<A> caller, A answer) {
-    caller.onNext(answer);
+  private static <A> void response(StreamObserver<A> caller, A response) {
+    caller.onNext(response);
     caller.onCompleted();
   }
 
   private static final class Keys extends KVGrpc.KVImplBase {
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
-      answer(caller, RangeResponse.getDefaultInstance());
+      response(caller, RangeResponse.getDefaultInstance());
     }
 
     @Override
@@ -76,14 +76,14 @@ final class ScriptedServer {
     @Override
     public void authenticate(
         AuthenticateRequest request, StreamObserver<AuthenticateResponse> caller) {
-      answer(caller, AuthenticateResponse.newBuilder().setToken("good").build());
+      response(caller, AuthenticateResponse.newBuilder().setToken("good").build());
     }
   }
 
   private final class Leases extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> caller) {
-      answer(
+      response(
           caller,
           LeaseGrantResponse.newBuilder()
               .setID(leases.incrementAndGet())

@@ -136,18 +136,18 @@ final class HistoryReader {
     Page page = new Page();
     long scanEnd = Math.min(to, from + (long) maxRevisions * SCANNED_PER_RETURNED - 1);
     long[] next = {scanEnd + 1};
-    ScanProgress looked = new ScanProgress();
+    ScanProgress visited = new ScanProgress();
     backend.scan(
         Space.KEY,
         RevisionKey.of(from, 0, false),
         RevisionKey.of(scanEnd + 1, 0, false),
         (key, value) -> {
           long main = RevisionKey.main(key);
-          if (page.isFullBefore(main) || looked.isEnoughBefore(main)) {
+          if (page.isFullBefore(main) || visited.isEnoughBefore(main)) {
             next[0] = main;
             return false;
           }
-          looked.at(main, value.length);
+          visited.at(main, value.length);
           KeyValue kv = KeyValue.parse(value);
           if (kv.isKeyIn(range)) {
             page.add(

@@ -207,7 +207,7 @@ final class KeyIndex {
       IndexNode child = own(node.child(at));
       node.items[at] = child;
       compact(child, key, after);
-      mend(node, at);
+      rebalance(node, at);
     }
     node.sum();
   }
@@ -215,7 +215,7 @@ final class KeyIndex {
   /**
    * Removes the child if it is empty, or merges it with a sibling if both fit well into one node.
    */
-  private void mend(IndexNode node, int at) {
+  private void rebalance(IndexNode node, int at) {
     IndexNode child = node.child(at);
     if (child.count == 0) {
       node.remove(at);

@@ -15,7 +15,7 @@ public final class PreparedStore implements AutoCloseable {
   private final StoreContents contents;
 
   /** Whether the contents were taken or closed. */
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean consumed = new AtomicBoolean();
 
   private PreparedStore(StoreContents contents) {
     this.contents = contents;
@@ -51,7 +51,7 @@ public final class PreparedStore implements AutoCloseable {
   }
 
   StoreContents take() {
-    if (!over.compareAndSet(false, true)) {
+    if (!consumed.compareAndSet(false, true)) {
       throw new IllegalStateException("this prepared store is already installed or closed");
     }
     return contents;
@@ -60,7 +60,7 @@ public final class PreparedStore implements AutoCloseable {
   /** Closes the backend, unless it was installed. Idempotent. */
   @Override
   public void close() {
-    if (over.compareAndSet(false, true)) {
+    if (consumed.compareAndSet(false, true)) {
       contents.backend.discard();
     }
   }

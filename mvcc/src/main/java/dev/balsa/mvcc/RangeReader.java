@@ -81,7 +81,7 @@ final class RangeReader {
     if (at > revision) {
       throw new MvccException(
           Kind.FUTURE_REVISION,
-          "revision " + at + " has not happened yet; the current one is " + revision);
+          "revision " + at + " is a future revision; the current revision is " + revision);
     }
     if (at < compactRevision) {
       throw new MvccException(

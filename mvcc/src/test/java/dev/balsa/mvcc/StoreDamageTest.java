@@ -51,7 +51,7 @@ class StoreDamageTest {
     return refusal;
   }
 
-  private static void assertSays(MvccException refusal, String... parts) {
+  private static void assertReports(MvccException refusal, String... parts) {
     for (String part : parts) {
       assertTrue(refusal.getMessage().contains(part), refusal.getMessage());
     }
@@ -65,7 +65,7 @@ class StoreDamageTest {
     for (byte[] key : keys) {
       Batch damage = new Batch();
       damage.delete(Space.KEY, key);
-      assertSays(refusalAfter(damage), "revision");
+      assertReports(refusalAfter(damage), "revision");
     }
   }
 
@@ -74,38 +74,38 @@ class StoreDamageTest {
     Batch damage = new Batch();
     KeyValue wrong = KeyValue.of(KEY, 2, 3, 7, Scenario.bytes("2"), 0);
     damage.put(Space.KEY, RevisionKey.of(3, 0, false), wrong.wire());
-    assertSays(refusalAfter(damage), "\"k\"", "3_0", "version 7");
+    assertReports(refusalAfter(damage), "\"k\"", "3_0", "version 7");
   }
 
   @Test
   void anUnparsableVersionIsReported() {
     Batch damage = new Batch();
     damage.put(Space.KEY, RevisionKey.of(3, 1, false), new byte[] {0x0a, 0x7f});
-    assertSays(refusalAfter(damage), "3_1", "truncated");
+    assertReports(refusalAfter(damage), "3_1", "truncated");
   }
 
   @Test
   void aDeletionOfAMissingKeyIsReported() {
     Batch damage = new Batch();
     damage.put(Space.KEY, RevisionKey.of(6, 0, true), new byte[] {0x0a, 1, 'x'});
-    assertSays(refusalAfter(damage), "\"x\"", "6_0");
+    assertReports(refusalAfter(damage), "\"x\"", "6_0");
   }
 
   @Test
   void aRecordWithAnInvalidKeyIsReported() {
     Batch damage = new Batch();
     damage.put(Space.KEY, new byte[] {1, 2, 3}, new byte[0]);
-    assertSays(refusalAfter(damage), "\\x01\\x02\\x03");
+    assertReports(refusalAfter(damage), "\\x01\\x02\\x03");
   }
 
   @Test
   void aNewerFormatIsRejected() {
-    assertSays(refusalOfFormat("3"), "format version 3", "up to 1");
+    assertReports(refusalOfFormat("3"), "format version 3", "up to 1");
   }
 
   @Test
   void anEncryptedStoreIsRefusedWithoutItsKey() {
-    assertSays(refusalOfFormat("2"), "encrypted", "no encryption key");
+    assertReports(refusalOfFormat("2"), "encrypted", "no encryption key");
   }
 
   private static MvccException refusalOfFormat(String version) {
@@ -128,7 +128,7 @@ class StoreDamageTest {
     Op.Range read = Op.Range.of(KeyRange.single(KEY), 0);
     MvccException refusal = assertThrows(MvccException.class, () -> store.view().range(read));
     assertEquals(Kind.CORRUPT, refusal.kind());
-    assertSays(refusal, "\"k\"", "5_0");
+    assertReports(refusal, "\"k\"", "5_0");
   }
 
   @Test

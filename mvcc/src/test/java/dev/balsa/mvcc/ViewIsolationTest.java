@@ -22,7 +22,7 @@ class ViewIsolationTest {
   private static final KeyRange ALL = KeyRange.from(new byte[0]);
   private static final StoreConfig CONFIG = new StoreConfig(16, 64, 500, 2_000, records -> {});
 
-  private record Held(View view, List<Object> answers) {}
+  private record Held(View view, List<Object> responses) {}
 
   @Property(tries = 30, shrinking = ShrinkingMode.OFF)
   void aViewGivesTheSameAnswersDuringAndAfterLaterBatches(@ForAll long seed) throws IOException {
@@ -31,7 +31,7 @@ class ViewIsolationTest {
     try (Store store = Store.open(new MemoryBackend(scratch), CONFIG)) {
       List<Held> held = new ArrayList<>();
       for (int index = 1; index <= 40; index++) {
-        held.add(new Held(store.view(), answers(store.view())));
+        held.add(new Held(store.view(), responses(store.view())));
         store.beginBatch();
         for (int changes = index == 1 ? 3 * KEYS : random.nextInt(6); changes > 0; changes--) {
           store.apply(change(random));
@@ -51,10 +51,10 @@ class ViewIsolationTest {
   }
 
   private static void check(Held held) throws IOException {
-    assertEquals(held.answers(), answers(held.view()), "at revision " + held.view().revision());
+    assertEquals(held.responses(), responses(held.view()), "at revision " + held.view().revision());
   }
 
-  private static List<Object> answers(View view) throws IOException {
+  private static List<Object> responses(View view) throws IOException {
     ByteArrayOutputStream index = new ByteArrayOutputStream();
     view.saveIndex(Channels.newChannel(index));
     return List.of(

@@ -68,9 +68,9 @@ class PaperElectionTest {
     core.step(Message.append(3, 1, 2, 1, 1, List.of(new Entry(2, 2, EntryType.NORMAL, null)), 2));
     assertEquals(1, core.lastIndex());
     assertEquals(1, core.commitIndex());
-    List<Message> answers = drain(core);
-    assertTrue(answers.get(0).reject());
-    assertTrue(answers.stream().allMatch(answer -> answer.term() == 4));
+    List<Message> responses = drain(core);
+    assertTrue(responses.get(0).reject());
+    assertTrue(responses.stream().allMatch(answer -> answer.term() == 4));
   }
 
   // 5.2: "A candidate wins an election if it receives votes from a majority of the servers in the

@@ -83,18 +83,18 @@ class PaperLogTest {
   void aWithheldCommitIsSentWithTheNextEntriesOrWhenTheWaitEnds() {
     Group group = Group.of(3).elect(1);
     group.propose(1, "a");
-    int told = group.sentBy(1, MessageType.COMMIT).size();
+    int commitMessages = group.sentBy(1, MessageType.COMMIT).size();
     new LeaderPacing(group.core(1)).withholdCommits(true);
     group.propose(1, "b");
     assertEquals(List.of("a", "b"), group.applied(1));
     assertEquals(List.of("a"), group.applied(2));
     group.propose(1, "c");
     assertEquals(List.of("a", "b"), group.applied(2));
-    assertEquals(told, group.sentBy(1, MessageType.COMMIT).size());
+    assertEquals(commitMessages, group.sentBy(1, MessageType.COMMIT).size());
     new LeaderPacing(group.core(1)).withholdCommits(false);
     group.settle();
     assertEquals(List.of("a", "b", "c"), group.applied(2));
-    assertEquals(told + 2, group.sentBy(1, MessageType.COMMIT).size());
+    assertEquals(commitMessages + 2, group.sentBy(1, MessageType.COMMIT).size());
   }
 
   @Test
@@ -122,9 +122,9 @@ class PaperLogTest {
             prevTerm,
             List.of(new Entry(3, prevIndex + 1, EntryType.NORMAL, null)),
             0));
-    Message answer = drain(core).get(0);
-    assertTrue(answer.reject());
-    assertEquals(prevIndex, answer.index());
+    Message response = drain(core).get(0);
+    assertTrue(response.reject());
+    assertEquals(prevIndex, response.index());
     assertEquals(List.of(1L, 2L), terms(core));
   }
 
@@ -227,8 +227,8 @@ class PaperLogTest {
     core.step(Message.append(2, 1, 2, 2, 2, List.of(new Entry(2, 3, EntryType.NORMAL, null)), 1));
     core.step(Message.append(3, 1, 3, 1, 1, entries(3, 3), 1));
     core.persisted(first.persistTerm(), first.persistIndex());
-    List<Message> answers = drain(core);
-    assertEquals(List.of(Message.appendAccept(1, 3, 3, 3)), answers);
+    List<Message> responses = drain(core);
+    assertEquals(List.of(Message.appendAccept(1, 3, 3, 3)), responses);
   }
 
   // Thesis 10.2.2: "the leader sends the next entries without waiting for the answer", up to the

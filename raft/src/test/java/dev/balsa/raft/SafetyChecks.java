@@ -36,7 +36,7 @@ final class SafetyChecks {
   void look(TestMember member, List<TestMember> all) {
     RaftCore core = member.core;
     if (core.isLeader()) {
-      lookAtLeader(core);
+      checkLeader(core);
     }
     long before = seenCommit.getOrDefault(member.id, 0L);
     long commit = core.commitIndex();
@@ -61,7 +61,7 @@ final class SafetyChecks {
     seenCommit.put(member.id, 0L);
   }
 
-  private void lookAtLeader(RaftCore core) {
+  private void checkLeader(RaftCore core) {
     Long known = leaderOfTerm.putIfAbsent(core.term(), core.memberId());
     require(
         known == null || known == core.memberId(),

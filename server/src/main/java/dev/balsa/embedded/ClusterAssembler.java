@@ -31,13 +31,13 @@ final class ClusterAssembler {
     List<EmbeddedMember> members = new ArrayList<>();
     for (int i = 0; i < plan.size(); i++) {
       BalsaConfig config = configs.get(i);
-      MemberStorage place =
+      MemberStorage storage =
           plan.directory().isPresent() || plan.observed().isPresent()
               ? new DirectoryStorage(plan, config, network)
               : plan.breakable()
                   ? new FaultInjectingStorage(plan, config.name(), network, clock)
                   : new HeapStorage(plan, config.name(), network);
-      members.add(new EmbeddedMember(plan, all.get(i), config, place));
+      members.add(new EmbeddedMember(plan, all.get(i), config, storage));
     }
     Optional<Faults> faults =
         plan.breakable()

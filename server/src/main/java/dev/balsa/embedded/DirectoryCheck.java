@@ -26,7 +26,7 @@ final class DirectoryCheck {
   static void beforeStart(Path directory, List<EmbeddedMember> members) throws IOException {
     List<EmbeddedMember> withData = new ArrayList<>();
     for (EmbeddedMember each : members) {
-      if (Wal.exists(each.place().disk(), each.config().walDir())) {
+      if (Wal.exists(each.storage().disk(), each.config().walDir())) {
         withData.add(each);
       }
     }
@@ -40,7 +40,7 @@ final class DirectoryCheck {
           stored == members.size() ? "its former flags" : "members(%d)".formatted(stored);
       throw new StartException(
           directory
-              + " holds the data of another cluster than the settings describe: start it with "
+              + " holds the data of a cluster with different settings: start it with "
               + advice
               + ", or use an empty directory");
     }
@@ -67,7 +67,7 @@ final class DirectoryCheck {
         config.initialCluster().peerUrls().values().stream()
             .map(urls -> MemberIds.memberId(urls.stream().map(URI::toString).toList(), token, null))
             .toList();
-    WalMetadata owner = member.place().owner(config);
+    WalMetadata owner = member.storage().owner(config);
     return owner == null || owner.clusterId() == MemberIds.clusterId(founders);
   }
 
@@ -79,9 +79,8 @@ final class DirectoryCheck {
         && config.initialCluster().peerUrls().size() > 1) {
       throw new StartException(
           config.dataDir()
-              + " holds a cluster of its own, without the other members of --initial-cluster:"
-              + " use an empty directory, or leave out that flag and add the others with"
-              + " client.cluster()");
+              + " holds a separate cluster without the other members of --initial-cluster: use"
+              + " an empty directory, or omit that flag and add the others with client.cluster()");
     }
   }
 }

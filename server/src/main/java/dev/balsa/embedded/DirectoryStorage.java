@@ -41,7 +41,7 @@ final class DirectoryStorage implements MemberStorage {
   }
 
   @Override
-  public ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens) {
+  public ServerPlatform acquire(SocketAddress inProcessAddress, boolean listens) {
     DataEncryption encryption = new DataEncryption(config, new FileDisk());
     Environment environment = environment(encryption.disk());
     QuorumCheck quorum = new QuorumCheck(plan.size());
@@ -58,7 +58,7 @@ final class DirectoryStorage implements MemberStorage {
   }
 
   @Override
-  public CompletableFuture<String> startImpossible() {
+  public CompletableFuture<String> startFailure() {
     return startImpossible;
   }
 
@@ -94,7 +94,7 @@ final class DirectoryStorage implements MemberStorage {
   }
 
   @Override
-  public void vacate() {
+  public void release() {
     // the directory keeps everything
   }
 

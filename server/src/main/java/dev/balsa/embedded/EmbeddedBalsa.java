@@ -182,7 +182,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
     if (last != null) {
       last.close();
     }
-    faults.ifPresent(Faults::letAllGoOn);
+    faults.ifPresent(Faults::resumeAll);
     Map<String, EmbeddedPlan.Step> steps = new LinkedHashMap<>();
     members.forEach(member -> steps.put("stop " + member.name(), member::stopWithCluster));
     try {

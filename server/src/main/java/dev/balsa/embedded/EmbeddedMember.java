@@ -25,23 +25,24 @@ public final class EmbeddedMember {
   private final EmbeddedPlan plan;
   private final Addresses addresses;
   private final BalsaConfig config;
-  private final MemberStorage place;
+  private final MemberStorage storage;
 
   /** The in-process address; null where clients in this JVM have to use the port. */
-  private final SocketAddress entrance = InProcessTransport.newAddress();
+  private final SocketAddress inProcessAddress = InProcessTransport.newAddress();
 
-  private final StartStopLock turn = new StartStopLock();
+  private final StartStopLock lifecycleLock = new StartStopLock();
 
   /** Null while the member is stopped. */
   private volatile BalsaServer server;
 
   private volatile long id;
 
-  EmbeddedMember(EmbeddedPlan plan, Addresses addresses, BalsaConfig config, MemberStorage place) {
+  EmbeddedMember(
+      EmbeddedPlan plan, Addresses addresses, BalsaConfig config, MemberStorage storage) {
     this.plan = plan;
     this.addresses = addresses;
     this.config = config;
-    this.place = place;
+    this.storage = storage;
   }
 
   /** Returns the member's name. */
@@ -75,8 +76,7 @@ public final class EmbeddedMember {
    */
   public String endpoint() {
     if (!plan.listens()) {
-      throw new IllegalStateException(
-          "no port is open: ask for one with EmbeddedBalsa.builder().listen()");
+      throw new IllegalStateException("no port is open: call EmbeddedBalsa.builder().listen()");
     }
     BalsaServer running = server;
     boolean anyPort = addresses.clientUrl().endsWith(":0");
@@ -88,8 +88,8 @@ public final class EmbeddedMember {
    * builds.
    */
   public ManagedChannelBuilder<?> channelBuilder() {
-    return entrance != null
-        ? InProcessTransport.channelTo(entrance)
+    return inProcessAddress != null
+        ? InProcessTransport.channelTo(inProcessAddress)
         : NettyChannelBuilder.forTarget(URI.create(addresses.clientUrl()).getAuthority())
             .usePlaintext();
   }
@@ -114,22 +114,23 @@ public final class EmbeddedMember {
   }
 
   /**
-   * @param givenUp completes when this start is cancelled
+   * @param cancelled completes when this start is cancelled
    */
-  synchronized void startHere(CompletableFuture<Void> givenUp) throws IOException {
+  synchronized void startHere(CompletableFuture<Void> cancelled) throws IOException {
     if (isRunning()) {
-      throw new IllegalStateException(name() + " runs already");
+      throw new IllegalStateException(name() + " is already running");
     }
     end(BalsaServer::close); // a server that ended by itself
-    CompletableFuture<Void> stopped = turn.startBegins();
+    CompletableFuture<Void> stopped = lifecycleLock.startBegins();
     BalsaConfig current =
         plan.observed().isEmpty()
             ? config
-            : plan.config(addresses, List.of(addresses), plan.observed().get().join(config, place));
+            : plan.config(
+                addresses, List.of(addresses), plan.observed().get().join(config, storage));
     try {
-      server = launch(current, CompletableFuture.anyOf(givenUp, stopped));
+      server = launch(current, CompletableFuture.anyOf(cancelled, stopped));
     } catch (IOException | RuntimeException | Error e) {
-      place.vacate();
+      storage.release();
       throw e;
     }
     id = server.memberApi().cluster().memberId();
@@ -137,18 +138,18 @@ public final class EmbeddedMember {
 
   private BalsaServer launch(BalsaConfig current, CompletableFuture<?> cancelled)
       throws IOException {
-    ServerPlatform platform = place.occupy(entrance, plan.listens());
-    CompletableFuture<String> impossible = place.startImpossible();
+    ServerPlatform platform = storage.acquire(inProcessAddress, plan.listens());
+    CompletableFuture<String> startFailure = storage.startFailure();
     BalsaServer started;
     try {
       started =
           BalsaServer.start(
               current,
               platform,
-              CompletableFuture.anyOf(cancelled, impossible).thenAccept(any -> {}));
+              CompletableFuture.anyOf(cancelled, startFailure).thenAccept(any -> {}));
     } catch (IOException e) {
-      throw impossible.isDone()
-          ? new StartException(current.dataDir() + " " + impossible.join(), e)
+      throw startFailure.isDone()
+          ? new StartException(current.dataDir() + " " + startFailure.join(), e)
           : e;
     }
     try {
@@ -161,11 +162,11 @@ public final class EmbeddedMember {
   }
 
   void stopHere(Ending how) {
-    turn.stopBegins();
+    lifecycleLock.stopBegins();
     try {
       end(how);
     } finally {
-      turn.stopEnds();
+      lifecycleLock.stopEnds();
     }
   }
 
@@ -173,7 +174,7 @@ public final class EmbeddedMember {
     if (server != null) {
       how.end(server);
       server = null;
-      place.vacate();
+      storage.release();
     }
   }
 
@@ -184,19 +185,19 @@ public final class EmbeddedMember {
 
   /** Stops the member as a power failure would: data that were not synced are lost. */
   void kill() {
-    turn.stopBegins();
+    lifecycleLock.stopBegins();
     try {
-      breakOff();
+      abort();
     } finally {
-      turn.stopEnds();
+      lifecycleLock.stopEnds();
     }
   }
 
-  private synchronized void breakOff() {
+  private synchronized void abort() {
     if (server != null) {
       BalsaServer gone = server;
       server = null;
-      gone.abort(place::crash);
+      gone.abort(storage::crash);
     }
   }
 
@@ -208,13 +209,13 @@ public final class EmbeddedMember {
 
   /** Removes the member from a cluster unless it has data that a later start finds again. */
   void leave(ObservedCluster cluster) throws IOException {
-    if (plan.directory().isEmpty() || !Wal.exists(place.disk(), config.walDir())) {
+    if (plan.directory().isEmpty() || !Wal.exists(storage.disk(), config.walDir())) {
       cluster.leave();
     }
   }
 
-  MemberStorage place() {
-    return place;
+  MemberStorage storage() {
+    return storage;
   }
 
   BalsaConfig config() {

@@ -35,18 +35,18 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   }
 
   @Override
-  public synchronized ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens) {
+  public synchronized ServerPlatform acquire(SocketAddress inProcessAddress, boolean listens) {
     gate = new FaultGate();
     disk = new FillableDisk(kept);
     disk.full(full);
-    GatedEnvironment world =
+    GatedEnvironment delegate =
         new GatedEnvironment(new SystemEnvironment(name, clock, disk, plan::thread), gate);
-    environment = world;
+    environment = delegate;
     return new ServerPlatform(
-        world,
+        delegate,
         home,
         HeapStorage.LOG,
-        Optional.of(network.port(world)),
+        Optional.of(network.port(delegate)),
         Optional.ofNullable(inProcessAddress),
         listens,
         Optional.of(gate));
@@ -64,7 +64,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   }
 
   @Override
-  public synchronized void vacate() {
+  public synchronized void release() {
     home = home.crashed(); // the store was flushed on close, so nothing is lost
   }
 
@@ -102,7 +102,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   }
 
   @Override
-  public synchronized void lookAtTheClock() {
+  public synchronized void onClockChanged() {
     if (environment != null) {
       environment.wakeAll();
     }

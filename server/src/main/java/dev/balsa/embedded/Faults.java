@@ -92,7 +92,7 @@ public final class Faults {
 
   /** Restores all connections. */
   public void heal() {
-    network.mendAll();
+    network.healAll();
   }
 
   /**
@@ -105,10 +105,10 @@ public final class Faults {
    */
   public void advanceClock(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("time does not go back: " + by);
+      throw new IllegalArgumentException("the clock cannot be moved backwards: " + by);
     }
     clock.advance(by.toNanos());
-    members.forEach(member -> breakable(member).lookAtTheClock());
+    members.forEach(member -> breakable(member).onClockChanged());
   }
 
   /**
@@ -121,7 +121,7 @@ public final class Faults {
     MessageLite request = LeaseRevokeRequest.newBuilder().setID(leaseId).build();
     if (propose(CommandKind.LEASE_REVOKE, request) instanceof CommandOutcome.Failed failed) {
       throw new IllegalStateException(
-          "lease " + Long.toHexString(leaseId) + " does not run out: " + failed.error().text());
+          "failed to expire lease " + Long.toHexString(leaseId) + ": " + failed.error().text());
     }
   }
 
@@ -171,7 +171,7 @@ public final class Faults {
         .filter(EmbeddedMember::isLeader)
         .findFirst()
         .or(() -> members.stream().filter(EmbeddedMember::isRunning).findFirst())
-        .orElseThrow(() -> new IllegalStateException("no member runs"));
+        .orElseThrow(() -> new IllegalStateException("no member is running"));
   }
 
   /**
@@ -192,18 +192,18 @@ public final class Faults {
    * stopped ones.
    */
   public void repair() {
-    letAllGoOn();
+    resumeAll();
     // All at once: a single one may have to wait for a majority.
     members.forEach(this::freeDisk);
     plan.startAll(members.stream().filter(member -> !member.isRunning()).toList());
   }
 
-  void letAllGoOn() {
+  void resumeAll() {
     heal();
     members.forEach(this::resume);
   }
 
   private static MemberStorage.Breakable breakable(EmbeddedMember member) {
-    return member.place().breakable().orElseThrow();
+    return member.storage().breakable().orElseThrow();
   }
 }

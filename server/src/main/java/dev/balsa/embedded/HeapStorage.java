@@ -33,7 +33,7 @@ final class HeapStorage implements MemberStorage {
   }
 
   @Override
-  public synchronized ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens) {
+  public synchronized ServerPlatform acquire(SocketAddress inProcessAddress, boolean listens) {
     Environment environment =
         new SystemEnvironment(name, SystemEnvironment.SYSTEM_CLOCK, disk, plan::thread);
     return new ServerPlatform(
@@ -58,7 +58,7 @@ final class HeapStorage implements MemberStorage {
   }
 
   @Override
-  public synchronized void vacate() {
+  public synchronized void release() {
     home = home.crashed(); // the store was flushed on close, so nothing is lost
   }
 

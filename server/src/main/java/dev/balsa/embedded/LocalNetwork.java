@@ -60,7 +60,7 @@ final class LocalNetwork {
   }
 
   /** Restores all connections. */
-  void mendAll() {
+  void healAll() {
     cuts.clear();
   }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 interface MemberStorage {
 
   /** Returns the platform for one start. */
-  ServerPlatform occupy(SocketAddress inProcessAddress, boolean listens);
+  ServerPlatform acquire(SocketAddress inProcessAddress, boolean listens);
 
   /** Returns the disk that holds the member's log, which may be encrypted there. */
   Disk disk();
@@ -47,8 +47,8 @@ interface MemberStorage {
     return null;
   }
 
-  /** Completes with the reason if the start after the last {@link #occupy} can never finish. */
-  default CompletableFuture<String> startImpossible() {
+  /** Completes with the reason if the start after the last {@link #acquire} can never finish. */
+  default CompletableFuture<String> startFailure() {
     return new CompletableFuture<>();
   }
 
@@ -65,7 +65,7 @@ interface MemberStorage {
   void discard() throws IOException;
 
   /** Called when the member has stopped gracefully. */
-  void vacate();
+  void release();
 
   /**
    * Simulates a power failure while the member runs and after its clients were disconnected: data
@@ -90,6 +90,6 @@ interface MemberStorage {
     void diskFull(boolean full);
 
     /** Wakes the member's agents, so that they look at the clock. */
-    void lookAtTheClock();
+    void onClockChanged();
   }
 }

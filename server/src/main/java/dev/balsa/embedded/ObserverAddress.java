@@ -53,11 +53,11 @@ record ObserverAddress(List<String> listen, List<String> advertised) {
     boolean listens = config.isGiven(MemberSettings.LISTEN_PEER_URLS);
     List<URI> open = config.listenPeerUrls();
     if (config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)) {
-      List<URI> told = config.initialAdvertisePeerUrls();
+      List<URI> advertiseUrls = config.initialAdvertisePeerUrls();
       return new ObserverAddress(
-          (listens ? open : told)
+          (listens ? open : advertiseUrls)
               .stream().map(url -> listens ? url.toString() : at(url, ANY_HOST)).toList(),
-          told.stream().map(URI::toString).toList());
+          advertiseUrls.stream().map(URI::toString).toList());
     }
     InetAddress own = facing(members);
     String host =

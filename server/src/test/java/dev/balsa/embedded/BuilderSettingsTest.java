@@ -102,7 +102,7 @@ class BuilderSettingsTest {
             .flag("listen-peer-urls", own)
             .flag("initial-advertise-peer-urls", own)
             .flag("initial-cluster", "m1=" + own + ",m2=http://127.0.0.1:" + ports.get(1)),
-        "a cluster of its own");
+        "a separate cluster");
     assertFindsTheData(inDirectory());
   }
 

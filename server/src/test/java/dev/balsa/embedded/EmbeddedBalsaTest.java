@@ -108,9 +108,9 @@ class EmbeddedBalsaTest {
         plain
             .getOutputStream()
             .write("GET /health HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        String answer =
+        String response =
             new String(plain.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-        assertFalse(answer.contains("200"), answer);
+        assertFalse(response.contains("200"), response);
       }
       balsa.client().kv().put("a", "1").await();
     }
@@ -153,13 +153,13 @@ class EmbeddedBalsaTest {
 
   @Test
   void memberLogsGoToTheConfiguredLogger() {
-    Said said = new Said();
-    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().log(said).start()) {
+    Said output = new Said();
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().log(output).start()) {
       balsa.client().kv().put("a", "1").await();
     }
     assertTrue(
-        said.lines().stream()
+        output.lines().stream()
             .anyMatch(line -> line.startsWith("ready to serve clients of this JVM member-id=")),
-        said::toString);
+        output::toString);
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class GivenUpStartTest {
 
-  private static final int LOOK_EVERY_MILLIS = 5;
+  private static final int POLL_MILLIS = 5;
 
   @Test
   void aMemberThatFailsToStartAbortsTheStartOfTheOthers(@TempDir Path directory) throws Exception {
@@ -85,7 +85,7 @@ class GivenUpStartTest {
     while (!someoneWaits()) {
       assertFalse(end.isDone(), "started, or failed, alone");
       synchronized (end) {
-        end.wait(LOOK_EVERY_MILLIS); // limited by the timeout of the test
+        end.wait(POLL_MILLIS); // limited by the timeout of the test
       }
     }
     return end;

@@ -31,10 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 class NothingIsLeftTest {
 
   private static final int SERVERS = 10;
-  private static final int LOOK_EVERY_MILLIS = 20;
+  private static final int POLL_MILLIS = 20;
   private static final Path OPEN_FILES = Path.of("/proc/self/fd");
   private static final Path MEMORY = Path.of("/proc/self/smaps");
-  private static final long NATIVE_BYTES_A_SERVER_MAX = 2 << 20;
+  private static final long MAX_NATIVE_BYTES_A_SERVER = 2 << 20;
   private static final long HEAP_ADDRESSES_END = 32L << 30;
 
   @TempDir private Path directory;
@@ -90,7 +90,7 @@ class NothingIsLeftTest {
   }
 
   @Test
-  void nativeMemoryDoesNotGrowWithTheServersThatWere() throws Exception {
+  void closedServersLeakNoNativeMemory() throws Exception {
     Assumptions.assumeTrue(Files.isReadable(MEMORY), "no /proc here: skipped");
     startUseAndStopTogether();
     startUseAndStopTogether();
@@ -98,7 +98,7 @@ class NothingIsLeftTest {
     startUseAndStopTogether();
     startUseAndStopTogether();
     long grown = (residentOutsideTheHeap() - before) / (2 * SERVERS);
-    assertTrue(grown < NATIVE_BYTES_A_SERVER_MAX, () -> grown + " bytes a server stay behind");
+    assertTrue(grown < MAX_NATIVE_BYTES_A_SERVER, () -> grown + " bytes a server stay behind");
   }
 
   /** Returns the resident memory outside the Java heap, which the JVM places below 32 GiB. */
@@ -137,14 +137,14 @@ class NothingIsLeftTest {
   }
 
   @Test
-  void nobodyHoldsOnToAServerThatWasClosed() throws Exception {
+  void aClosedServerIsGarbageCollected() throws Exception {
     for (Supplier<EmbeddedBalsa> kind : kinds()) {
       List<WeakReference<?>> gone = startUseAndForget(kind);
       for (WeakReference<?> each : gone) {
         while (each.get() != null) {
           System.gc();
           synchronized (gone) {
-            gone.wait(LOOK_EVERY_MILLIS);
+            gone.wait(POLL_MILLIS);
           }
         }
       }
@@ -177,7 +177,7 @@ class NothingIsLeftTest {
       }
       System.out.println(what + " not gone yet: " + left);
       synchronized (before) {
-        before.wait(LOOK_EVERY_MILLIS); // limited by the timeout of the test
+        before.wait(POLL_MILLIS); // limited by the timeout of the test
       }
     }
   }

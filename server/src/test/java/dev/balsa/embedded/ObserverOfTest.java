@@ -71,10 +71,10 @@ class ObserverOfTest {
   @Test
   void readsWatchesAndWritesWorkInTheApplicationAndNothingRemainsAfterwards() throws Exception {
     BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-    Said said = new Said();
-    try (EmbeddedBalsa observer = observer().log(said).start()) {
+    Said output = new Said();
+    try (EmbeddedBalsa observer = observer().log(output).start()) {
       assertTrue(
-          said.lines().stream().anyMatch(line -> line.startsWith("follows a leader")),
+          output.lines().stream().anyMatch(line -> line.startsWith("follows a leader")),
           "connections log where the members do");
       assertEquals(1, observers().size());
       assertEquals(List.of(), observers().get(0).clientUrls());

@@ -110,9 +110,9 @@ class OtherVersionsTest {
         List.of("-XX:TieredStopAtLevel=1", "-cp", classPath, SmallApplication.class.getName()));
     command.addAll(List.of(more));
     Process application = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, application.waitFor(), said);
-    assertTrue(said.contains(SmallApplication.DONE), said);
+    String output = new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, application.waitFor(), output);
+    assertTrue(output.contains(SmallApplication.DONE), output);
   }
 
   /** Simulates a merged jar in which only the last of several service files survived. */
@@ -148,12 +148,12 @@ class OtherVersionsTest {
     URL[] path = ownClassPath().stream().map(OtherVersionsTest::url).toArray(URL[]::new);
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start();
         URLClassLoader loader = new ServiceFilesLost(path)) {
-      Object said =
+      Object output =
           loader
               .loadClass(SmallApplication.class.getName())
               .getMethod("use", String.class)
               .invoke(null, balsa.endpoints().stream().collect(Collectors.joining()));
-      assertEquals("hello", said);
+      assertEquals("hello", output);
       // Threads that need a class after the class loader is closed would fail.
       assertEquals(List.of(), eventLoopsOf(loader));
     }

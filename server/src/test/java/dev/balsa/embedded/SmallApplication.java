@@ -26,7 +26,7 @@ public final class SmallApplication {
       use(balsa.client());
       String endpoint = balsa.endpoints().get(0);
       use(endpoint);
-      askOverHttp(endpoint);
+      getOverHttp(endpoint);
       for (String each : args) {
         Class.forName(each)
             .getMethod("main", String[].class)
@@ -54,15 +54,15 @@ public final class SmallApplication {
     }
   }
 
-  private static void askOverHttp(String endpoint) throws IOException, InterruptedException {
+  private static void getOverHttp(String endpoint) throws IOException, InterruptedException {
     HttpRequest range =
         HttpRequest.newBuilder(URI.create(endpoint + "/v3/kv/range"))
             .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"Z3JlZXRpbmc=\"}"))
             .build();
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         HttpClient.newHttpClient().send(range, HttpResponse.BodyHandlers.ofString());
-    if (!answer.body().contains("\"value\":\"aGVsbG8=\"")) {
-      throw new IOException("not the greeting: " + answer.body());
+    if (!response.body().contains("\"value\":\"aGVsbG8=\"")) {
+      throw new IOException("not the greeting: " + response.body());
     }
   }
 }

@@ -69,7 +69,7 @@ class ZonesTest {
                       batch -> batch.events().forEach(each -> news.add(each.kv().valueText())))) {
         long unused = watcher.started().await();
         awaitCallsAt(near, client);
-        assertToldOnce(client, "1");
+        assertDeliveredOnce(client, "1");
         for (int i = 0; i < 50; i++) {
           assertEquals(near, readAt(client));
         }
@@ -80,10 +80,10 @@ class ZonesTest {
         }
         near.stop();
         client.kv().get("a").await(Duration.ofSeconds(5));
-        assertToldOnce(client, "2");
+        assertDeliveredOnce(client, "2");
         near.start();
         awaitCallsAt(near, client);
-        assertToldOnce(client, "3");
+        assertDeliveredOnce(client, "3");
       }
     }
   }
@@ -100,7 +100,7 @@ class ZonesTest {
     }
   }
 
-  private void assertToldOnce(BalsaClient client, String text) throws InterruptedException {
+  private void assertDeliveredOnce(BalsaClient client, String text) throws InterruptedException {
     client.kv().put(Put.of("news", text).idempotent()).await();
     assertEquals(text, news.poll(20, TimeUnit.SECONDS));
     assertNull(news.poll());
@@ -140,14 +140,14 @@ class ZonesTest {
       last.put(method.getBareMethodName(), member);
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
-        public void start(Listener<A> answers, Metadata headers) {
+        public void start(Listener<A> responses, Metadata headers) {
           super.start(
-              new SimpleForwardingClientCallListener<>(answers) {
+              new SimpleForwardingClientCallListener<>(responses) {
                 @Override
                 @SuppressWarnings("unchecked")
-                public void onMessage(A answer) {
+                public void onMessage(A response) {
                   super.onMessage(
-                      answer instanceof StatusResponse status ? (A) labelled(status) : answer);
+                      response instanceof StatusResponse status ? (A) labelled(status) : response);
                 }
               },
               headers);

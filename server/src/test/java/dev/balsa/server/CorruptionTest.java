@@ -106,7 +106,7 @@ class CorruptionTest extends ServerTrio {
   }
 
   @Test
-  void afterACompactionTheLeaderFindsTheMemberThatKeepsSomethingElse() throws Exception {
+  void afterACompactionTheLeaderDetectsADivergedMember() throws Exception {
     compactCheck = true;
     int victim = corruptOne();
     start(victim);
@@ -186,7 +186,7 @@ class CorruptionTest extends ServerTrio {
   }
 
   @Test
-  void aMemberThatComparesFirstDoesNotServeOtherDataThanTheRest() throws Exception {
+  void theInitialCheckKeepsADivergedMemberFromServing() throws Exception {
     int victim = corruptOne();
     initialCheck = true;
     Exception e = assertThrows(java.io.UncheckedIOException.class, () -> start(victim));
@@ -195,7 +195,7 @@ class CorruptionTest extends ServerTrio {
   }
 
   @Test
-  void aMemberThatComparesFirstServesWhenAllIsWell() throws Exception {
+  void theInitialCheckPassesWhenTheDataMatches() throws Exception {
     form();
     put(0, "k", "v");
     stop(1);

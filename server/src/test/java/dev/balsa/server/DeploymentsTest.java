@@ -190,7 +190,7 @@ class DeploymentsTest {
     assertEquals(
         Duration.ofSeconds(5), line.config().get(HistorySettings.WATCH_PROGRESS_NOTIFY_INTERVAL));
     assertTrue(line.config().initialCorruptCheck());
-    ChannelCredentials stranger =
+    ChannelCredentials untrusted =
         TlsChannelCredentials.newBuilder().trustManager(authority.certificate().toFile()).build();
     ChannelCredentials known =
         TlsChannelCredentials.newBuilder()
@@ -204,7 +204,7 @@ class DeploymentsTest {
       }
       assertEquals(2, running.clientAddresses().size());
       for (InetSocketAddress each : running.clientAddresses()) {
-        assertThrows(StatusRuntimeException.class, () -> put(each, stranger));
+        assertThrows(StatusRuntimeException.class, () -> put(each, untrusted));
         assertTrue(put(each, known) > 1);
       }
     }

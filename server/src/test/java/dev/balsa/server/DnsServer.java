@@ -63,10 +63,10 @@ final class DnsServer implements AutoCloseable {
     byte[] buffer = new byte[512];
     try {
       while (true) {
-        DatagramPacket question = new DatagramPacket(buffer, buffer.length);
-        socket.receive(question);
-        byte[] answer = answer(Arrays.copyOf(buffer, question.getLength()));
-        socket.send(new DatagramPacket(answer, answer.length, question.getSocketAddress()));
+        DatagramPacket request = new DatagramPacket(buffer, buffer.length);
+        socket.receive(request);
+        byte[] response = response(Arrays.copyOf(buffer, request.getLength()));
+        socket.send(new DatagramPacket(response, response.length, request.getSocketAddress()));
       }
     } catch (SocketException closed) {
       // closed
@@ -75,8 +75,8 @@ final class DnsServer implements AutoCloseable {
     }
   }
 
-  private byte[] answer(byte[] question) throws IOException {
-    DataInputStream in = new DataInputStream(new java.io.ByteArrayInputStream(question));
+  private byte[] response(byte[] request) throws IOException {
+    DataInputStream in = new DataInputStream(new java.io.ByteArrayInputStream(request));
     int id = in.readUnsignedShort();
     in.skipNBytes(HEADER_BYTES - 2);
     StringBuilder name = new StringBuilder();
@@ -90,7 +90,7 @@ final class DnsServer implements AutoCloseable {
     int type = in.readUnsignedShort();
     InetAddress host = hosts.get(name.toString().toLowerCase(Locale.ROOT));
     if (host != null) {
-      return addressed(question, length, type == ADDRESS ? host : null);
+      return addressed(request, length, type == ADDRESS ? host : null);
     }
     List<Place> places = records.get(name.toString());
     boolean found = places != null && type == SRV;
@@ -101,7 +101,7 @@ final class DnsServer implements AutoCloseable {
     out.writeShort(1);
     out.writeShort(found ? places.size() : 0);
     out.writeInt(0);
-    out.write(question, HEADER_BYTES, length - HEADER_BYTES);
+    out.write(request, HEADER_BYTES, length - HEADER_BYTES);
     if (found) {
       for (Place place : places) {
         write(place, out);
@@ -113,16 +113,15 @@ final class DnsServer implements AutoCloseable {
   /**
    * Returns the response for an existing host: its address, or no record if {@code host} is null.
    */
-  private static byte[] addressed(byte[] question, int length, InetAddress host)
-      throws IOException {
+  private static byte[] addressed(byte[] request, int length, InetAddress host) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
-    out.write(question, 0, 2);
+    out.write(request, 0, 2);
     out.writeShort(ANSWER);
     out.writeShort(1);
     out.writeShort(host == null ? 0 : 1);
     out.writeInt(0);
-    out.write(question, HEADER_BYTES, length - HEADER_BYTES);
+    out.write(request, HEADER_BYTES, length - HEADER_BYTES);
     if (host != null) {
       out.writeShort(0xc000 | HEADER_BYTES);
       out.writeShort(ADDRESS);

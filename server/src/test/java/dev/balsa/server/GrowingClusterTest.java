@@ -48,7 +48,7 @@ class GrowingClusterTest extends ServerTrio {
   private long add(int at, int i, boolean learner) {
     MemberAddRequest request =
         MemberAddRequest.newBuilder().addPeerURLs(peerUrl(i)).setIsLearner(learner).build();
-    MemberAddResponse added = patiently(() -> cluster(at).memberAdd(request));
+    MemberAddResponse added = withRetries(() -> cluster(at).memberAdd(request));
     assertEquals(List.of(peerUrl(i)), added.getMember().getPeerURLsList());
     assertTrue(added.getMembersList().contains(added.getMember()));
     return added.getMember().getID();
@@ -56,7 +56,7 @@ class GrowingClusterTest extends ServerTrio {
 
   private List<Member> promote(int at, long id) {
     MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
-    return patiently(() -> cluster(at).memberPromote(request)).getMembersList();
+    return withRetries(() -> cluster(at).memberPromote(request)).getMembersList();
   }
 
   private double countedPromotions(int i) throws Exception {
@@ -70,7 +70,7 @@ class GrowingClusterTest extends ServerTrio {
   }
 
   private void assertLearnerServesLittle(int i) {
-    patiently(
+    withRetries(
         () ->
             KVGrpc.newBlockingStub(channels[i]).range(rangeOf("a").setSerializable(true).build()));
     assertTrue(status(i).getIsLearner());
@@ -84,7 +84,7 @@ class GrowingClusterTest extends ServerTrio {
   }
 
   @Test
-  void oneMemberBecomesThreeAndTheFirstGoesItsWay() throws Exception {
+  void oneMemberGrowsToThreeAndTheFirstLeaves() throws Exception {
     start(0, config(0, "new", 0));
     put(0, "a", "a");
     long second = add(0, 1, true);
@@ -102,7 +102,7 @@ class GrowingClusterTest extends ServerTrio {
     put(2, "b", "b");
     long first = servers[0].memberApi().cluster().memberId();
     MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(first).build();
-    assertEquals(2, patiently(() -> cluster(1).memberRemove(remove)).getMembersCount());
+    assertEquals(2, withRetries(() -> cluster(1).memberRemove(remove)).getMembersCount());
     servers[0].awaitTermination();
     assertTrue(servers[0].wasRemoved());
     put(1, "c", "c");
@@ -110,8 +110,8 @@ class GrowingClusterTest extends ServerTrio {
     assertEquals("c", get(2, "c"));
     servers[0].close();
     servers[0] = null;
-    IOException told = assertThrows(IOException.class, () -> start(0, config(0, "new", 0)));
-    assertEquals("the member has been permanently removed from the cluster", told.getMessage());
+    IOException received = assertThrows(IOException.class, () -> start(0, config(0, "new", 0)));
+    assertEquals("the member has been permanently removed from the cluster", received.getMessage());
   }
 
   @Test
@@ -123,7 +123,7 @@ class GrowingClusterTest extends ServerTrio {
   }
 
   @Test
-  void whoJoinsTakesTheSignedTokensOfTheOthers() throws Exception {
+  void aNewMemberAcceptsTheSignedTokensOfTheOthers() throws Exception {
     Path secret = directory.resolve("secret");
     Files.writeString(secret, "a secret that all members have");
     authToken = "jwt,sign-method=HS256,priv-key=" + secret;
@@ -137,7 +137,7 @@ class GrowingClusterTest extends ServerTrio {
     String token = people.logIn("alice");
     KVGrpc.KVBlockingStub there =
         KVGrpc.newBlockingStub(TestUsers.with("token", token, channels[1]));
-    assertTrue(patiently(() -> there.put(putOf("a", "").build())).hasHeader());
+    assertTrue(withRetries(() -> there.put(putOf("a", "").build())).hasHeader());
   }
 
   @Test
@@ -161,7 +161,7 @@ class GrowingClusterTest extends ServerTrio {
   }
 
   @Test
-  void aMemberThatNobodyExpectsIsToldSoInEtcdsWords() throws Exception {
+  void anUnknownMemberIsRejectedWithEtcdsMessage() throws Exception {
     start(0, config(0, "new", 0));
     add(0, 2, true);
     IOException unexpected =

@@ -80,7 +80,7 @@ class JwtServerTest {
   }
 
   @Test
-  void tokensOutliveTheServerAndNoChangeOfUsers() throws Exception {
+  void tokensSurviveARestartButNotAChangeOfUsers() throws Exception {
     String flag = "jwt,sign-method=ES256,priv-key=" + keyFile() + ",ttl=5m";
     String token;
     try (BalsaServer server = BalsaServer.start(config(flag))) {
@@ -113,7 +113,7 @@ class JwtServerTest {
   }
 
   @Test
-  void optionsThatAreNoGoodAreToldAtTheStart() throws Exception {
+  void invalidOptionsAreReportedAtStartup() throws Exception {
     assertEquals(
         "--auth-token: auth: invalid auth options: unknown token type \"magic\"", message("magic"));
     assertEquals(

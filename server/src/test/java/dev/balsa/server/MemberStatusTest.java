@@ -13,23 +13,23 @@ import org.junit.jupiter.api.Test;
 class MemberStatusTest extends ServerTrio {
 
   @Test
-  void aMemberTellsTheOthersHowItIsUntilItIsGone() throws Exception {
+  void aMemberReportsItsStatusToPeersUntilItStops() throws Exception {
     form();
     put(0, "a", "1");
     long asked = servers[1].memberApi().cluster().memberId();
-    StatusResponse told = ask(asked);
-    assertEquals("3.7.0", told.getVersion());
-    assertEquals(status(0).getLeader(), told.getLeader());
-    assertTrue(told.getRaftIndex() >= told.getRaftAppliedIndex());
-    assertTrue(told.getDbSize() > 0);
+    StatusResponse received = send(asked);
+    assertEquals("3.7.0", received.getVersion());
+    assertEquals(status(0).getLeader(), received.getLeader());
+    assertTrue(received.getRaftIndex() >= received.getRaftAppliedIndex());
+    assertTrue(received.getDbSize() > 0);
     stop(1);
-    assertNull(ask(asked));
-    assertNull(ask(12345), "nobody has this id");
+    assertNull(send(asked));
+    assertNull(send(12345), "nobody has this id");
   }
 
-  private StatusResponse ask(long memberId) throws Exception {
-    CompletableFuture<StatusResponse> answer = new CompletableFuture<>();
-    servers[0].memberApi().membership().queriesTo(memberId).status(answer::complete);
-    return answer.get(30, TimeUnit.SECONDS);
+  private StatusResponse send(long memberId) throws Exception {
+    CompletableFuture<StatusResponse> response = new CompletableFuture<>();
+    servers[0].memberApi().membership().queriesTo(memberId).status(response::complete);
+    return response.get(30, TimeUnit.SECONDS);
   }
 }

@@ -79,7 +79,7 @@ class ObserverTest extends ServerTrio {
   private long addObserver(int i) throws Exception {
     MemberAddRequest request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl(i)).build();
     long id =
-        patiently(
+        withRetries(
                 () ->
                     ClientCalls.blockingUnaryCall(
                         channels[0],
@@ -115,7 +115,7 @@ class ObserverTest extends ServerTrio {
     anotherObserverCatchesUpWithItsSnapshot();
     Channel root = permissionsHold();
     var unused =
-        patiently(
+        withRetries(
             () ->
                 ClusterGrpc.newBlockingStub(root)
                     .memberPromote(MemberPromoteRequest.newBuilder().setID(id).build()));

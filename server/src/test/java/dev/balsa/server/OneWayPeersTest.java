@@ -68,12 +68,12 @@ class OneWayPeersTest extends ServerTrio {
   }
 
   @Test
-  void servesAndLeadsAndCatchesUpAllTheSame() throws Exception {
+  void aMemberThatPeersCannotDialServesLeadsAndCatchesUp() throws Exception {
     form();
     put(UNREACHABLE, "a", "1");
     assertEquals("1", get(0, "a"));
     long id = servers[UNREACHABLE].memberApi().cluster().memberId();
-    patiently(
+    withRetries(
         () ->
             MaintenanceGrpc.newBlockingStub(channels[leader()])
                 .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build()));
@@ -82,7 +82,7 @@ class OneWayPeersTest extends ServerTrio {
       assertEquals("by " + i, get(UNREACHABLE, "b"));
     }
     assertEquals(UNREACHABLE, leader());
-    asksItAboutLeases();
+    queriesItsLeases();
     getsASnapshot();
   }
 
@@ -97,12 +97,12 @@ class OneWayPeersTest extends ServerTrio {
   }
 
   /** Sends the requests that followers make to the leader outside of Raft. */
-  private void asksItAboutLeases() {
+  private void queriesItsLeases() {
     LeaseGrpc.LeaseBlockingStub follower = LeaseGrpc.newBlockingStub(channels[0]);
     long lease =
-        patiently(() -> follower.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()))
+        withRetries(() -> follower.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()))
             .getID();
     LeaseTimeToLiveRequest asked = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
-    assertTrue(patiently(() -> follower.leaseTimeToLive(asked)).getTTL() > 50);
+    assertTrue(withRetries(() -> follower.leaseTimeToLive(asked)).getTTL() > 50);
   }
 }

@@ -75,8 +75,8 @@ class PeerCertificatesTest {
    * Returns the member list that the server sends to the owner of this certificate; null if it
    * refuses.
    */
-  private ClusterLookup.Found answerTo(KeyFiles caller) throws IOException {
-    return PeerProbe.ask(
+  private ClusterLookup.Found responseTo(KeyFiles caller) throws IOException {
+    return PeerProbe.send(
         TlsConfigFactory.forPeers(as(caller).build(), new SystemEnvironment("test").clock()),
         peer.toString());
   }
@@ -92,11 +92,11 @@ class PeerCertificatesTest {
             .build();
     try (BalsaServer server = BalsaServer.start(config)) {
       expectAnother(server);
-      assertEquals(2, answerTo(good).members().size());
-      assertNull(answerTo(revoked));
-      assertNull(answerTo(otherName));
-      TestAuthority stranger = TestAuthority.in(directory.resolve("unknown"), "unknown");
-      assertNull(answerTo(stranger.issue("x", Wish.of("member", "127.0.0.1", "m.test"))));
+      assertEquals(2, responseTo(good).members().size());
+      assertNull(responseTo(revoked));
+      assertNull(responseTo(otherName));
+      TestAuthority untrusted = TestAuthority.in(directory.resolve("unknown"), "unknown");
+      assertNull(responseTo(untrusted.issue("x", Wish.of("member", "127.0.0.1", "m.test"))));
     }
   }
 
@@ -105,9 +105,9 @@ class PeerCertificatesTest {
     BalsaConfig config = as(own).set(PeerTlsSettings.PEER_CERT_ALLOWED_CN, "x,member").build();
     try (BalsaServer server = BalsaServer.start(config)) {
       expectAnother(server);
-      assertEquals(2, answerTo(good).members().size());
-      assertEquals(2, answerTo(revoked).members().size(), "no list was named");
-      assertNull(answerTo(otherName));
+      assertEquals(2, responseTo(good).members().size());
+      assertEquals(2, responseTo(revoked).members().size(), "no list was named");
+      assertNull(responseTo(otherName));
     }
   }
 }

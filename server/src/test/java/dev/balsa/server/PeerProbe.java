@@ -16,7 +16,7 @@ final class PeerProbe {
   private PeerProbe() {}
 
   /** Returns the member list; null if the member does not answer. */
-  static ClusterLookup.Found ask(PeerTls tls, String url) {
+  static ClusterLookup.Found send(PeerTls tls, String url) {
     SystemEnvironment environment = new SystemEnvironment("probe");
     PeerTransport transport =
         new PeerTransport(

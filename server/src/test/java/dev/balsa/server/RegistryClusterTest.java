@@ -85,7 +85,7 @@ class RegistryClusterTest extends ServerTrio {
   }
 
   @Test
-  void findOneAnotherAndTurnAwayWhoComesLate() throws Exception {
+  void membersDiscoverEachOtherAndLateOnesAreRejected() throws Exception {
     announce("trio", "3");
     form();
     put(0, "a", "1");
@@ -102,7 +102,7 @@ class RegistryClusterTest extends ServerTrio {
 
   /** The keys are those that etcd members would write: hexadecimal id, name and URL. */
   @Test
-  void findOneAnotherInARealEtcdToo() throws Exception {
+  void membersDiscoverEachOtherThroughARealEtcd() throws Exception {
     try (Subject etcd = Subjects.etcd();
         BalsaClient operatorThere = BalsaClient.connect(etcd.endpoint())) {
       elsewhere = "http://" + etcd.endpoint();
@@ -150,7 +150,7 @@ class RegistryClusterTest extends ServerTrio {
   }
 
   @Test
-  void tellWhatIsWrongInTheWordsOfEtcd() {
+  void reportsErrorsWithEtcdsMessages() {
     assertEquals(
         "failed to join discovery cluster (discovery: size key not found)",
         refusal("a", "--discovery-token=nobody-announced"));
@@ -183,7 +183,7 @@ class RegistryClusterTest extends ServerTrio {
   }
 
   @Test
-  void logInOverTlsWhereTheRegistryAsksForIt() throws Exception {
+  void logsInOverTlsIfTheRegistryRequiresIt() throws Exception {
     announce("solo", "1");
     operator.auth().addUser("root", "pw").await();
     operator.auth().addRole("root").await();

@@ -94,8 +94,8 @@ class SecretsTest {
   @Test
   void noSecretIsExposedWithSimpleTokens() throws Exception {
     useEverything("simple");
-    slowRequestsWereTold();
-    nothingSecretWasTold();
+    slowRequestsWereLogged();
+    noSecretWasExposed();
   }
 
   @Test
@@ -103,7 +103,7 @@ class SecretsTest {
     Path key = directory.resolve("key");
     Files.writeString(key, secret("a key of thirty-two bytes or more "));
     useEverything("jwt,sign-method=HS256,priv-key=" + key);
-    nothingSecretWasTold();
+    noSecretWasExposed();
   }
 
   private void useEverything(String authToken) throws Exception {
@@ -138,9 +138,9 @@ class SecretsTest {
   private void throughTheGateway(String password, String wrong) throws Exception {
     String login = "{\"name\":\"alice\",\"password\":\"%s\"}";
     assertEquals(400, post("auth/authenticate", "", login.formatted(wrong)).statusCode());
-    String answer = post("auth/authenticate", "", login.formatted(password)).body();
-    String token = answer.replaceAll(".*\"token\":\"([^\"]+)\".*", "$1");
-    assertFalse(token.contains("{"), answer);
+    String response = post("auth/authenticate", "", login.formatted(password)).body();
+    String token = response.replaceAll(".*\"token\":\"([^\"]+)\".*", "$1");
+    assertFalse(token.contains("{"), response);
     secrets.add(token);
     assertEquals(403, post("kv/range", token, "{\"key\":\"YQ==\"}").statusCode());
     assertEquals(401, post("kv/range", secret("token"), "{\"key\":\"YQ==\"}").statusCode());
@@ -153,23 +153,23 @@ class SecretsTest {
   }
 
   /** Checks that slow requests are logged with their kind and the duration of each stage. */
-  private void slowRequestsWereTold() {
-    String put = told("request stats", "/etcdserverpb.KV/Put");
+  private void slowRequestsWereLogged() {
+    String put = received("request stats", "/etcdserverpb.KV/Put");
     assertTrue(put.matches("(?s).* queued=PT\\S+ replicated=PT\\S+ applied=PT\\S+.*"), put);
-    String range = told("request stats", "/etcdserverpb.KV/Range");
+    String range = received("request stats", "/etcdserverpb.KV/Range");
     assertTrue(range.matches("(?s).* confirmed=PT\\S+ read=PT\\S+.*"), range);
-    String applied = told("apply request took too long", "key:");
+    String applied = received("apply request took too long", "key:");
     assertTrue(applied.contains("took=PT"), applied);
   }
 
-  private String told(String what, String about) {
+  private String received(String what, String about) {
     return tap.lines.stream()
         .filter(line -> line.contains(what) && line.contains(about))
         .findFirst()
         .orElseThrow(() -> new AssertionError(what + " " + about + " in " + tap.lines));
   }
 
-  private void nothingSecretWasTold() {
+  private void noSecretWasExposed() {
     assertTrue(
         tap.lines.stream().anyMatch(line -> line.contains("auth_user_change_password")),
         () -> "requests are told of, or this test sees nothing: " + tap.lines);

@@ -84,23 +84,23 @@ class SecuredClusterTest extends ServerTrio {
       plain
           .getOutputStream()
           .write("GET /version HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-      byte[] answer = plain.getInputStream().readAllBytes();
-      assertTrue(answer.length < 16, "nothing but an alert of TLS at most");
+      byte[] response = plain.getInputStream().readAllBytes();
+      assertTrue(response.length < 16, "nothing but an alert of TLS at most");
     }
     TlsPlan.KeyFiles own = member;
     try {
       member = alice;
-      BalsaConfig.Builder stranger = BalsaConfig.builder();
-      adjust(stranger);
+      BalsaConfig.Builder untrusted = BalsaConfig.builder();
+      adjust(untrusted);
       dev.balsa.server.cluster.peer.PeerTls tls =
-          TlsConfigFactory.forPeers(stranger.build(), CLOCK);
-      assertNull(PeerProbe.ask(tls, "https://127.0.0.1:" + peerPort(0)));
+          TlsConfigFactory.forPeers(untrusted.build(), CLOCK);
+      assertNull(PeerProbe.send(tls, "https://127.0.0.1:" + peerPort(0)));
       member = own;
       BalsaConfig.Builder friend = BalsaConfig.builder();
       adjust(friend);
       assertEquals(
           SIZE,
-          PeerProbe.ask(
+          PeerProbe.send(
                   TlsConfigFactory.forPeers(friend.build(), CLOCK),
                   "https://127.0.0.1:" + peerPort(0))
               .members()

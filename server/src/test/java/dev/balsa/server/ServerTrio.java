@@ -176,7 +176,7 @@ abstract class ServerTrio {
   }
 
   /** Retries a call while it fails with a temporary error. */
-  static <T> T patiently(Supplier<T> call) {
+  static <T> T withRetries(Supplier<T> call) {
     while (true) {
       try {
         return call.get();
@@ -191,12 +191,13 @@ abstract class ServerTrio {
 
   long put(int i, String key, String value) {
     PutRequest put = putOf(key, value).build();
-    return patiently(() -> KVGrpc.newBlockingStub(channels[i]).put(put).getHeader().getRevision());
+    return withRetries(
+        () -> KVGrpc.newBlockingStub(channels[i]).put(put).getHeader().getRevision());
   }
 
   String get(int i, String key) {
     RangeRequest range = rangeOf(key).build();
-    return patiently(
+    return withRetries(
         () -> KVGrpc.newBlockingStub(channels[i]).range(range).getKvs(0).getValue().toStringUtf8());
   }
 

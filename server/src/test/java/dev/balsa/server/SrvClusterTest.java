@@ -50,7 +50,7 @@ class SrvClusterTest extends ServerTrio {
   }
 
   @Test
-  void findOneAnotherByTheRecordsOfADomainAndNeverAskAgain() throws Exception {
+  void membersDiscoverEachOtherThroughSrvRecordsOnlyOnce() throws Exception {
     form();
     put(0, "a", "1");
     assertEquals("1", get(2, "a"));
@@ -77,7 +77,7 @@ class SrvClusterTest extends ServerTrio {
   }
 
   @Test
-  void tellWhatIsWrongWithTheRecordsInTheWordsOfEtcd() throws Exception {
+  void reportsInvalidRecordsWithEtcdsMessages() throws Exception {
     try (DnsServer records =
         new DnsServer(
             Map.of(

@@ -52,12 +52,12 @@ class ThreeServersTest extends ServerTrio {
     assertEquals(1, clusters.size());
     for (int i = 0; i < SIZE; i++) {
       assertEquals("value-" + (i + 1) % SIZE, get(i, "key-" + (i + 1) % SIZE));
-      assertPeerPortTellsWhoTheyAre(i);
+      assertPeerPortListsMembers(i);
     }
   }
 
   /** Checks the HTTP/1.1 responses of the peer port, which are etcd's; members use HTTP/2 there. */
-  private void assertPeerPortTellsWhoTheyAre(int i) throws Exception {
+  private void assertPeerPortListsMembers(int i) throws Exception {
     String peerPort = "http://127.0.0.1:" + peerPort(i);
     HttpResponse<String> members = HttpCalls.get(peerPort + "/members");
     assertEquals(200, members.statusCode());
@@ -84,7 +84,7 @@ class ThreeServersTest extends ServerTrio {
   }
 
   @Test
-  void whoIsLeftAloneTellsClientsThatWantALeaderThatThereIsNone() throws Exception {
+  void aMemberWithoutAQuorumRejectsRequestsThatRequireALeader() throws Exception {
     form();
     put(0, "k", "v");
     assertEquals("v", get(0, "k"));

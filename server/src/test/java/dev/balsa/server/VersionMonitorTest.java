@@ -29,7 +29,7 @@ class VersionMonitorTest extends ServerTrio {
   }
 
   @Test
-  void theClusterIsWhereItsLastMemberHasArrivedDownAndUpAgain() throws Exception {
+  void theClusterVersionFollowsItsMembersThroughDowngradeAndUpgrade() throws Exception {
     form();
     enable("3.6.0");
     version = "3.6.1";
@@ -83,13 +83,13 @@ class VersionMonitorTest extends ServerTrio {
    * Waits for a cluster version and the state of the downgrade. Once the last member runs the older
    * version, the downgrade may already be complete.
    */
-  private void await(int member, String clusterVersion, boolean underWay)
+  private void await(int member, String clusterVersion, boolean inProgress)
       throws InterruptedException {
     BooleanSupplier there =
         () ->
             clusterVersion.equals(servers[member].memberApi().cluster().clusterVersion())
-                && ((member == SIZE - 1 && underWay)
-                    || servers[member].memberApi().cluster().downgrade().enabled() == underWay);
+                && ((member == SIZE - 1 && inProgress)
+                    || servers[member].memberApi().cluster().downgrade().enabled() == inProgress);
     synchronized (this) {
       for (int i = 0; i < 6_000 && !there.getAsBoolean(); i++) {
         wait(10); // there is no notification: polls every ten milliseconds

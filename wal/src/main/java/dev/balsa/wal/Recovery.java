@@ -101,7 +101,7 @@ final class Recovery {
             + end
             + ": "
             + torn.reason()
-            + "; the file as it was is "
+            + "; the original file was saved as "
             + copy);
   }
 
@@ -117,8 +117,8 @@ final class Recovery {
   /** Replaces the segment with a copy, which is completely on disk before it is renamed. */
   private void replaceLast() throws IOException {
     Segment old = last();
-    Path place = old.file().path();
-    Path prepared = LogDirectory.preparedFile(place.getParent(), old.name().sequence());
+    Path target = old.file().path();
+    Path prepared = LogDirectory.preparedFile(target.getParent(), old.name().sequence());
     if (disk.exists(prepared)) {
       disk.delete(prepared);
     }
@@ -131,8 +131,8 @@ final class Recovery {
     file.resize(Math.max(end, config.segmentBytes()));
     copy(replaced, file, 0, end);
     file.sync();
-    disk.rename(prepared, place);
-    disk.syncDirectory(place.getParent());
+    disk.rename(prepared, target);
+    disk.syncDirectory(target.getParent());
     replaced.resize(0); // it has no name any more; free its space
   }
 

@@ -62,11 +62,11 @@ final class TornTailDetector {
    * @throws WalDamagedException if it is neither
    */
   static TornTail examine(DiskFile file, long offset, String problem) throws IOException {
-    TornTailDetector examine = new TornTailDetector(file, offset);
-    if (examine.tail.length == 0) {
+    TornTailDetector detector = new TornTailDetector(file, offset);
+    if (detector.tail.length == 0) {
       return null;
     }
-    String damage = examine.damage(problem);
+    String damage = detector.damage(problem);
     if (damage != null) {
       throw new WalDamagedException(file.path(), offset, damage);
     }

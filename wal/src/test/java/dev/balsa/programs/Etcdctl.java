@@ -78,7 +78,7 @@ public final class Etcdctl {
    *
    * @return its output without the final line break
    */
-  public static String said(int port, String... arguments) {
+  public static String output(int port, String... arguments) {
     Output output = new Etcdctl("127.0.0.1:" + port).run(arguments);
     if (output.exit() != 0) {
       throw new AssertionError(List.of(arguments) + ": " + output);

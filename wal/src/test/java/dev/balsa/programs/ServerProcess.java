@@ -212,8 +212,8 @@ public final class ServerProcess implements AutoCloseable {
    * @throws IOException with the last lines of its log if it does not become ready
    */
   public void awaitReady() throws IOException, InterruptedException {
-    boolean said = readyOrGone.await(MAX_START_SECONDS, TimeUnit.SECONDS);
-    if (!said || !ready) {
+    boolean signalled = readyOrGone.await(MAX_START_SECONDS, TimeUnit.SECONDS);
+    if (!signalled || !ready) {
       kill();
       throw new IOException("the server did not start: " + command + "\n" + log());
     }
@@ -282,7 +282,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Sends {@code SIGTERM} and returns immediately. */
-  public void askToEnd() {
+  public void requestShutdown() {
     process.toHandle().destroy();
   }
 

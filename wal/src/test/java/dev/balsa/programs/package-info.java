@@ -3,7 +3,7 @@
  *
  * <pre>{@code
  * try (ServerProcess etcd = ServerProcess.etcd(directory)) {
- *   Etcdctl.said(etcd.clientPort(), "put", "name", "value");
+ *   Etcdctl.output(etcd.clientPort(), "put", "name", "value");
  *   etcd.kill();
  * }
  * }</pre>

@@ -46,9 +46,9 @@ class RealEtcdReadsOurLogTest {
     try (ServerProcess etcd = new ServerProcess(Path.of("etcd"), data, ports, Map.of(), flags)) {
       etcd.start();
       int port = etcd.clientPort();
-      assertEquals("v1", Etcdctl.said(port, "get", "--print-value-only", "k1"));
-      assertEquals("v1000", Etcdctl.said(port, "get", "--print-value-only", "k1000"));
-      assertEquals("OK", Etcdctl.said(port, "put", "added", "by etcd"));
+      assertEquals("v1", Etcdctl.output(port, "get", "--print-value-only", "k1"));
+      assertEquals("v1000", Etcdctl.output(port, "get", "--print-value-only", "k1000"));
+      assertEquals("OK", Etcdctl.output(port, "put", "added", "by etcd"));
       etcd.terminate();
     }
 

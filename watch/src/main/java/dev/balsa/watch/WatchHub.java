@@ -232,7 +232,7 @@ public final class WatchHub {
   }
 
   void register(Watcher watcher, long startRevision) {
-    registry.place(watcher, startRevision, revision);
+    registry.register(watcher, startRevision, revision);
     if (watcher.state == Watcher.LAGGING) {
       enqueue(watcher.stream);
     }

@@ -257,7 +257,7 @@ public final class WatchStream {
     return outbox.waiting() > 0
         || !lagging.isEmpty()
         || progress.isInProgress()
-        || canAnswerProgress();
+        || canReportProgress();
   }
 
   /**
@@ -277,7 +277,7 @@ public final class WatchStream {
     }
     if (watchers.isEmpty()) {
       progressRequested = false;
-    } else if (canAnswerProgress() && outbox.isOpen()) {
+    } else if (canReportProgress() && outbox.isOpen()) {
       progressRequested = false;
       outbox.sendNow(WatchMessage.progress(revision, WatchMessage.NO_WATCHER));
       done++;
@@ -293,7 +293,7 @@ public final class WatchStream {
     }
   }
 
-  private boolean canAnswerProgress() {
+  private boolean canReportProgress() {
     return progressRequested && lagging.isEmpty() && waitingWatchers == 0 && !resyncing;
   }
 

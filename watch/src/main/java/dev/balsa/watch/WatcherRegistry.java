@@ -22,7 +22,7 @@ final class WatcherRegistry {
   }
 
   /** Adds a new watcher to the list for its start revision; 0 for the next revision. */
-  void place(Watcher watcher, long start, long currentRevision) {
+  void register(Watcher watcher, long start, long currentRevision) {
     watchers++;
     if (start == 0) {
       synced(watcher, currentRevision + 1);

@@ -263,7 +263,7 @@ final class RandomScenario {
       StreamCheck check = new StreamCheck(source.truth(), config);
       check.check(client.created, client.sink.messages, true);
       assertTrue(
-          client.stream.watchers() == 0 || check.progressAnswers > 0, "progress is answered");
+          client.stream.watchers() == 0 || check.progressResponses > 0, "progress is answered");
     }
     for (Client client : clients) {
       client.stream.close();

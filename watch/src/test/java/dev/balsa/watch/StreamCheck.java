@@ -56,7 +56,7 @@ final class StreamCheck {
   private final WatchConfig config;
   private final Map<Long, Seen> byId = new HashMap<>();
   private final List<Seen> everyone = new ArrayList<>();
-  int progressAnswers;
+  int progressResponses;
 
   StreamCheck(Truth truth, WatchConfig config) {
     this.truth = truth;
@@ -112,7 +112,7 @@ final class StreamCheck {
 
   private void progress(WatchMessage message) {
     if (message.watchId() == WatchMessage.NO_WATCHER) {
-      progressAnswers++;
+      progressResponses++;
       assertFalse(byId.isEmpty(), "a stream without watchers has no progress");
       byId.values().forEach(seen -> progress(seen, message.revision()));
     } else {

@@ -20,60 +20,60 @@ class WatchHubTest {
   private static final WatchRequest PROGRESS =
       new WatchRequest("a".getBytes(UTF_8), new byte[0], 0, true, Set.of(), false, 0, false);
 
-  private final HubFixture world = new HubFixture(WatchConfig.of(1 << 20, 1000));
+  private final HubFixture fixture = new HubFixture(WatchConfig.of(1 << 20, 1000));
 
   @Test
   void watchersOfDifferentRangesGetAnEventFromTheSameBytes() {
     RecordingSink sink = new RecordingSink();
-    WatchStream stream = world.hub.open(sink);
+    WatchStream stream = fixture.hub.open(sink);
     stream.create(PROGRESS);
     stream.create(WatchRequest.of("a".getBytes(UTF_8), "b".getBytes(UTF_8)));
-    world.write(new Write("a", "1"));
+    fixture.write(new Write("a", "1"));
     assertSame(sink.messages.get(2).batch(), sink.messages.get(3).batch());
   }
 
   @Test
   void aRevisionIsPublishedOnceAndInOrder() {
-    List<Event> events = world.history.apply(new Write("a", "1"));
-    assertThrows(IllegalArgumentException.class, () -> world.hub.publish(events, 3));
-    world.hub.publish(events, 2);
-    assertThrows(IllegalArgumentException.class, () -> world.hub.publish(events, 2));
+    List<Event> events = fixture.history.apply(new Write("a", "1"));
+    assertThrows(IllegalArgumentException.class, () -> fixture.hub.publish(events, 3));
+    fixture.hub.publish(events, 2);
+    assertThrows(IllegalArgumentException.class, () -> fixture.hub.publish(events, 2));
   }
 
   @Test
   void streamsDoNotAllGetProgressAtOnce() {
     List<RecordingSink> sinks = Stream.generate(RecordingSink::new).limit(100).toList();
-    sinks.forEach(sink -> world.hub.open(sink).create(PROGRESS));
-    world.hub.tick(0);
-    world.hub.tick(1050);
-    world.settle();
+    sinks.forEach(sink -> fixture.hub.open(sink).create(PROGRESS));
+    fixture.hub.tick(0);
+    fixture.hub.tick(1050);
+    fixture.settle();
     long early = sinks.stream().filter(sink -> sink.messages.size() == 2).count();
     assertTrue(early > 20 && early < 80, "after half of the spread: " + early);
-    world.hub.tick(1100);
-    world.settle();
+    fixture.hub.tick(1100);
+    fixture.settle();
     assertTrue(sinks.stream().allMatch(sink -> sink.messages.size() == 2));
   }
 
   @Test
   void ifManyWatchersLeaveDuringARoundOfProgressTheOthersGetTheirsOnce() {
     RecordingSink sink = new RecordingSink();
-    WatchStream stream = world.hub.open(sink);
+    WatchStream stream = fixture.hub.open(sink);
     for (int i = 0; i < 60; i++) {
       stream.create(PROGRESS);
     }
-    world.hub.tick(0);
+    fixture.hub.tick(0);
     sink.room(20);
-    world.hub.tick(1100);
-    world.settle();
+    fixture.hub.tick(1100);
+    fixture.settle();
     for (int i = 0; i < 50; i++) {
       stream.cancel(i);
     }
     sink.room(1000);
     stream.onReady();
-    world.settle();
-    List<Long> told =
+    fixture.settle();
+    List<Long> received =
         sink.messages.stream().filter(WatchMessage::isProgress).map(WatchMessage::watchId).toList();
-    assertEquals(30, told.size());
-    assertEquals(30, Set.copyOf(told).size());
+    assertEquals(30, received.size());
+    assertEquals(30, Set.copyOf(received).size());
   }
 }

@@ -26,7 +26,7 @@ class WatchPropertyTest {
   void everyStreamMatchesTheModel(
       @ForAll("bounds") WatchConfig config, @ForAll("play") List<RandomScenario.Action> actions) {
     NaiveSource source = new NaiveSource(config);
-    RandomScenario play = new RandomScenario(config, source, source.world.hub);
+    RandomScenario play = new RandomScenario(config, source, source.fixture.hub);
     actions.forEach(play::act);
     play.finish();
   }
@@ -43,15 +43,15 @@ class WatchPropertyTest {
 
   /** A naive store; every revision is published at once. */
   private static final class NaiveSource implements RandomScenario.Source {
-    final HubFixture world;
+    final HubFixture fixture;
 
     NaiveSource(WatchConfig config) {
-      world = new HubFixture(config);
+      fixture = new HubFixture(config);
     }
 
     @Override
     public void write(NaiveHistory.Write... writes) {
-      world.write(writes);
+      fixture.write(writes);
     }
 
     @Override
@@ -59,12 +59,12 @@ class WatchPropertyTest {
 
     @Override
     public void writeUnseen(NaiveHistory.Write... writes) {
-      world.history.apply(writes);
+      fixture.history.apply(writes);
     }
 
     @Override
     public void compact(long revision) {
-      world.history.compact(revision);
+      fixture.history.compact(revision);
     }
 
     @Override
@@ -72,17 +72,17 @@ class WatchPropertyTest {
 
     @Override
     public long revision() {
-      return world.history.revision();
+      return fixture.history.revision();
     }
 
     @Override
     public long compactRevision() {
-      return world.history.compactRevision();
+      return fixture.history.compactRevision();
     }
 
     @Override
     public StreamCheck.Truth truth() {
-      return world.history;
+      return fixture.history;
     }
   }
 }

@@ -42,7 +42,7 @@ class WatchTraceTest {
   }
 
   private final Map<String, Client> clients = new LinkedHashMap<>();
-  private HubFixture world;
+  private HubFixture fixture;
   private Client client;
 
   @TestFactory
@@ -87,37 +87,37 @@ class WatchTraceTest {
     switch (words.get(0)) {
       case "hub" -> {
         clients.clear();
-        world = new HubFixture(config(arguments));
+        fixture = new HubFixture(config(arguments));
         switchTo("");
       }
       case "stream" -> switchTo(arguments.isEmpty() ? "" : arguments.get(0));
-      case "put" -> world.write(writes(arguments));
-      case "puts" -> world.putMany(arguments.get(0), Integer.parseInt(arguments.get(1)));
-      case "delete" -> world.write(new Write(arguments.get(0), null));
-      case "put-unpublished" -> world.history.apply(writes(arguments));
-      case "compact" -> world.history.compact(number(arguments));
-      case "restored" -> world.hub.restored();
+      case "put" -> fixture.write(writes(arguments));
+      case "puts" -> fixture.putMany(arguments.get(0), Integer.parseInt(arguments.get(1)));
+      case "delete" -> fixture.write(new Write(arguments.get(0), null));
+      case "put-unpublished" -> fixture.history.apply(writes(arguments));
+      case "compact" -> fixture.history.compact(number(arguments));
+      case "restored" -> fixture.hub.restored();
       case "create" -> accepted = client.stream.create(request(arguments));
       case "cancel" -> accepted = client.stream.cancel(number(arguments));
       case "progress" -> client.stream.requestProgress();
       case "close" -> client.stream.close();
       case "room" -> client.sink.room((int) number(arguments));
       case "ready" -> client.stream.onReady();
-      case "work" -> world.hub.doWork();
-      case "settle" -> world.settle();
+      case "work" -> fixture.hub.doWork();
+      case "settle" -> fixture.settle();
       case "tick" -> {
-        world.hub.tick(number(arguments));
-        world.settle();
+        fixture.hub.tick(number(arguments));
+        fixture.settle();
       }
       case "status" -> {
-        WatchStats stats = world.hub.stats();
+        WatchStats stats = fixture.hub.stats();
         lines.add(
             "  watchers %d, slow %d, pending events %d, reads of the history %d"
                 .formatted(
                     stats.watchers(),
                     stats.slowWatchers(),
                     stats.pendingEvents(),
-                    world.history.reads));
+                    fixture.history.reads));
       }
       case "buffer" ->
           lines.add(
@@ -141,7 +141,7 @@ class WatchTraceTest {
   private void switchTo(String name) {
     client =
         clients.computeIfAbsent(
-            name.isEmpty() ? "" : name + ": ", unknown -> new Client(world.hub));
+            name.isEmpty() ? "" : name + ": ", unknown -> new Client(fixture.hub));
   }
 
   private static long number(List<String> arguments) {

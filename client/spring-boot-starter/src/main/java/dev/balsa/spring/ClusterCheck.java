@@ -45,8 +45,8 @@ record ClusterCheck(Map<String, Object> details, Exception failure) {
       return new ClusterCheck(Map.of("endpoints", client.endpoints(), "revision", revision), null);
     } catch (NotAllowedException e) {
       // "Permission denied" is also an answer that needs a quorum.
-      boolean answered = String.valueOf(e.getMessage()).contains("permission denied");
-      return new ClusterCheck(endpoints, answered ? null : e);
+      boolean responded = String.valueOf(e.getMessage()).contains("permission denied");
+      return new ClusterCheck(endpoints, responded ? null : e);
     } catch (BalsaException e) {
       return new ClusterCheck(endpoints, e);
     }

@@ -16,7 +16,7 @@ import java.net.URI;
 public final class BalsaNameResolverProvider extends NameResolverProvider {
 
   private static final String SCHEME = "etcd";
-  private static final int USUAL_PRIORITY = 5;
+  private static final int DEFAULT_PRIORITY = 5;
 
   private final Discovery discovery;
 
@@ -46,6 +46,6 @@ public final class BalsaNameResolverProvider extends NameResolverProvider {
 
   @Override
   protected int priority() {
-    return USUAL_PRIORITY;
+    return DEFAULT_PRIORITY;
   }
 }

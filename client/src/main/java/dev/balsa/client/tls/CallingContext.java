@@ -27,28 +27,28 @@ public final class CallingContext extends SslContext {
   /** Each context is created for the first server that needs it. */
   private final Map<TlsLibrary, SslContext> made = new EnumMap<>(TlsLibrary.class);
 
-  private final OddServers odd;
+  private final OddServers oddServers;
 
   /**
    * Creates a context that uses a library for servers that are not known yet.
    *
-   * @param odd the servers that need one library; the recipe's trust manager must update the same
-   *     instance
+   * @param oddServers the servers that need one library; the recipe's trust manager must update the
+   *     same instance
    */
-  public CallingContext(ContextRecipe recipe, TlsLibrary library, OddServers odd)
+  public CallingContext(ContextRecipe recipe, TlsLibrary library, OddServers oddServers)
       throws IOException {
     this.recipe = recipe;
-    this.odd = odd;
+    this.oddServers = oddServers;
     this.library = library;
     this.defaultContext = context(recipe.usable(library));
   }
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-    TlsLibrary chosen = recipe.usable(odd.libraryFor(host, port, library));
+    TlsLibrary chosen = recipe.usable(oddServers.libraryFor(host, port, library));
     try {
       SSLEngine engine = context(chosen).newEngine(allocator, host, port);
-      odd.recordAttempt(host, port, chosen, engine);
+      oddServers.recordAttempt(host, port, chosen, engine);
       return engine;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

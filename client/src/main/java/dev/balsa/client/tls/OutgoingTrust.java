@@ -24,27 +24,29 @@ public final class OutgoingTrust extends Distrust {
   private final Supplier<? extends X509ExtendedTrustManager> current;
 
   private final Check extraCheck;
-  private final OddServers odd;
+  private final OddServers oddServers;
 
   /**
    * Creates a trust manager for outgoing connections.
    *
    * @param current called at each handshake; supplies null if any certificate is acceptable
-   * @param odd is updated with the certificates of servers
+   * @param oddServers is updated with the certificates of servers
    */
   public OutgoingTrust(
-      Supplier<? extends X509ExtendedTrustManager> current, Check extraCheck, OddServers odd) {
+      Supplier<? extends X509ExtendedTrustManager> current,
+      Check extraCheck,
+      OddServers oddServers) {
     // The checks without an engine are rejected, because they cannot verify the host name.
     super("only servers with a known host name can be verified");
     this.current = current;
     this.extraCheck = extraCheck;
-    this.odd = odd;
+    this.oddServers = oddServers;
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    odd.recordChain(engine, List.of(chain));
+    oddServers.recordChain(engine, List.of(chain));
     X509ExtendedTrustManager trust = current.get();
     if (trust == null) {
       return;

@@ -82,8 +82,8 @@ final class Linearizability {
 
   private static Finding explain(
       String promise, Problem whole, RunHistory history, CheckOptions options) {
-    Budget patience = new Budget(MAX_EXECUTIONS_TO_EXPLAIN);
-    Shrinker shrinker = new Shrinker(problem -> fails(problem, history, options, patience));
+    Budget budget = new Budget(MAX_EXECUTIONS_TO_EXPLAIN);
+    Shrinker shrinker = new Shrinker(problem -> fails(problem, history, options, budget));
     Problem early = shrinker.earliest(whole);
     Search search = search(early, history, options);
     search.run();
@@ -102,17 +102,17 @@ final class Linearizability {
    * failure.
    */
   private static boolean fails(
-      Problem problem, RunHistory history, CheckOptions options, Budget patience) {
-    if (patience.left <= 0) {
+      Problem problem, RunHistory history, CheckOptions options, Budget budget) {
+    if (budget.left <= 0) {
       return false;
     }
     Search search =
         search(
             problem,
             history,
-            options.withMaxExecutions(Math.min(patience.left, MAX_EXECUTIONS_TO_EXPLAIN / 8)));
+            options.withMaxExecutions(Math.min(budget.left, MAX_EXECUTIONS_TO_EXPLAIN / 8)));
     Search.Decision decision = search.run();
-    patience.left -= search.executions();
+    budget.left -= search.executions();
     return decision == Search.Decision.VIOLATION;
   }
 

@@ -92,7 +92,7 @@ record DataDirectoryFixture(Path directory, String full, String withoutLast) {
   }
 
   private static RecordedReply ask(ManagedChannel channel, Request request) {
-    return ApiRequestConverter.ask(channel, request, SmallContents.PATIENCE_MILLIS);
+    return ApiRequestConverter.ask(channel, request, SmallContents.TIMEOUT_MILLIS);
   }
 
   /** The files in a directory and its subdirectories, sorted by name. */

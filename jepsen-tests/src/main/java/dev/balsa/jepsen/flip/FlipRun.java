@@ -17,7 +17,7 @@ final class FlipRun {
   /**
    * Generous, because other programs may be busy; an idle machine needs less than a tenth of it.
    */
-  private static final long PATIENCE_SECONDS = 120;
+  private static final long TIMEOUT_SECONDS = 120;
 
   private final DataDirectoryFixture image;
   private final Path trial;
@@ -59,7 +59,7 @@ final class FlipRun {
       throws IOException, InterruptedException {
     Tally tally = new Tally();
     long done = 0;
-    try (WatchedWorker worker = new WatchedWorker(image, trial, classPath, PATIENCE_SECONDS)) {
+    try (WatchedWorker worker = new WatchedWorker(image, trial, classPath, TIMEOUT_SECONDS)) {
       for (FlippedByte each : bytes) {
         tally.add(each, worker.flip(each));
         progress.accept(++done);

@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
 /** Everything that a client can see of a small store, on one line. */
 final class SmallContents {
 
-  static final long PATIENCE_MILLIS = 60_000;
+  static final long TIMEOUT_MILLIS = 60_000;
 
   private final Channel channel;
   private final CRC32C crc = new CRC32C();
@@ -53,9 +53,9 @@ final class SmallContents {
   }
 
   private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
-    CallOptions patience =
-        CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-    return ClientCalls.blockingUnaryCall(channel, method, patience, request);
+    CallOptions callOptions =
+        CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    return ClientCalls.blockingUnaryCall(channel, method, callOptions, request);
   }
 
   private void add(MessageLite.Builder message) {
@@ -69,7 +69,7 @@ final class SmallContents {
     int count = 0;
     for (long revision = Math.max(1, hash.getCompactRevision()); revision <= last; revision++) {
       Request all = new Request.Range("\0", "\0", revision, 0, false, false, false);
-      var found = (RecordedReply.Range) ApiRequestConverter.ask(channel, all, PATIENCE_MILLIS);
+      var found = (RecordedReply.Range) ApiRequestConverter.ask(channel, all, TIMEOUT_MILLIS);
       crc.update(found.kvs().toString().getBytes(StandardCharsets.UTF_8));
       count = found.kvs().size();
     }

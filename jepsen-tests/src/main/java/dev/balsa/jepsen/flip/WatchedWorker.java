@@ -20,7 +20,7 @@ final class WatchedWorker implements AutoCloseable {
   private final DataDirectoryFixture image;
   private final Path trial;
   private final String classPath;
-  private final long patienceSeconds;
+  private final long timeoutSeconds;
   private Process process;
   private Writer requests;
   private BlockingQueue<String> answers;
@@ -30,13 +30,13 @@ final class WatchedWorker implements AutoCloseable {
 
   /**
    * @param trial directory for the copies
-   * @param patienceSeconds timeout for one start
+   * @param timeoutSeconds timeout for one start
    */
-  WatchedWorker(DataDirectoryFixture image, Path trial, String classPath, long patienceSeconds) {
+  WatchedWorker(DataDirectoryFixture image, Path trial, String classPath, long timeoutSeconds) {
     this.classPath = classPath;
     this.image = image;
     this.trial = trial;
-    this.patienceSeconds = patienceSeconds;
+    this.timeoutSeconds = timeoutSeconds;
   }
 
   record Answer(Ending ending, String message) {}
@@ -48,7 +48,7 @@ final class WatchedWorker implements AutoCloseable {
     }
     requests.write(which.request() + "\n");
     requests.flush();
-    String line = answers.poll(patienceSeconds, TimeUnit.SECONDS);
+    String line = answers.poll(timeoutSeconds, TimeUnit.SECONDS);
     if (line == null) {
       new ProcessBuilder("kill", "-QUIT", Long.toString(process.pid())).start().waitFor();
       TimeUnit.SECONDS.sleep(THREAD_DUMP_SECONDS);

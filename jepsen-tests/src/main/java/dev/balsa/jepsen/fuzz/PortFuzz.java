@@ -17,7 +17,7 @@ final class PortFuzz implements AutoCloseable {
   /** Maximum number of connections that are left open in the middle of a message. */
   private static final int MAX_LEFT_OPEN = 64;
 
-  private static final int PATIENCE_MILLIS = 20;
+  private static final int TIMEOUT_MILLIS = 20;
   private static final int KINDS = 5;
   private static final int TLS_KIND = 4;
 
@@ -68,7 +68,7 @@ final class PortFuzz implements AutoCloseable {
       socket.getOutputStream().flush();
       socket.getOutputStream().write(bytes, first, bytes.length - first);
       socket.getOutputStream().flush();
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       int unused = socket.getInputStream().read(new byte[4096]);
     } catch (SocketTimeoutException e) {
       // the server waits for more, or has no answer

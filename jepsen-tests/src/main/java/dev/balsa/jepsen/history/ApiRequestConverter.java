@@ -74,12 +74,12 @@ public final class ApiRequestConverter {
    *
    * @throws io.grpc.StatusRuntimeException after an error or timeout
    */
-  public static RecordedReply ask(Channel channel, Request request, long patienceMillis) {
+  public static RecordedReply ask(Channel channel, Request request, long timeoutMillis) {
     Call call = call(request);
-    CallOptions patience =
-        CallOptions.DEFAULT.withDeadlineAfter(patienceMillis, TimeUnit.MILLISECONDS);
+    CallOptions callOptions =
+        CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
     return ApiResponseConverter.reply(
-        ClientCalls.blockingUnaryCall(channel, call.method(), patience, call.message()));
+        ClientCalls.blockingUnaryCall(channel, call.method(), callOptions, call.message()));
   }
 
   private static RangeRequest.Builder message(Request.Range range) {

@@ -24,7 +24,7 @@ final class Client implements RequestGenerator.Knowledge {
    * The client's timeout; afterwards it switches to another member, while the server may still
    * execute the request.
    */
-  private static final long PATIENCE_NANOS = 12_000 * MILLI;
+  private static final long TIMEOUT_NANOS = 12_000 * MILLI;
 
   /** Counts requests that took a voter as long as an election. */
   static final String SLOW_AT_VOTERS = "requests slow at voters";
@@ -127,7 +127,7 @@ final class Client implements RequestGenerator.Knowledge {
     Call asked = new Call(wishes.next(), place);
     call = asked;
     note(asked, "asks");
-    world.schedule.after(PATIENCE_NANOS, () -> giveUp(asked, "gave up"));
+    world.schedule.after(TIMEOUT_NANOS, () -> giveUp(asked, "gave up"));
     machine.after(wayNanos(), Kind.CLIENT, () -> machine.counter().serve(asked.request, asked));
   }
 

@@ -121,16 +121,16 @@ final class SeedRun {
     }
     long replacing = 3 * GRACE_NANOS + ELECTIONS * world.settings.electionNanos();
     await(world.operator::isSettled, replacing, "the operator has replaced a member");
-    long patience = timeoutNanos();
-    await(this::isUnited, patience, "all members follow one leader");
+    long timeout = timeoutNanos();
+    await(this::isUnited, timeout, "all members follow one leader");
     Long before = world.counts.get("writes");
     await(
         () -> !Objects.equals(before, world.counts.get("writes")),
-        patience,
+        timeout,
         "a write is acknowledged");
     world.clients.forEach(Client::stop);
-    await(this::isQuiet, patience, "all members have applied the same, and no client waits");
-    awaitSubscribers(patience);
+    await(this::isQuiet, timeout, "all members have applied the same, and no client waits");
+    awaitSubscribers(timeout);
     world.members().forEach(this::record);
   }
 
@@ -139,7 +139,7 @@ final class SeedRun {
    * notification. Leases may still expire in the meantime, so all must know the same revision at
    * one moment: the final comparison needs a stable state.
    */
-  private void awaitSubscribers(long patience) {
+  private void awaitSubscribers(long timeout) {
     long[] askAgain = {0};
     await(
         () -> {
@@ -149,7 +149,7 @@ final class SeedRun {
           }
           return isQuiet() && allKnow(world.members().get(0).store().view().revision());
         },
-        patience,
+        timeout,
         "all subscribers hear of the newest revision");
   }
 
@@ -190,14 +190,14 @@ final class SeedRun {
     return world.recorder.history();
   }
 
-  void await(BooleanSupplier condition, long patienceNanos, String what) {
-    long end = world.schedule.nowNanos() + patienceNanos;
+  void await(BooleanSupplier condition, long timeoutNanos, String what) {
+    long end = world.schedule.nowNanos() + timeoutNanos;
     while (!condition.getAsBoolean()) {
       if (!world.schedule.step(end)) {
         throw new BrokenPromiseException(
             BrokenPromiseException.Promise.LIVENESS,
             "convergence",
-            "not within " + patienceNanos / MILLI + " ms: " + what + "; " + world.statuses());
+            "not within " + timeoutNanos / MILLI + " ms: " + what + "; " + world.statuses());
       }
       checkStop();
     }

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 record SimLink(SimNetwork network, Machine machine, PeerHost self) implements PeerLink {
 
   /** The timeout for requests to the leader. */
-  private static final long PATIENCE_NANOS = 2_000_000_000L;
+  private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
   /** The time after which a lost connection to a member that sends a snapshot is noticed. */
-  private static final long SNAPSHOT_PATIENCE_NANOS = 10_000_000_000L;
+  private static final long SNAPSHOT_TIMEOUT_NANOS = 10_000_000_000L;
 
   @Override
   public void send(List<Message> messages) {
@@ -88,7 +88,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
     int to = machine.world.placeOf(memberId);
     PeerHost host = network.reachable(from, to);
     if (host == null) {
-      machine.after(PATIENCE_NANOS, Kind.TASK, () -> reply.failed(EtcdError.TIMEOUT));
+      machine.after(TIMEOUT_NANOS, Kind.TASK, () -> reply.failed(EtcdError.TIMEOUT));
     } else {
       host.hashKv(revision, reply);
     }
@@ -109,7 +109,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
             whenOver.accept(sent);
           }
         };
-    machine.after(SNAPSHOT_PATIENCE_NANOS, Kind.TASK, () -> first.accept(null));
+    machine.after(SNAPSHOT_TIMEOUT_NANOS, Kind.TASK, () -> first.accept(null));
     deliver(to, host -> host.sendSnapshot(request, sent -> back(to, () -> first.accept(sent))));
   }
 
@@ -149,7 +149,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
           }
         };
     machine.after(
-        PATIENCE_NANOS, Kind.TASK, () -> first.accept(late -> late.failed(EtcdError.TIMEOUT)));
+        TIMEOUT_NANOS, Kind.TASK, () -> first.accept(late -> late.failed(EtcdError.TIMEOUT)));
     if (network.reachable(machine.place, to) == null) {
       return;
     }

@@ -33,7 +33,7 @@ class FullEncryptedDiskTest {
   private static final Path PROGRAM =
       Path.of(System.getProperty("live.server", "../server/bin/balsa"));
   private static final String MARK = "mArKeD";
-  private static final int PATIENCE_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 120;
   private static final int PART_BYTES = 1 << 20;
 
   @ParameterizedTest
@@ -84,12 +84,12 @@ class FullEncryptedDiskTest {
         Request put = Request.Put.of(MARK, MARK.repeat(50_000));
         var unused =
             ApiRequestConverter.ask(
-                clients.channel(0), put, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+                clients.channel(0), put, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
       }
     } catch (StatusRuntimeException stopped) {
       // what the disk has no space for is not acknowledged
     }
-    assertTrue(server.awaitExit(PATIENCE_SECONDS), server::log);
+    assertTrue(server.awaitExit(TIMEOUT_SECONDS), server::log);
     assertTrue(server.log().contains("No space left on device"), server::log);
   }
 

@@ -37,7 +37,7 @@ class OperatedProcessTest {
 
   private static final Path ETCD = Path.of("/usr/bin/etcd");
 
-  private static final int PATIENCE_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 120;
   private static final String VARIABLE = "NOTIFY_SOCKET";
 
   private final HttpClient http =
@@ -55,10 +55,10 @@ class OperatedProcessTest {
           ServerProcess server =
               new ServerProcess(PROGRAM, directory.resolve("data"), Map.of(VARIABLE, name))) {
         server.start();
-        assertEquals("READY=1", manager.next(PATIENCE_SECONDS), server::log);
+        assertEquals("READY=1", manager.next(TIMEOUT_SECONDS), server::log);
         assertEquals(200, send(server, "GET", "/readyz", "").statusCode());
         server.terminate();
-        assertEquals("STOPPING=1", manager.next(PATIENCE_SECONDS), server::log);
+        assertEquals("STOPPING=1", manager.next(TIMEOUT_SECONDS), server::log);
         assertEquals(143, server.exitCode(), server::log);
       }
     }
@@ -73,18 +73,18 @@ class OperatedProcessTest {
             Map.of(VARIABLE, directory.resolve("nobody").toString()))) {
       server.start();
       assertTrue(
-          server.awaitSaid("failed to notify the service manager", PATIENCE_SECONDS), server::log);
+          server.awaitSaid("failed to notify the service manager", TIMEOUT_SECONDS), server::log);
       assertEquals("204 ", setLevel(server, "DEBUG"));
       assertEquals("{\"Level\":\"debug\"}\n", send(server, "GET", "", "").body());
       breakOff(server);
-      assertTrue(server.awaitSaid("an HTTP connection failed", PATIENCE_SECONDS), server::log);
+      assertTrue(server.awaitSaid("an HTTP connection failed", TIMEOUT_SECONDS), server::log);
       assertEquals("204 ", setLevel(server, "error"));
       server.terminate();
       assertFalse(server.log().contains("closing the server"), server::log);
       server.start();
       // A signal before this point would not find the shutdown hook that closes the server.
       assertTrue(
-          server.awaitSaid("failed to notify the service manager", PATIENCE_SECONDS), server::log);
+          server.awaitSaid("failed to notify the service manager", TIMEOUT_SECONDS), server::log);
       server.terminate();
       assertTrue(server.log().contains("closing the server"), server::log);
     }

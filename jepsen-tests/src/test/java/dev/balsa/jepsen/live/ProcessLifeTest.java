@@ -45,7 +45,7 @@ class ProcessLifeTest {
   /** The exit code after a second signal during shutdown. */
   private static final int SECOND_SIGNAL = 130;
 
-  private static final int PATIENCE_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 120;
 
   /** The field behind the name of a thread. */
   private static final int NICENESS = 16;
@@ -61,11 +61,11 @@ class ProcessLifeTest {
   }
 
   private static void awaitSaid(ServerProcess server, String words) throws InterruptedException {
-    assertTrue(server.awaitSaid(words, PATIENCE_SECONDS), server::log);
+    assertTrue(server.awaitSaid(words, TIMEOUT_SECONDS), server::log);
   }
 
   private static RecordedReply ask(ManagedChannel member, Request request) {
-    return ApiRequestConverter.ask(member, request, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+    return ApiRequestConverter.ask(member, request, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
   }
 
   private static long countBefore(ManagedChannel member) {
@@ -95,10 +95,10 @@ class ProcessLifeTest {
         try (LiveConnections client =
             new LiveConnections(List.of("127.0.0.1:" + server.clientPort()))) {
           put(client.channel(0), "a"); // with a connected client, closing takes longer
-          server.askToEnd();
+          server.requestShutdown();
           awaitSaid(server, "closing the server");
-          server.askToEnd();
-          assertTrue(server.awaitExit(PATIENCE_SECONDS), server::log);
+          server.requestShutdown();
+          assertTrue(server.awaitExit(TIMEOUT_SECONDS), server::log);
         }
         code = server.exitCode();
       }
@@ -123,7 +123,7 @@ class ProcessLifeTest {
       try (LoopDisk disk = LoopDisk.under(data)) {
         disk.readOnly(true);
         server.launch();
-        assertTrue(server.awaitExit(PATIENCE_SECONDS), server::log);
+        assertTrue(server.awaitExit(TIMEOUT_SECONDS), server::log);
         assertEquals(1, server.exitCode(), server::log);
         List<String> told =
             server.log().lines().filter(line -> line.contains("Read-only file system")).toList();
@@ -160,7 +160,7 @@ class ProcessLifeTest {
     lost.kill();
     Scratch.delete(cluster.data(LOST));
     lost.launch();
-    assertTrue(lost.awaitExit(PATIENCE_SECONDS), lost::log);
+    assertTrue(lost.awaitExit(TIMEOUT_SECONDS), lost::log);
     assertEquals(1, lost.exitCode(), lost::log);
     assertTrue(lost.log().contains(" has already been bootstrapped"), lost::log);
     assertTrue(lost.log().contains(" member rebuild --name "), lost::log);

@@ -336,7 +336,7 @@ public final class RocksBackend implements Backend {
   public void giveBack() {
     nativeGuard.enter();
     try {
-      sizes.giveBack();
+      sizes.reclaimSpace();
     } catch (RocksDBException e) {
       throw toMvccException("reclaim space", e);
     } finally {

@@ -47,9 +47,10 @@ final class RocksLibrary {
   }
 
   private static void unpack(Path own) {
-    Optional<Path> place = ExecutableDirectory.make(own);
+    Optional<Path> candidateDirectory = ExecutableDirectory.make(own);
     try {
-      NativeLibraryLoader.getInstance().loadLibrary(place.map(Path::toString).orElse("nowhere"));
+      NativeLibraryLoader.getInstance()
+          .loadLibrary(candidateDirectory.map(Path::toString).orElse("nowhere"));
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
       throw new MvccException(
           Kind.STORAGE,
@@ -61,7 +62,7 @@ final class RocksLibrary {
               + DIRECTORY_VARIABLE,
           e);
     } finally {
-      place.ifPresent(RocksLibrary::delete);
+      candidateDirectory.ifPresent(RocksLibrary::delete);
     }
   }
 

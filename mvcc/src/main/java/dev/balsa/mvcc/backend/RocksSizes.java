@@ -17,7 +17,7 @@ import org.rocksdb.RocksDBException;
  *
  * <p>A deletion is one more record until a compaction merges it with the record it deletes. Three
  * mechanisms do that: RocksDB itself compacts files with many deletions ({@link RocksOptions});
- * {@link #giveBack} flushes deletions from memory to a file, so that RocksDB can do so, and
+ * {@link #reclaimSpace} flushes deletions from memory to a file, so that RocksDB can do so, and
  * compacts a small store completely; and {@link #flushAndMerge} compacts everything if that frees
  * enough space.
  */
@@ -120,7 +120,7 @@ final class RocksSizes {
     return "key".getBytes(StandardCharsets.US_ASCII);
   }
 
-  void giveBack() throws RocksDBException {
+  void reclaimSpace() throws RocksDBException {
     db.flush(flush, List.of(small, history));
     if (inFiles(history) <= SMALL_BYTES) {
       merges.merge(history);

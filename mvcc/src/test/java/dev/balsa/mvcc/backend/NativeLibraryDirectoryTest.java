@@ -59,9 +59,9 @@ class NativeLibraryDirectoryTest {
                     .toList())
             .redirectErrorStream(true)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(process.waitFor(1, TimeUnit.MINUTES));
-    return process.exitValue() + " " + said.strip();
+    return process.exitValue() + " " + output.strip();
   }
 
   private static String openWith(String mounts, String home, Path store) throws Exception {
@@ -114,7 +114,7 @@ class NativeLibraryDirectoryTest {
   @Test
   void theErrorSaysWhatToDoWhenNoDirectoryAllowsExecution() throws Exception {
     Path store = Files.createDirectory(directory.resolve("nowhere"));
-    String said =
+    String output =
         openWith(
             tmp("noexec")
                 + " && mount -t tmpfs -o noexec t /dev/shm"
@@ -122,8 +122,8 @@ class NativeLibraryDirectoryTest {
                 + store,
             "?",
             store);
-    assertTrue(said.startsWith("1 "), said);
-    assertTrue(said.contains("name a directory that does in ROCKSDB_SHAREDLIB_DIR"), said);
+    assertTrue(output.startsWith("1 "), output);
+    assertTrue(output.contains("name a directory that does in ROCKSDB_SHAREDLIB_DIR"), output);
   }
 
   @Test

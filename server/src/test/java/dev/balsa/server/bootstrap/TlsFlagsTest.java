@@ -47,7 +47,7 @@ class TlsFlagsTest {
 
   private static final String HEALTHY = "HTTP/1.1 200 OK {\"health\":\"true\",\"reason\":\"\"}";
 
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   @TempDir private static Path directory;
 
@@ -101,7 +101,7 @@ class TlsFlagsTest {
   private static String health(SSLContext tls, InetSocketAddress at) throws IOException {
     SocketFactory sockets = tls == null ? SocketFactory.getDefault() : tls.getSocketFactory();
     try (Socket socket = sockets.createSocket(at.getAddress(), at.getPort())) {
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       socket
           .getOutputStream()
           .write(

@@ -101,7 +101,7 @@ class AdminTest extends OnEachServer {
     try (BalsaClient root = as("root", "secret");
         BalsaClient ann = as("ann", "pass")) {
       useWithUsers(root, ann);
-      logInOnceForAllWhoWait(root, ann);
+      sharesOneLogin(root, ann);
       root.auth().disable().await();
     }
   }
@@ -129,7 +129,7 @@ class AdminTest extends OnEachServer {
   }
 
   /** A password that is given again ends all tokens: the next requests find that out together. */
-  private void logInOnceForAllWhoWait(BalsaClient root, BalsaClient ann) throws Exception {
+  private void sharesOneLogin(BalsaClient root, BalsaClient ann) throws Exception {
     ann.kv().get("shop/a").await();
     root.auth().changePassword("ann", "pass").await();
     long before = logIns();

@@ -43,19 +43,20 @@ class CausesTest {
    * @param client who makes it
    * @param asked its request
    */
-  private record Mistake(String address, String said, BalsaClient client, Reply<?> asked) {
+  private record Mistake(String address, String output, BalsaClient client, Reply<?> asked) {
 
-    static Mistake of(String address, Tls tls, String said) {
+    static Mistake of(String address, Tls tls, String output) {
       BalsaClient client =
           BalsaClient.builder().endpoints(address).tls(tls).requestTimeout(TIMEOUT).build();
-      return new Mistake(address, said, client, client.kv().put("k", "v"));
+      return new Mistake(address, output, client, client.kv().put("k", "v"));
     }
 
     void isExplained() {
-      UnavailableException told = assertThrows(UnavailableException.class, asked::await);
-      assertTrue(told.getMessage().contains(address), told.getMessage());
-      assertTrue(told.getMessage().contains(said), told.getMessage() + ", not: " + said);
-      assertNotNull(told.getCause(), said);
+      UnavailableException received = assertThrows(UnavailableException.class, asked::await);
+      assertTrue(received.getMessage().contains(address), received.getMessage());
+      assertTrue(
+          received.getMessage().contains(output), received.getMessage() + ", not: " + output);
+      assertNotNull(received.getCause(), output);
       client.close();
     }
   }
@@ -78,7 +79,7 @@ class CausesTest {
   void everyMistakeIsNamedWithItsAddress() throws Exception {
     Path directory = Scratch.directory("causes");
     TestAuthority known = TestAuthority.in(directory.resolve("known"), "known");
-    TestAuthority stranger = TestAuthority.in(directory.resolve("stranger"), "stranger");
+    TestAuthority untrusted = TestAuthority.in(directory.resolve("stranger"), "stranger");
     TlsPlan.KeyFiles good = known.issue("good", Wish.of("server", "127.0.0.1"));
     TlsPlan.KeyFiles old = known.issue("old", Wish.of("server", "127.0.0.1").expired());
     TlsPlan.KeyFiles alice = known.issue("alice", Wish.of("alice", "client.test"));
@@ -92,7 +93,7 @@ class CausesTest {
       mistakes.add(
           Mistake.of("https://127.0.0.1:" + expired.clientPort(), mine, "certificate has expired"));
       mistakes.add(
-          Mistake.of(secured, Tls.trusting(stranger.certificate()), "untrusted authority"));
+          Mistake.of(secured, Tls.trusting(untrusted.certificate()), "untrusted authority"));
       mistakes.add(
           Mistake.of(
               secured.replace("127.0.0.1", "localhost"), mine, "does not match the host name"));
@@ -118,9 +119,9 @@ class CausesTest {
                 .requestTimeout(Duration.ofSeconds(2))
                 .reconnectPause(Duration.ofMillis(10), Duration.ofMillis(10))
                 .build()) {
-      UnavailableException told =
+      UnavailableException received =
           assertThrows(UnavailableException.class, () -> client.kv().get("k").await());
-      assertTrue(told.getCause() instanceof UnknownHostException, told::toString);
+      assertTrue(received.getCause() instanceof UnknownHostException, received::toString);
       assertEquals(1, network.lines.size());
     }
   }
@@ -135,11 +136,11 @@ class CausesTest {
       String address = balsa.endpoints().get(0);
       try (BalsaClient wrong =
           BalsaClient.builder().endpoints(address).user("root", "wrong").build()) {
-        NotAllowedException told =
+        NotAllowedException received =
             assertThrows(NotAllowedException.class, () -> wrong.kv().get("k").await());
-        assertTrue(told.getMessage().contains("authentication failed"), told.getMessage());
-        assertTrue(told.getMessage().contains(address), told.getMessage());
-        assertNotNull(told.getCause());
+        assertTrue(received.getMessage().contains("authentication failed"), received.getMessage());
+        assertTrue(received.getMessage().contains(address), received.getMessage());
+        assertNotNull(received.getCause());
       }
     }
   }
@@ -150,11 +151,11 @@ class CausesTest {
     Path key = directory.resolve("mine.key");
     Files.writeString(key, "-----BEGIN ENCRYPTED PRIVATE KEY-----\n");
     Tls tls = Tls.system().identity(directory.resolve("mine.pem"), key);
-    IllegalArgumentException told =
+    IllegalArgumentException received =
         assertThrows(
             IllegalArgumentException.class,
             () -> BalsaClient.builder().endpoints("https://127.0.0.1:1").tls(tls).build());
-    assertTrue(told.getMessage().contains(key + " is encrypted"), told.getMessage());
+    assertTrue(received.getMessage().contains(key + " is encrypted"), received.getMessage());
     Scratch.delete(directory);
   }
 }

@@ -43,7 +43,7 @@ class CutOffTest {
   private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Of the client's clock: its beat, and what attempts and leases add. */
-  private static final int MAX_WAKE_UPS_A_SECOND = 30;
+  private static final int MAX_WAKE_UPS_PER_SECOND = 30;
 
   private EmbeddedBalsa members;
   private BalsaClient near;
@@ -185,7 +185,7 @@ class CutOffTest {
       assertTrue(tried <= triedMax, tried + " attempts");
       assertTrue(tried >= MEMBERS, tried + " attempts");
       // Two clients have a clock.
-      assertTrue(woken <= 2 * MAX_WAKE_UPS_A_SECOND * (1 + seconds), woken + " wake-ups");
+      assertTrue(woken <= 2 * MAX_WAKE_UPS_PER_SECOND * (1 + seconds), woken + " wake-ups");
     }
   }
 }

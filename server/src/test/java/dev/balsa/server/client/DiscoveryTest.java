@@ -117,7 +117,7 @@ class DiscoveryTest extends OnEachServer {
   }
 
   /** Who answers so many calls, by number, in ascending order. */
-  private static List<Long> answers(ManagedChannel channel, int calls) {
+  private static List<Long> responses(ManagedChannel channel, int calls) {
     KVGrpc.KVBlockingStub shops =
         KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(TIMEOUT);
     return IntStream.range(0, calls)
@@ -129,12 +129,12 @@ class DiscoveryTest extends OnEachServer {
   /**
    * Calls until they are spread like this, which takes until the channel knows and is connected.
    */
-  private static void awaitAnswers(ManagedChannel channel, List<Long> expected) {
+  private static void awaitResponses(ManagedChannel channel, List<Long> expected) {
     long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-    List<Long> last = answers(channel, expected.size());
+    List<Long> last = responses(channel, expected.size());
     while (!last.equals(expected)) {
       assertTrue(System.nanoTime() < endNanos, last + " instead of " + expected);
-      last = answers(channel, expected.size());
+      last = responses(channel, expected.size());
     }
   }
 
@@ -156,18 +156,18 @@ class DiscoveryTest extends OnEachServer {
       Registration first = open(discovery, one);
       assertEquals(1, early.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getCount());
       Registration second = open(discovery, two);
-      awaitAnswers(channel, List.of(1L, 1L, 1L, 2L, 2L, 2L));
+      awaitResponses(channel, List.of(1L, 1L, 1L, 2L, 2L, 2L));
       // Others may keep other things beside: whoever cannot be reached is left out.
       client.kv().put("shop/note", "closed on Sundays").await();
       client.kv().put("shop/odd", "{\"Op\":0,\"Addr\":\"no port\"}").await();
       Registration third = open(discovery, three);
-      awaitAnswers(channel, List.of(1L, 1L, 2L, 2L, 3L, 3L));
+      awaitResponses(channel, List.of(1L, 1L, 2L, 2L, 3L, 3L));
       second.close();
-      awaitAnswers(channel, List.of(1L, 1L, 1L, 3L, 3L, 3L));
+      awaitResponses(channel, List.of(1L, 1L, 1L, 3L, 3L, 3L));
       first.close();
       third.close();
       Registration again = open(discovery, two);
-      awaitAnswers(channel, List.of(2L, 2L, 2L, 2L));
+      awaitResponses(channel, List.of(2L, 2L, 2L, 2L));
       again.close();
     } finally {
       channel.shutdownNow();

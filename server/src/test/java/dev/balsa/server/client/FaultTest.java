@@ -35,10 +35,10 @@ class FaultTest extends OnEachServer {
   @BeforeEach
   void connectThroughAProxy() {
     proxy = new Proxy(server.clientPort());
-    far = impatient().build();
+    far = shortTimeouts().build();
   }
 
-  private BalsaClient.Builder impatient() {
+  private BalsaClient.Builder shortTimeouts() {
     return BalsaClient.builder()
         .endpoints(proxy.endpoint())
         .requestTimeout(MAX_REQUEST)
@@ -86,7 +86,7 @@ class FaultTest extends OnEachServer {
     try (MovingName name = new MovingName();
         Proxy elsewhere = new Proxy(server.clientPort())) {
       name.leadTo(proxy.port());
-      try (BalsaClient named = impatient().endpoints(name.endpoint()).build()) {
+      try (BalsaClient named = shortTimeouts().endpoints(name.endpoint()).build()) {
         Recorder seen = Recorder.of(named, Watch.prefix("k"));
         Lease lease = named.leases().grant(Duration.ofSeconds(60)).await();
         int lookUps = name.lookUps();
@@ -110,7 +110,7 @@ class FaultTest extends OnEachServer {
         Proxy dead = new Proxy(server.clientPort())) {
       dead.cut();
       name.leadTo(dead.port(), proxy.port());
-      try (BalsaClient named = impatient().endpoints(name.endpoint()).build()) {
+      try (BalsaClient named = shortTimeouts().endpoints(name.endpoint()).build()) {
         named.kv().put("k", "1").await();
         name.leadTo(proxy.port(), dead.port());
         proxy.drop();
@@ -149,14 +149,14 @@ class FaultTest extends OnEachServer {
   void aSilentConnectionIsReplacedAlsoIfEachRequestTimesOutBefore() {
     Duration timeout = Duration.ofMillis(500);
     try (BalsaClient hasty =
-        impatient().requestTimeout(timeout).silenceLimit(timeout.multipliedBy(2)).build()) {
-      awaitAnswer(hasty);
+        shortTimeouts().requestTimeout(timeout).silenceLimit(timeout.multipliedBy(2)).build()) {
+      awaitResponse(hasty);
       proxy.forgetConnections();
-      awaitAnswer(hasty);
+      awaitResponse(hasty);
     }
   }
 
-  private static void awaitAnswer(BalsaClient from) {
+  private static void awaitResponse(BalsaClient from) {
     long endNanos = System.nanoTime() + MAX_REQUEST.toNanos();
     while (true) {
       try {
@@ -196,7 +196,7 @@ class FaultTest extends OnEachServer {
   @Test
   void aWriteWhoseResponseIsLostHasAnUnknownOutcomeUnlessItIsIdempotent() {
     far.kv().get("k").await();
-    proxy.swallowAnswers();
+    proxy.dropResponses();
     Reply<?> once = far.kv().put("once", "1");
     Reply<?> again = far.kv().put(Put.of("again", "1").idempotent());
     assertThrows(OutcomeUnknownException.class, once::await);
@@ -209,7 +209,7 @@ class FaultTest extends OnEachServer {
   @Test
   void withoutAnyServerARequestFailsInTimeAndCertainlyHadNoEffect() {
     proxy.cut();
-    try (BalsaClient hasty = impatient().requestTimeout(Duration.ofMillis(300)).build()) {
+    try (BalsaClient hasty = shortTimeouts().requestTimeout(Duration.ofMillis(300)).build()) {
       assertThrows(UnavailableException.class, () -> hasty.kv().put("k", "1").await());
       assertThrows(UnavailableException.class, () -> hasty.kv().get("k").await());
     }

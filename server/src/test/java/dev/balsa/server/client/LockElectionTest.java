@@ -135,11 +135,11 @@ class LockElectionTest extends OnEachServer {
     Lease second = lease();
     Lease third = lease();
     HeldLock held = client.locks().acquire("job", mine).await();
-    Reply<HeldLock> impatient = client.locks().acquire("job", second);
-    assertThrows(BalsaException.class, () -> impatient.await(Duration.ofMillis(200)));
-    Reply<HeldLock> patient = client.locks().acquire("job", third);
+    Reply<HeldLock> abandoned = client.locks().acquire("job", second);
+    assertThrows(BalsaException.class, () -> abandoned.await(Duration.ofMillis(200)));
+    Reply<HeldLock> waiter = client.locks().acquire("job", third);
     held.unlock().await();
-    assertTrue(patient.await(TIMEOUT).fence() > held.fence());
+    assertTrue(waiter.await(TIMEOUT).fence() > held.fence());
     mine.close();
     second.close();
     third.close();

@@ -66,8 +66,8 @@ final class MovingName extends NameResolverProvider implements AutoCloseable {
     }
 
     @Override
-    public void start(Listener2 told) {
-      listener = told;
+    public void start(Listener2 newListener) {
+      listener = newListener;
       refresh();
     }
 

@@ -70,8 +70,8 @@ class NamedLockTest {
     HeldLock held = client.locks().acquire("job", TTL).await();
     assertEquals(Optional.empty(), client.locks().tryAcquire("job", TTL, SHORT).await());
     assertThrows(RetryLaterException.class, () -> client.locks().acquire("job", TTL).await(SHORT));
-    Reply<Optional<HeldLock>> patient = client.locks().tryAcquire("job", TTL, TIMEOUT);
-    assertThrows(RetryLaterException.class, () -> patient.await(SHORT));
+    Reply<Optional<HeldLock>> waiter = client.locks().tryAcquire("job", TTL, TIMEOUT);
+    assertThrows(RetryLaterException.class, () -> waiter.await(SHORT));
     Lease mine = client.leases().grant(TTL).await();
     assertEquals(
         Optional.empty(), client.elections().tryCampaign("job", mine, "me", SHORT).await());
@@ -193,7 +193,7 @@ class NamedLockTest {
   @Test
   void anUnboundedTimeoutAcquiresTheLock(EmbeddedBalsa balsa) {
     Duration forEver = ChronoUnit.FOREVER.getDuration();
-    try (BalsaClient patient =
+    try (BalsaClient waiter =
             balsa
                 .clientBuilder()
                 .requestTimeout(forEver)
@@ -201,7 +201,7 @@ class NamedLockTest {
                 .silenceLimit(forEver)
                 .build();
         HeldLock held =
-            patient.locks().tryAcquire("slow", TTL, forEver).await(forEver).orElseThrow()) {
+            waiter.locks().tryAcquire("slow", TTL, forEver).await(forEver).orElseThrow()) {
       assertTrue(held.lease().isAlive());
     }
   }

@@ -22,7 +22,7 @@ public final class Proxy implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int BACKLOG = 50;
-  private static final long LOOK_AGAIN_NANOS = 1_000_000;
+  private static final long POLL_NANOS = 1_000_000;
 
   private final int port;
   private final int target;
@@ -32,7 +32,7 @@ public final class Proxy implements AutoCloseable {
   private final ServerSocket listener;
   private volatile boolean cut;
   private volatile boolean swallowsRequests;
-  private volatile boolean swallowsAnswers;
+  private volatile boolean dropsResponses;
   private volatile boolean holds;
   private volatile long openingNanos;
 
@@ -66,7 +66,7 @@ public final class Proxy implements AutoCloseable {
   public void restore() {
     holds = false;
     swallowsRequests = false;
-    swallowsAnswers = false;
+    dropsResponses = false;
     cut = false;
   }
 
@@ -95,7 +95,7 @@ public final class Proxy implements AutoCloseable {
   /** Keeps connections open and passes nothing on, in either direction. */
   void swallow() {
     swallowsRequests = true;
-    swallowsAnswers = true;
+    dropsResponses = true;
   }
 
   /** Passes nothing on over the existing connections, like a firewall that has restarted. */
@@ -104,8 +104,8 @@ public final class Proxy implements AutoCloseable {
   }
 
   /** Passes requests on and keeps the answers to itself. */
-  public void swallowAnswers() {
-    swallowsAnswers = true;
+  public void dropResponses() {
+    dropsResponses = true;
   }
 
   /** Keeps connections open, and what comes over them until it is restored. */
@@ -150,9 +150,9 @@ public final class Proxy implements AutoCloseable {
       OutputStream out = to.getOutputStream();
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         while (holds || System.nanoTime() - opensAtNanos < 0) {
-          LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+          LockSupport.parkNanos(POLL_NANOS);
         }
-        if (!(requests ? swallowsRequests : swallowsAnswers) && !forgotten.contains(from)) {
+        if (!(requests ? swallowsRequests : dropsResponses) && !forgotten.contains(from)) {
           out.write(buffer, 0, read);
         }
       }

@@ -133,12 +133,12 @@ class RecipesTest extends OnEachServer {
   void aCacheFollowsItsRange() throws Exception {
     client.kv().put("c/a", "1").await();
     client.kv().put("d", "outside").await();
-    List<String> told = Collections.synchronizedList(new ArrayList<>());
+    List<String> received = Collections.synchronizedList(new ArrayList<>());
     try (KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("c/"))) {
       cache.ready().toCompletableFuture().get(20, TimeUnit.SECONDS);
       cache.listen(
           (key, before, after) ->
-              told.add(
+              received.add(
                   key
                       + ":"
                       + before.map(KeyValue::valueText).orElse("")
@@ -148,7 +148,7 @@ class RecipesTest extends OnEachServer {
       client.kv().delete("c/a").await();
       long last = client.kv().put("c/b", "3").await().revision();
       cache.awaitRevision(last).toCompletableFuture().get(20, TimeUnit.SECONDS);
-      assertEquals(List.of("c/a:>1", "c/b:>2", "c/a:1>", "c/b:2>3"), List.copyOf(told));
+      assertEquals(List.of("c/a:>1", "c/b:>2", "c/a:1>", "c/b:2>3"), List.copyOf(received));
       assertEquals(List.of(Bytes.of("c/b")), List.copyOf(cache.snapshot().keySet()));
       assertEquals("3", cache.get("c/b").orElseThrow().valueText());
       assertTrue(cache.revision() >= last);
@@ -157,14 +157,14 @@ class RecipesTest extends OnEachServer {
 
   @Test
   void aRevisionIsReachedOnceItsChangesAreDelivered() throws Exception {
-    CountDownLatch heard = new CountDownLatch(1);
+    CountDownLatch received = new CountDownLatch(1);
     try (KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("c/"))) {
       cache.ready().toCompletableFuture().get(20, TimeUnit.SECONDS);
       cache.listen(
           (key, before, after) -> {
             // A listener does not wait for itself.
             assertTrue(cache.awaitRevision(cache.revision()).toCompletableFuture().isDone());
-            assertTrue(assertDoesNotThrow(() -> heard.await(20, TimeUnit.SECONDS)));
+            assertTrue(assertDoesNotThrow(() -> received.await(20, TimeUnit.SECONDS)));
           });
       long last = client.kv().put("c/a", "1").await().revision();
       while (cache.revision() < last) {
@@ -172,7 +172,7 @@ class RecipesTest extends OnEachServer {
       }
       var arrived = cache.awaitRevision(last).toCompletableFuture();
       assertFalse(arrived.isDone());
-      heard.countDown();
+      received.countDown();
       arrived.get(20, TimeUnit.SECONDS);
     }
   }
@@ -180,14 +180,14 @@ class RecipesTest extends OnEachServer {
   @Test
   void aCacheIsReloadedAfterACompaction() throws Exception {
     Proxy proxy = new Proxy(server.clientPort());
-    List<String> told = Collections.synchronizedList(new ArrayList<>());
+    List<String> received = Collections.synchronizedList(new ArrayList<>());
     try (BalsaClient far = BalsaClient.connect(proxy.endpoint());
         KeyRangeCache cache = KeyRangeCache.follow(far, KeyRange.prefix("c/"))) {
       client.kv().put("c/a", "1").await();
       client.kv().put("c/b", "1").await();
       long both = client.kv().put("c/c", "1").await().revision();
       cache.awaitRevision(both).toCompletableFuture().get(20, TimeUnit.SECONDS);
-      cache.listen((key, before, after) -> told.add(key + (after.isPresent() ? "+" : "-")));
+      cache.listen((key, before, after) -> received.add(key + (after.isPresent() ? "+" : "-")));
       proxy.cut();
       client.kv().delete("c/a").await();
       client.kv().put("c/b", "2").await();
@@ -196,7 +196,7 @@ class RecipesTest extends OnEachServer {
       awaitEveryMember();
       proxy.restore();
       cache.awaitRevision(last).toCompletableFuture().get(20, TimeUnit.SECONDS);
-      assertEquals(List.of("c/a+", "c/b+", "c/c+", "c/a-", "c/b+", "c/d+"), List.copyOf(told));
+      assertEquals(List.of("c/a+", "c/b+", "c/c+", "c/a-", "c/b+", "c/d+"), List.copyOf(received));
     }
     proxy.close();
   }

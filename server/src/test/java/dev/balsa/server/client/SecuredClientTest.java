@@ -157,12 +157,12 @@ class SecuredClientTest {
 
   @Test
   void aClientWithoutACertificateOrWithTheWrongCaFails() {
-    TestAuthority stranger = TestAuthority.in(directory.resolve("stranger"), "stranger");
+    TestAuthority untrusted = TestAuthority.in(directory.resolve("stranger"), "stranger");
     isRefused(to(secured, Tls.trusting(authority.certificate())));
     isRefused(
         to(
             secured,
-            Tls.trusting(stranger.certificate()).identity(alice.certificate(), alice.key())));
+            Tls.trusting(untrusted.certificate()).identity(alice.certificate(), alice.key())));
   }
 
   @Test

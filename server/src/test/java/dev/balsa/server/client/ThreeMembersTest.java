@@ -144,9 +144,9 @@ class ThreeMembersTest {
     starters.forEach(Thread::start);
     assertEquals("1", read.await(TIMEOUT).orElseThrow().valueText());
     client.kv().put(Put.of("all/b", "2").idempotent()).await();
-    List<String> told = seen.awaitChanges(2);
-    assertEquals("all/a=1", told.get(0));
-    assertEquals("all/b=2", told.get(1));
+    List<String> received = seen.awaitChanges(2);
+    assertEquals("all/a=1", received.get(0));
+    assertEquals("all/b=2", received.get(1));
     starters.forEach(ThreeMembersTest::join);
   }
 

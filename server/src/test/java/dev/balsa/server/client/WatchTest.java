@@ -223,7 +223,7 @@ class WatchTest extends OnEachServer {
 
   @Test
   void aPublisherHonorsDemand() throws Exception {
-    BlockingQueue<Object> told = new LinkedBlockingQueue<>();
+    BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     Flow.Subscription[] subscription = new Flow.Subscription[1];
     long from = client.kv().put("k", "0").await().revision();
     client
@@ -234,34 +234,34 @@ class WatchTest extends OnEachServer {
               @Override
               public void onSubscribe(Flow.Subscription given) {
                 subscription[0] = given;
-                told.add("subscribed");
+                received.add("subscribed");
               }
 
               @Override
               public void onNext(WatchBatch batch) {
-                told.add(batch.events().stream().map(each -> each.kv().valueText()).toList());
+                received.add(batch.events().stream().map(each -> each.kv().valueText()).toList());
               }
 
               @Override
               public void onError(Throwable failure) {
-                told.add(failure);
+                received.add(failure);
               }
 
               @Override
               public void onComplete() {
-                told.add("complete");
+                received.add("complete");
               }
             });
-    assertEquals("subscribed", told.poll(20, TimeUnit.SECONDS));
+    assertEquals("subscribed", received.poll(20, TimeUnit.SECONDS));
     for (int i = 1; i <= 3; i++) {
       client.kv().put("k", "" + i).await();
     }
     // A server may tell several changes at once, so what is counted is batches.
     List<String> values = new ArrayList<>();
     while (values.size() < 3) {
-      assertTrue(told.isEmpty(), "told what nobody had requested");
+      assertTrue(received.isEmpty(), "told what nobody had requested");
       subscription[0].request(1);
-      List<?> batch = assertInstanceOf(List.class, told.poll(20, TimeUnit.SECONDS));
+      List<?> batch = assertInstanceOf(List.class, received.poll(20, TimeUnit.SECONDS));
       batch.forEach(each -> values.add((String) each));
     }
     assertEquals(List.of("1", "2", "3"), values);

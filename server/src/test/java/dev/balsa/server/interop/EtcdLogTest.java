@@ -93,7 +93,7 @@ class EtcdLogTest {
     return log;
   }
 
-  private void ask(Message request) {
+  private void send(Message request) {
     Reply reply = WireClient.await(client.send(request));
     assertTrue(reply.isOk(), reply.toString());
   }
@@ -169,8 +169,8 @@ class EtcdLogTest {
     assertFalse(WireClient.await(client.send(grant)).isOk());
     PutRequest put = PutRequest.newBuilder().setKey(KEY).setLease(7).build();
     assertFalse(WireClient.await(client.send(put)).isOk());
-    IntStream.range(0, 5).forEach(i -> ask(PutRequest.newBuilder().setKey(KEY).build()));
-    ask(CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build());
+    IntStream.range(0, 5).forEach(i -> send(PutRequest.newBuilder().setKey(KEY).build()));
+    send(CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build());
     try (EtcdLog log = replayed(client)) {
       assertTrue(log.store.leases().all().isEmpty());
     }

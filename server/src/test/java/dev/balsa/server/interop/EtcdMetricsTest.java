@@ -139,15 +139,15 @@ class EtcdMetricsTest {
 
   @Test
   void servesOpenMetricsWhenPreferredAndKeepsTheNames() throws Exception {
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         get(
             balsa,
             "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.3,*/*;q=0.1");
     assertEquals(
         "application/openmetrics-text; version=1.0.0; charset=utf-8",
-        answer.headers().firstValue("content-type").orElse(""));
-    assertTrue(answer.body().endsWith("\n# EOF\n"));
-    Exposition open = Exposition.parse(answer.body());
+        response.headers().firstValue("content-type").orElse(""));
+    assertTrue(response.body().endsWith("\n# EOF\n"));
+    Exposition open = Exposition.parse(response.body());
     assertEquals("counter", open.types().get("etcd_mvcc_put"));
     assertTrue(open.total("etcd_mvcc_put_total") > 0);
     assertTrue(open.total("etcd_server_health_success") > 0);

@@ -86,8 +86,8 @@ final class EtcdProcess implements Subject {
   String version() {
     try {
       Process asked = new ProcessBuilder("etcd", "--version").start();
-      try (BufferedReader answer = asked.inputReader(StandardCharsets.UTF_8)) {
-        return answer.readLine().replace("etcd Version: ", "").trim();
+      try (BufferedReader response = asked.inputReader(StandardCharsets.UTF_8)) {
+        return response.readLine().replace("etcd Version: ", "").trim();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Test;
 class GatewayTableTest {
 
   @AutoClose private static Subject balsa;
-  private static List<Exchange> answers;
+  private static List<Exchange> responses;
 
   @BeforeAll
   static void play() throws Exception {
     balsa = Subjects.balsa();
-    answers = GatewayScript.play(balsa);
+    responses = GatewayScript.play(balsa);
   }
 
   @Test
   void everyPathOfTheTableIsServed() {
     Set<String> served =
-        answers.stream()
+        responses.stream()
             .filter(answer -> answer.method().equals("POST") && answer.status() == 200)
             .map(Exchange::path)
             .collect(Collectors.toCollection(TreeSet::new));
@@ -45,7 +45,7 @@ class GatewayTableTest {
     List<String> differences = new ArrayList<>();
     try (Subject etcd = Subjects.etcd()) {
       List<Exchange> expected = GatewayScript.play(etcd);
-      assertEquals(expected.size(), answers.size());
+      assertEquals(expected.size(), responses.size());
       compare(etcd, expected, differences);
     }
     assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
@@ -54,14 +54,14 @@ class GatewayTableTest {
   private static void compare(Subject etcd, List<Exchange> expected, List<String> differences) {
     for (int i = 0; i < expected.size(); i++) {
       String theirs = GatewayDifferences.plain(expected.get(i), etcd);
-      String own = GatewayDifferences.plain(answers.get(i), balsa);
+      String own = GatewayDifferences.plain(responses.get(i), balsa);
       if (!theirs.equals(own) && !GatewayDifferences.isKnown(expected.get(i))) {
         differences.add(
             "%s %s %s%n  etcd  %s%n  balsa %s"
                 .formatted(
-                    answers.get(i).method(),
-                    answers.get(i).path(),
-                    answers.get(i).body(),
+                    responses.get(i).method(),
+                    responses.get(i).path(),
+                    responses.get(i).body(),
                     theirs,
                     own));
       }

@@ -26,7 +26,7 @@ final class History {
     WatchCreateRequest all =
         WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setStartRevision(2).build();
     transcript.send(WatchRequest.newBuilder().setCreateRequest(all).build());
-    if (transcript.answer().getWatchId() != 0) {
+    if (transcript.response().getWatchId() != 0) {
       throw new AssertionError("a fresh stream does not count its watches from 0");
     }
   }

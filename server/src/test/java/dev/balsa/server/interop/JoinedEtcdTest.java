@@ -262,7 +262,7 @@ class JoinedEtcdTest {
         WireClient there = new WireClient(balsa.clientPort())) {
       run("move-leader", promote(balsa));
       assertTrue(WireClient.await(there.send(PUT)).isOk());
-      toEtcd.swallowAnswers();
+      toEtcd.dropResponses();
       CompletableFuture<Reply> unseen = there.send(PUT);
       while (metrics(balsa).contains("etcd_server_has_leader 1")) {
         // Until the etcd stands for election, without the last entry.

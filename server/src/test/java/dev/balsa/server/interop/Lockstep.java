@@ -108,13 +108,13 @@ final class Lockstep implements AutoCloseable {
   String call(Message request) {
     requests++;
     sent.add(Reply.Texts.of(request));
-    String difference = ask(request);
+    String difference = send(request);
     return difference != null && UncommittedRemoval.mayChange(request, state, etcd)
-        ? UncommittedRemoval.waitFor(() -> ask(request))
+        ? UncommittedRemoval.waitFor(() -> send(request))
         : difference;
   }
 
-  private String ask(Message request) {
+  private String send(Message request) {
     CompletableFuture<Reply> toEtcd = etcd.send(request);
     CompletableFuture<Reply> toBalsa = balsa.send(request);
     Reply fromEtcd = WireClient.await(toEtcd);

@@ -57,16 +57,17 @@ class OriginsAndHostsTest {
           "evil.db.example:80",
           "evil:db.example");
 
-  private static List<String> answersOf(Subject server) {
-    List<String> answers = new ArrayList<>();
+  private static List<String> responsesOf(Subject server) {
+    List<String> responses = new ArrayList<>();
     for (String request : REQUESTS) {
-      FROM.forEach(origin -> answers.add(answer(server, request, origin, "db.example")));
-      TO.forEach(host -> answers.add(answer(server, request, "http://good.example:8000", host)));
+      FROM.forEach(origin -> responses.add(response(server, request, origin, "db.example")));
+      TO.forEach(
+          host -> responses.add(response(server, request, "http://good.example:8000", host)));
     }
-    return answers;
+    return responses;
   }
 
-  private static String answer(Subject server, String request, String origin, String host) {
+  private static String response(Subject server, String request, String origin, String host) {
     String body = request.startsWith("POST") ? "{\"key\":\"YQ==\"}" : "";
     String head =
         request
@@ -87,8 +88,8 @@ class OriginsAndHostsTest {
   }
 
   /** The status, and what a browser goes by. */
-  private static String whatCounts(String answer) {
-    List<String> head = answer.substring(0, answer.indexOf("\r\n\r\n")).lines().toList();
+  private static String whatCounts(String response) {
+    List<String> head = response.substring(0, response.indexOf("\r\n\r\n")).lines().toList();
     List<String> granted =
         head.stream()
             .map(line -> line.toLowerCase(Locale.ROOT))
@@ -102,7 +103,7 @@ class OriginsAndHostsTest {
   void areAllowedAndRejectedAsInEtcd() {
     List<String> expected;
     try (Subject etcd = EtcdProcess.start("--cors=" + ORIGINS, "--host-whitelist=" + HOSTS)) {
-      expected = answersOf(etcd);
+      expected = responsesOf(etcd);
     }
     try (Subject balsa =
         EmbeddedBalsa.start(
@@ -110,7 +111,7 @@ class OriginsAndHostsTest {
             Subjects.ELECTION_TIMEOUT,
             settings ->
                 settings.set(HttpSettings.CORS, ORIGINS).set(HttpSettings.HOST_WHITELIST, HOSTS))) {
-      assertEquals(String.join("\n", expected), String.join("\n", answersOf(balsa)));
+      assertEquals(String.join("\n", expected), String.join("\n", responsesOf(balsa)));
     }
     for (String part : List.of(": 200 [access", ": 200 []", ": 421 []")) {
       assertTrue(expected.stream().anyMatch(line -> line.contains(part)), part);
@@ -121,7 +122,7 @@ class OriginsAndHostsTest {
   void areAllAllowedByDefault() {
     try (Subject etcd = Subjects.etcd();
         Subject balsa = Subjects.newest()) {
-      assertEquals(String.join("\n", answersOf(etcd)), String.join("\n", answersOf(balsa)));
+      assertEquals(String.join("\n", responsesOf(etcd)), String.join("\n", responsesOf(balsa)));
     }
   }
 }

@@ -39,7 +39,7 @@ class QuotaTest {
 
   /** Runs etcdctl, which must succeed; returns its output. */
   private static String ok(Subject subject, String... arguments) {
-    return Etcdctl.said(subject.clientPort(), arguments);
+    return Etcdctl.output(subject.clientPort(), arguments);
   }
 
   /** Runs etcdctl, which must fail; returns the error. */

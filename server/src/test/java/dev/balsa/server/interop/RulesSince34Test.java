@@ -41,12 +41,12 @@ class RulesSince34Test {
     return ByteString.copyFromUtf8(text);
   }
 
-  private Reply ask(Message request) {
+  private Reply send(Message request) {
     return WireClient.await(client.send(request));
   }
 
   private void put() {
-    assertTrue(ask(PutRequest.newBuilder().setKey(KEY).setValue(KEY).build()).isOk());
+    assertTrue(send(PutRequest.newBuilder().setKey(KEY).setValue(KEY).build()).isOk());
   }
 
   private WatchTranscript watchFrom(long revision) {
@@ -59,45 +59,47 @@ class RulesSince34Test {
 
   @Test
   void keysOnlyShowsNoLease() {
-    ask(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build());
-    ask(PutRequest.newBuilder().setKey(KEY).setLease(7).build());
-    Reply reply = ask(RangeRequest.newBuilder().setKey(KEY).setKeysOnly(true).build());
+    send(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build());
+    send(PutRequest.newBuilder().setKey(KEY).setLease(7).build());
+    Reply reply = send(RangeRequest.newBuilder().setKey(KEY).setKeysOnly(true).build());
     assertEquals(0, assertInstanceOf(RangeResponse.class, reply.message()).getKvs(0).getLease());
   }
 
   @Test
   void invalidSortOptionsAreRejectedAfterTheKeyIsValidated() {
     Reply refused = Reply.error(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid sort option");
-    assertEquals(refused, ask(RangeRequest.newBuilder().setKey(KEY).setSortOrderValue(3).build()));
-    assertEquals(refused, ask(RangeRequest.newBuilder().setKey(KEY).setSortTargetValue(5).build()));
+    assertEquals(refused, send(RangeRequest.newBuilder().setKey(KEY).setSortOrderValue(3).build()));
+    assertEquals(
+        refused, send(RangeRequest.newBuilder().setKey(KEY).setSortTargetValue(5).build()));
     assertEquals(
         Reply.error(Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
-        ask(RangeRequest.newBuilder().setSortTargetValue(5).build()));
+        send(RangeRequest.newBuilder().setSortTargetValue(5).build()));
   }
 
   @Test
   void aWatchFromBeforeTheBeginningIsCreatedAndCanceledAtOnce() {
-    WatchResponse answer = watchFrom(-1).answer();
-    assertTrue(answer.getCreated() && answer.getCanceled());
-    assertEquals(-1, answer.getWatchId());
+    WatchResponse response = watchFrom(-1).response();
+    assertTrue(response.getCreated() && response.getCanceled());
+    assertEquals(-1, response.getWatchId());
     assertEquals(
-        "etcdserver: mvcc: required revision has been compacted", answer.getCancelReason());
-    assertEquals(0, answer.getCompactRevision());
+        "etcdserver: mvcc: required revision has been compacted", response.getCancelReason());
+    assertEquals(0, response.getCompactRevision());
   }
 
   @Test
   void aWatchFromTheCompactedRevisionSeesTheDeletionThere() {
     put();
-    ask(DeleteRangeRequest.newBuilder().setKey(KEY).build());
-    assertTrue(ask(CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build()).isOk());
+    send(DeleteRangeRequest.newBuilder().setKey(KEY).build());
+    assertTrue(
+        send(CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build()).isOk());
     WatchTranscript transcript = watchFrom(3);
-    List<Event> events = transcript.events(transcript.answer().getWatchId(), 1);
+    List<Event> events = transcript.events(transcript.response().getWatchId(), 1);
     assertEquals(Event.EventType.DELETE, events.get(0).getType());
     assertEquals(3, events.get(0).getKv().getModRevision());
   }
 
   private HashKVResponse hash(long revision) {
-    Reply reply = ask(HashKVRequest.newBuilder().setRevision(revision).build());
+    Reply reply = send(HashKVRequest.newBuilder().setRevision(revision).build());
     return assertInstanceOf(HashKVResponse.class, reply.message());
   }
 
@@ -105,17 +107,17 @@ class RulesSince34Test {
   void aCompactedRevisionHasTheHashThatItHadBefore() {
     for (int life = 0; life < 2; life++) {
       for (int i = 1; i <= 9; i++) {
-        ask(PutRequest.newBuilder().setKey(KEY).setValue(utf8("v" + i)).build());
+        send(PutRequest.newBuilder().setKey(KEY).setValue(utf8("v" + i)).build());
       }
-      ask(DeleteRangeRequest.newBuilder().setKey(KEY).build());
+      send(DeleteRangeRequest.newBuilder().setKey(KEY).build());
     }
     assertEquals(1878872928, hash(11).getHash());
     assertTrue(
-        ask(CompactionRequest.newBuilder().setRevision(11).setPhysical(true).build()).isOk());
+        send(CompactionRequest.newBuilder().setRevision(11).setPhysical(true).build()).isOk());
     assertEquals(1878872928, hash(11).getHash());
     assertEquals(-1, hash(11).getCompactRevision());
     assertEquals(11, hash(12).getCompactRevision());
     assertEquals(
-        Status.Code.OUT_OF_RANGE, ask(HashKVRequest.newBuilder().setRevision(10).build()).code());
+        Status.Code.OUT_OF_RANGE, send(HashKVRequest.newBuilder().setRevision(10).build()).code());
   }
 }

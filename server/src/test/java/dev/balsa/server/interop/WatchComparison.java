@@ -63,15 +63,15 @@ final class WatchComparison {
   private String create(int stream, WatchRequest request) {
     etcd.get(stream).send(request);
     balsa.get(stream).send(request);
-    WatchResponse expected = plain(etcd.get(stream).answer());
-    String difference = difference(expected, plain(balsa.get(stream).answer()));
+    WatchResponse expected = plain(etcd.get(stream).response());
+    String difference = difference(expected, plain(balsa.get(stream).response()));
     if (difference != null || expected.getCanceled()) {
       return difference;
     }
     WatchCreateRequest create = request.getCreateRequest();
     long start = create.getStartRevision();
     if (start > 0 && start <= state.revision() && start < state.compactRevision()) {
-      return difference(plain(etcd.get(stream).answer()), plain(balsa.get(stream).answer()));
+      return difference(plain(etcd.get(stream).response()), plain(balsa.get(stream).response()));
     }
     KnownState.OpenWatch watch = new KnownState.OpenWatch(stream, expected.getWatchId());
     state.opened(watch);
@@ -96,7 +96,8 @@ final class WatchComparison {
     }
     etcd.get(stream).send(request);
     balsa.get(stream).send(request);
-    difference = difference(plain(etcd.get(stream).answer()), plain(balsa.get(stream).answer()));
+    difference =
+        difference(plain(etcd.get(stream).response()), plain(balsa.get(stream).response()));
     open.remove(tracked);
     state.closed(tracked.watch());
     etcd.get(stream).forget(id);
@@ -125,13 +126,13 @@ final class WatchComparison {
     if (difference != null) {
       return difference;
     }
-    WatchResponse expected = askProgress(etcd.get(stream));
-    WatchResponse actual = askProgress(balsa.get(stream));
+    WatchResponse expected = requestProgress(etcd.get(stream));
+    WatchResponse actual = requestProgress(balsa.get(stream));
     return difference(plain(expected), plain(actual));
   }
 
-  private static WatchResponse askProgress(WatchTranscript transcript) {
-    WatchRequest ask =
+  private static WatchResponse requestProgress(WatchTranscript transcript) {
+    WatchRequest send =
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
             .build();
@@ -139,7 +140,7 @@ final class WatchComparison {
       // An answer to an earlier question that was asked twice.
     }
     for (int attempt = 0; attempt < PROGRESS_ATTEMPTS; attempt++) {
-      transcript.send(ask);
+      transcript.send(send);
       WatchResponse response = transcript.progressWithin(PROGRESS_WAIT_MS);
       if (response != null) {
         return response;

@@ -21,7 +21,7 @@ final class WatchTranscript implements StreamObserver<WatchResponse> {
 
   private final String name;
   private final StreamObserver<WatchRequest> requests;
-  private final BlockingQueue<WatchResponse> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
   private final BlockingQueue<WatchResponse> progress = new LinkedBlockingQueue<>();
   private final Map<Long, List<Event>> events = new HashMap<>();
   private final Map<Long, Boolean> inFragments = new HashMap<>();
@@ -37,8 +37,8 @@ final class WatchTranscript implements StreamObserver<WatchResponse> {
   }
 
   /** The next created or canceled message. */
-  WatchResponse answer() {
-    return poll(answers, MAX_SECONDS * 1000L, "created or canceled");
+  WatchResponse response() {
+    return poll(responses, MAX_SECONDS * 1000L, "created or canceled");
   }
 
   /** The next progress message, or null when there is none in time. */
@@ -97,7 +97,7 @@ final class WatchTranscript implements StreamObserver<WatchResponse> {
       if (response.getCreated() && !response.getCanceled()) {
         open(response.getWatchId());
       }
-      answers.add(response);
+      responses.add(response);
     } else if (response.getEventsCount() == 0) {
       progress.add(response);
     } else {

@@ -62,8 +62,8 @@ final class WireClient implements AutoCloseable {
 
   /** Sends one request; the future never fails. */
   CompletableFuture<Reply> send(Message request) {
-    if (request instanceof LeaseKeepAliveRequest ask) {
-      return CompletableFuture.completedFuture(keepAlive(ask));
+    if (request instanceof LeaseKeepAliveRequest send) {
+      return CompletableFuture.completedFuture(keepAlive(send));
     }
     return reply(call(request));
   }

@@ -30,7 +30,7 @@ final class SimulatedCluster {
   /** How much time passes in one step; a turn takes about a fiftieth of it. */
   long stepNanos = 50 * MILLI;
 
-  private static final int PATIENCE_TURNS = 400_000;
+  private static final int MAX_TURNS = 400_000;
 
   final SplittableRandom random;
   final SimulatedNetwork network;
@@ -248,7 +248,7 @@ final class SimulatedCluster {
 
   void turnUntil(BooleanSupplier condition, String what) throws Exception {
     for (int i = 0; !condition.getAsBoolean(); i++) {
-      assertTrue(i < PATIENCE_TURNS, () -> "never: " + what + "; " + statuses());
+      assertTrue(i < MAX_TURNS, () -> "never: " + what + "; " + statuses());
       turn();
     }
   }

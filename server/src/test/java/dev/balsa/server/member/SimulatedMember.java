@@ -32,7 +32,7 @@ final class SimulatedMember {
 
   static final Path WAL = Path.of("/data/member/wal");
   private static final long MILLI = 1_000_000L;
-  private static final int PATIENCE_TURNS = 200_000;
+  private static final int MAX_TURNS = 200_000;
 
   final SplittableRandom random;
   final SimulatedDisk disk;
@@ -123,8 +123,7 @@ final class SimulatedMember {
 
   void turnUntil(BooleanSupplier condition, String what) throws Exception {
     for (int i = 0; !condition.getAsBoolean(); i++) {
-      assertTrue(
-          i < PATIENCE_TURNS, () -> "never: " + what + "; " + member.api().cluster().status());
+      assertTrue(i < MAX_TURNS, () -> "never: " + what + "; " + member.api().cluster().status());
       turn();
     }
   }

@@ -76,7 +76,7 @@ class EtcdSwapTest extends OwnDirectory {
     String output = UtlRun.ok("convert-to-etcd --data-dir", data);
     assertTrue(output.contains(data.toString()), output);
     try (ServerProcess etcd = start(data)) {
-      assertEquals("a\nbalsa", Etcdctl.said(etcd.clientPort(), "get", "a").strip());
+      assertEquals("a\nbalsa", Etcdctl.output(etcd.clientPort(), "get", "a").strip());
     }
   }
 
@@ -98,9 +98,9 @@ class EtcdSwapTest extends OwnDirectory {
     try (ServerProcess etcd = start(data, interval, "--backend-batch-limit=1000000", marks);
         HeldState state = new HeldState(etcd.clientPort(), KEYS)) {
       write(random, state);
-      Etcdctl.said(etcd.clientPort(), "user", "add", "ann:secret");
-      Etcdctl.said(etcd.clientPort(), "role", "add", "reader");
-      Etcdctl.said(etcd.clientPort(), "user", "grant-role", "ann", "reader");
+      Etcdctl.output(etcd.clientPort(), "user", "add", "ann:secret");
+      Etcdctl.output(etcd.clientPort(), "role", "add", "reader");
+      Etcdctl.output(etcd.clientPort(), "user", "grant-role", "ann", "reader");
       members = members(etcd);
       if (killed) {
         killUnderLoad(random, etcd, state);
@@ -176,7 +176,7 @@ class EtcdSwapTest extends OwnDirectory {
    * IDs, names and peer addresses; not client addresses, which a member announces at each start.
    */
   private static String members(int port) {
-    String list = Etcdctl.said(port, "member", "list");
+    String list = Etcdctl.output(port, "member", "list");
     assertFalse(list.isEmpty());
     String[] fields = list.split(", ", -1);
     return fields[0] + " " + fields[2] + " " + fields[3];

@@ -30,7 +30,7 @@ class FileOwnersTest extends OwnDirectory {
     OnPath.assume("etcd", "etcdctl");
     try (ServerProcess etcd =
         ServerProcess.etcd(data, "--heartbeat-interval=10", "--election-timeout=100")) {
-      Etcdctl.said(etcd.clientPort(), "snapshot", "save", backup.toString());
+      Etcdctl.output(etcd.clientPort(), "snapshot", "save", backup.toString());
       etcd.terminate();
     }
     Balsa.start(data).close();

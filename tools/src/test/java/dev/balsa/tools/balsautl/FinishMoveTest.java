@@ -210,7 +210,7 @@ class FinishMoveTest extends OwnDirectory {
           UtlRun.refused(restore, backups, "--at", unfinished, "--data-dir", restored));
       UtlRun.ok(restore, backups, "--at", good, "--data-dir", restored);
       try (BalsaServer balsa = Balsa.start(restored)) {
-        assertEquals("key\ngood", Etcdctl.said(balsa.clientPort(), "get", "key").strip());
+        assertEquals("key\ngood", Etcdctl.output(balsa.clientPort(), "get", "key").strip());
       }
 
       cluster.startBalsa("a");
@@ -218,7 +218,7 @@ class FinishMoveTest extends OwnDirectory {
       cluster.ok("a", "snapshot", "save", backup.toString());
       cluster.stop("a");
       Scratch.delete(cluster.data("a"));
-      Etcdctl.said(
+      Etcdctl.output(
           0,
           "snapshot",
           "restore",

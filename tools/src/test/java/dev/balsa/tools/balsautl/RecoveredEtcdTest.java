@@ -29,7 +29,7 @@ class RecoveredEtcdTest extends OwnDirectory {
       Path migrated = cluster.data("migrated");
       UtlRun.ok("migrate --from-data-dir", cluster.data("a"), "--data-dir", migrated);
       try (BalsaServer balsa = Balsa.start(migrated)) {
-        assertEquals("key\ncommitted", Etcdctl.said(balsa.clientPort(), "get", "key").strip());
+        assertEquals("key\ncommitted", Etcdctl.output(balsa.clientPort(), "get", "key").strip());
       }
       cluster.startBalsa("a");
       assertEquals("key\ncommitted\nother\nafterwards\n", cluster.ok("a", "get", "a", "z"));

@@ -46,12 +46,12 @@ class RoundTripTest extends OwnDirectory {
         HeldState state = new HeldState(etcd.clientPort(), KEYS)) {
       fill(state, random);
       log("etcd is filled");
-      Etcdctl.said(etcd.clientPort(), "user", "add", "ann:secret");
-      Etcdctl.said(etcd.clientPort(), "role", "add", "reader");
-      Etcdctl.said(
+      Etcdctl.output(etcd.clientPort(), "user", "add", "ann:secret");
+      Etcdctl.output(etcd.clientPort(), "role", "add", "reader");
+      Etcdctl.output(
           etcd.clientPort(), "role", "grant-permission", "reader", "read", "/key/", "/key0");
-      Etcdctl.said(etcd.clientPort(), "user", "grant-role", "ann", "reader");
-      Etcdctl.said(etcd.clientPort(), "snapshot", "save", first.toString());
+      Etcdctl.output(etcd.clientPort(), "user", "grant-role", "ann", "reader");
+      Etcdctl.output(etcd.clientPort(), "snapshot", "save", first.toString());
       log("a snapshot is taken");
       statusIsEtcdctls(first);
       UtlRun.ok("snapshot verify", first);
@@ -64,11 +64,11 @@ class RoundTripTest extends OwnDirectory {
         moved.compact(moved.revision() - 20);
         moved.change(random, 30);
         // Permissions apply to the copy, and the passwords from the first etcd are still valid.
-        Etcdctl.said(balsa.clientPort(), "user", "add", "root:rootpw");
-        Etcdctl.said(balsa.clientPort(), "auth", "enable");
-        Etcdctl.said(balsa.clientPort(), "get", "/key/1", "--user=ann:secret");
-        Etcdctl.said(balsa.clientPort(), "snapshot", "save", second.toString(), ROOT);
-        Etcdctl.said(balsa.clientPort(), "auth", "disable", ROOT);
+        Etcdctl.output(balsa.clientPort(), "user", "add", "root:rootpw");
+        Etcdctl.output(balsa.clientPort(), "auth", "enable");
+        Etcdctl.output(balsa.clientPort(), "get", "/key/1", "--user=ann:secret");
+        Etcdctl.output(balsa.clientPort(), "snapshot", "save", second.toString(), ROOT);
+        Etcdctl.output(balsa.clientPort(), "auth", "disable", ROOT);
         log("Balsa has changed, and a snapshot is taken");
         statusIsEtcdctls(second);
         backToEtcd(second, moved);
@@ -96,7 +96,7 @@ class RoundTripTest extends OwnDirectory {
   }
 
   private static void statusIsEtcdctls(Path file) throws Exception {
-    String theirs = Etcdctl.said(0, "snapshot", "status", file.toString(), "-w", "json");
+    String theirs = Etcdctl.output(0, "snapshot", "status", file.toString(), "-w", "json");
     String ours = UtlRun.ok("snapshot status", file, "-w", "json");
     String withoutBrace = theirs.substring(0, theirs.length() - 1);
     assertTrue(ours.startsWith(withoutBrace), () -> ours + " is not " + theirs);
@@ -104,19 +104,19 @@ class RoundTripTest extends OwnDirectory {
 
   private void backToEtcd(Path file, HeldState balsa) throws Exception {
     Path data = directory.resolve("etcd2");
-    Etcdctl.said(0, "snapshot", "restore", file.toString(), "--data-dir", data.toString());
+    Etcdctl.output(0, "snapshot", "restore", file.toString(), "--data-dir", data.toString());
     try (ServerProcess etcd = ServerProcess.etcd(data);
         HeldState state = new HeldState(etcd.clientPort(), KEYS)) {
-      Etcdctl.said(etcd.clientPort(), "get", "/key/1", "--user=ann:secret");
+      Etcdctl.output(etcd.clientPort(), "get", "/key/1", "--user=ann:secret");
       String refused =
           assertThrows(BalsaException.class, () -> state.put("/key/1", "x", 0)).getMessage();
       assertTrue(refused.contains("user name is empty"), refused);
-      Etcdctl.said(etcd.clientPort(), "auth", "disable", ROOT);
+      Etcdctl.output(etcd.clientPort(), "auth", "disable", ROOT);
       log("etcd runs");
       log(HeldState.same(balsa, state, balsa.hashKv(0).compactRevision()));
-      assertTrue(Etcdctl.said(etcd.clientPort(), "user", "get", "ann").contains("reader"));
+      assertTrue(Etcdctl.output(etcd.clientPort(), "user", "get", "ann").contains("reader"));
       assertTrue(
-          Etcdctl.said(etcd.clientPort(), "role", "get", "reader").contains("[/key/, /key0)"));
+          Etcdctl.output(etcd.clientPort(), "role", "get", "reader").contains("[/key/, /key0)"));
       state.put("goes", "on", 0);
       assertEquals(balsa.revision() + 1, state.revision());
     }
@@ -162,20 +162,21 @@ class RoundTripTest extends OwnDirectory {
             "--backend-batch-interval=1h",
             "--backend-batch-limit=1000000",
             "--bcrypt-cost=4")) {
-      Etcdctl.said(etcd.clientPort(), "user", "add", "root:rootpw");
-      Etcdctl.said(etcd.clientPort(), "role", "add", "writer");
-      Etcdctl.said(etcd.clientPort(), "role", "grant-permission", "writer", "readwrite", "a", "c");
-      Etcdctl.said(etcd.clientPort(), "user", "add", "ann:secret");
-      Etcdctl.said(etcd.clientPort(), "user", "grant-role", "ann", "writer");
-      Etcdctl.said(etcd.clientPort(), "auth", "enable");
-      Etcdctl.said(etcd.clientPort(), "put", "b", "ann's", "--user=ann:secret");
-      Etcdctl.said(etcd.clientPort(), "put", "z", "root's", ROOT);
+      Etcdctl.output(etcd.clientPort(), "user", "add", "root:rootpw");
+      Etcdctl.output(etcd.clientPort(), "role", "add", "writer");
+      Etcdctl.output(
+          etcd.clientPort(), "role", "grant-permission", "writer", "readwrite", "a", "c");
+      Etcdctl.output(etcd.clientPort(), "user", "add", "ann:secret");
+      Etcdctl.output(etcd.clientPort(), "user", "grant-role", "ann", "writer");
+      Etcdctl.output(etcd.clientPort(), "auth", "enable");
+      Etcdctl.output(etcd.clientPort(), "put", "b", "ann's", "--user=ann:secret");
+      Etcdctl.output(etcd.clientPort(), "put", "z", "root's", ROOT);
       etcd.kill();
     }
     UtlRun.ok("migrate --from-data-dir", data, "--data-dir", directory.resolve("balsa"));
     try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"))) {
-      assertEquals("b\nann's", Etcdctl.said(balsa.clientPort(), "get", "b", "--user=ann:secret"));
-      assertEquals("z\nroot's", Etcdctl.said(balsa.clientPort(), "get", "z", ROOT));
+      assertEquals("b\nann's", Etcdctl.output(balsa.clientPort(), "get", "b", "--user=ann:secret"));
+      assertEquals("z\nroot's", Etcdctl.output(balsa.clientPort(), "get", "z", ROOT));
     }
   }
 }

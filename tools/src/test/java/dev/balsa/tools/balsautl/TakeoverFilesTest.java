@@ -35,7 +35,7 @@ class TakeoverFilesTest extends OwnDirectory {
   void runEtcd() throws Exception {
     OnPath.assume("etcdctl");
     try (ServerProcess etcd = etcd()) {
-      Etcdctl.said(etcd.clientPort(), "put", "a", MARK);
+      Etcdctl.output(etcd.clientPort(), "put", "a", MARK);
       etcd.terminate();
     }
   }
@@ -62,7 +62,7 @@ class TakeoverFilesTest extends OwnDirectory {
 
     UtlRun.ok("convert-to-etcd --data-dir", data);
     try (ServerProcess etcd = etcd()) {
-      assertEquals("a\n" + MARK, Etcdctl.said(etcd.clientPort(), "get", "a").strip());
+      assertEquals("a\n" + MARK, Etcdctl.output(etcd.clientPort(), "get", "a").strip());
     }
   }
 
@@ -83,7 +83,7 @@ class TakeoverFilesTest extends OwnDirectory {
 
     var config = Balsa.config(data).set(EncryptionSettings.KEY_FILE, key).build();
     try (BalsaServer balsa = BalsaServer.start(config)) {
-      assertEquals("a\n" + MARK, Etcdctl.said(balsa.clientPort(), "get", "a").strip());
+      assertEquals("a\n" + MARK, Etcdctl.output(balsa.clientPort(), "get", "a").strip());
     }
     assertEquals(List.of(), List.copyOf(new MarkSearch(data, MARK).find()));
     String checked = UtlRun.ok("check", data, "--balsa-encryption-key-file", key);

@@ -40,13 +40,13 @@ class RealEtcdLogTest {
   private static void runEtcdWith(Path data) throws Exception {
     try (ServerProcess etcd = ServerProcess.etcd(data)) {
       int port = etcd.clientPort();
-      Etcdctl.said(port, "put", "name", "balsa");
-      Etcdctl.said(port, "put", "other", "thing");
+      Etcdctl.output(port, "put", "name", "balsa");
+      Etcdctl.output(port, "put", "other", "thing");
       String txn = "value(\"other\") = \"thing\"\n\nput other thing2\n\n\n";
       assertEquals(0, new Etcdctl("127.0.0.1:" + port).runWithInput(txn, "txn").exit());
-      Etcdctl.said(port, "del", "name");
-      Etcdctl.said(port, "lease", "grant", "100");
-      Etcdctl.said(port, "compaction", "3");
+      Etcdctl.output(port, "del", "name");
+      Etcdctl.output(port, "lease", "grant", "100");
+      Etcdctl.output(port, "compaction", "3");
     }
   }
 }

@@ -38,14 +38,14 @@ class BackupDiskTest {
         }
       };
 
-  private final List<String> told = new ArrayList<>();
-  private final Disk disk = new BackupDisk(shared, (at, why) -> told.add(why.getMessage()));
+  private final List<String> received = new ArrayList<>();
+  private final Disk disk = new BackupDisk(shared, (at, why) -> received.add(why.getMessage()));
 
   @Test
   void directoriesThatCannotBeSyncedAreReportedOnce() throws IOException {
     disk.syncDirectory(DIRECTORY);
     disk.syncDirectory(DIRECTORY);
-    assertEquals(List.of("Invalid argument"), told);
+    assertEquals(List.of("Invalid argument"), received);
   }
 
   @Test

@@ -22,7 +22,7 @@ final class DiskFaults {
    * state, or when it dropped a torn end.
    */
   private static final List<String> WORDS =
-      List.of("log damaged", "log and store do not belong together", "the file as it was is");
+      List.of("log damaged", "log and store do not belong together", "the original file was saved");
 
   private DiskFaults() {}
 

@@ -105,7 +105,7 @@ final class LiveFaults {
     ServerProcess process = run.cluster.process(leader);
     begin(run, leader, "asked to end");
     long began = System.nanoTime();
-    process.askToEnd();
+    process.requestShutdown();
     int next = run.admin.awaitLeader(others);
     double leads = (System.nanoTime() - began) / 1e6;
     process.terminate();

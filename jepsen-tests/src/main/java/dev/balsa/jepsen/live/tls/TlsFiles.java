@@ -37,7 +37,7 @@ public record TlsFiles(Path directory) {
   private static final String PASSWORD = "secret";
 
   /** Generous, because the machine may be busy. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** Creates the files with the JDK's keytool. */
   public static TlsFiles create(Path directory) throws IOException, InterruptedException {
@@ -122,9 +122,9 @@ public record TlsFiles(Path directory) {
     String identity = isCertified ? CERTIFIED : CLIENT;
     return BalsaClient.builder()
         .endpoints(endpoint)
-        .connectTimeout(PATIENCE)
-        .silenceLimit(PATIENCE)
-        .requestTimeout(PATIENCE.multipliedBy(2))
+        .connectTimeout(TIMEOUT)
+        .silenceLimit(TIMEOUT)
+        .requestTimeout(TIMEOUT.multipliedBy(2))
         .tls(Tls.trusting(certificate(SERVER)).identity(certificate(identity), key(identity)));
   }
 

@@ -114,7 +114,7 @@ class ConsoleCallsTest {
         refusal("moment", "{\"time_ms\":\"noon\"}", ""));
     assertEquals("limit must be an integer (a count)", refusal("tree", "{\"limit\":\"x\"}", ""));
     assertEquals(
-        "{\"code\":11,\"message\":\"revision 99 has not happened yet; the current one is"
+        "{\"code\":11,\"message\":\"revision 99 is a future revision; the current revision is"
             + " 1\",\"details\":[]}",
         post("tree", "{\"revision\":\"99\"}").toString());
     assertTrue(refusal("moment", "{\"at\":\"soon\"}", "").startsWith("\"soon\": "));

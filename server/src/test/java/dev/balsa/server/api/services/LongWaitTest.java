@@ -59,7 +59,7 @@ class LongWaitTest {
 
   private static final long TOKEN_LIFE_NANOS = Duration.ofMinutes(6).toNanos();
 
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
   @AutoClose private final ServerFixture server = new ServerFixture();
   private final TestUsers people = new TestUsers(server.channel);
@@ -85,7 +85,7 @@ class LongWaitTest {
   }
 
   private static List<KeyValue> awaitKeys(Channel user, int count) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     List<KeyValue> found = keys(user);
     while (found.size() != count && System.nanoTime() - end < 0) {
       found = keys(user);
@@ -220,7 +220,7 @@ class LongWaitTest {
   }
 
   private static <T> T next(BlockingQueue<T> answers) throws InterruptedException {
-    T answer = answers.poll(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+    T answer = answers.poll(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
     return Objects.requireNonNull(answer, "the stream has failed");
   }
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotTest {
 
   private static final int SHA_BYTES = 32;
-  private static final long PATIENCE_NANOS = 20_000_000_000L;
+  private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
   @TempDir Path directory;
 
@@ -203,7 +203,7 @@ class SnapshotTest {
   }
 
   private void awaitNoPins() {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
     while (server.replica.openPins.get() > 0) {
       assertTrue(System.nanoTime() < deadline, "the state is still held on to");
       LockSupport.parkNanos(1_000_000);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The gateway: the services as JSON. */
 class GatewayTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final ServerFixture server = new ServerFixture();
   private final HttpClient client =
@@ -44,7 +44,7 @@ class GatewayTest {
   private HttpRequest.Builder request(String path, String body) {
     return HttpRequest.newBuilder(
             URI.create("http://127.0.0.1:" + server.address().getPort() + path))
-        .timeout(PATIENCE)
+        .timeout(TIMEOUT)
         .POST(HttpRequest.BodyPublishers.ofString(body));
   }
 
@@ -176,7 +176,7 @@ class GatewayTest {
   }
 
   private void awaitNoStreams() {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (server.api.openStreams() > 0) {
       assertTrue(System.nanoTime() - deadline < 0, "the stream outlives its client");
       Thread.onSpinWait();

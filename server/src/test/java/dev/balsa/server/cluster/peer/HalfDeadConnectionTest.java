@@ -35,7 +35,7 @@ class HalfDeadConnectionTest {
   private static final long TICK_MILLIS = 25;
 
   /** Election timeouts until a silent connection is given up. */
-  private static final int PATIENCE = 5;
+  private static final int TIMEOUT = 5;
 
   /** The factor by which a busy machine may exceed the limit. */
   private static final int LENIENCE = 4;
@@ -105,7 +105,7 @@ class HalfDeadConnectionTest {
   void closesABlackholedConnectionAfterFiveElectionTimeouts() throws Exception {
     wire.hold();
     int ticks = ticksUntilGivenUp(); // the last answer may still have been in flight
-    assertTrue(ticks <= 2 * PATIENCE * ELECTION_TICKS, "ticks " + ticks);
+    assertTrue(ticks <= 2 * TIMEOUT * ELECTION_TICKS, "ticks " + ticks);
     assertFalse(from.isConnected(B));
   }
 
@@ -125,7 +125,7 @@ class HalfDeadConnectionTest {
 
   @Test
   void anIdleConnectionStaysOpen() throws Exception {
-    for (int i = 0; i < 2 * PATIENCE * ELECTION_TICKS; i++) {
+    for (int i = 0; i < 2 * TIMEOUT * ELECTION_TICKS; i++) {
       pass();
     }
     assertEquals(0, a.unreachable.size());
@@ -136,7 +136,7 @@ class HalfDeadConnectionTest {
   void afterTheNetworkHasHealedMessagesComeThroughAboutAnElectionTimeoutLater() throws Exception {
     wire.hold();
     ticksUntilGivenUp();
-    for (int i = 0; i < 2 * PATIENCE * ELECTION_TICKS; i++) { // several failed attempts
+    for (int i = 0; i < 2 * TIMEOUT * ELECTION_TICKS; i++) { // several failed attempts
       pass();
     }
     b.received.clear();

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 
 class SystemEnvironmentTest {
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private final CountDownLatch release = new CountDownLatch(1);
 
   private void untilReleased() {
     try {
-      assertTrue(release.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertTrue(release.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -42,7 +42,7 @@ class SystemEnvironmentTest {
           merges >= SystemEnvironment.MAX_WAITING_MAINTENANCE, "they have places of their own");
       assertTrue(environment.maintain(BackgroundTask.SAVING, this::untilReleased));
       assertTrue(environment.maintain(BackgroundTask.FLUSHING, flushed::countDown));
-      boolean inTime = flushed.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      boolean inTime = flushed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertFalse(environment.execute(() -> {}), "the crowd is still there");
       release.countDown();
       assertTrue(inTime);
@@ -59,9 +59,9 @@ class SystemEnvironmentTest {
         assertTrue(release.getCount() > 0);
       }
       assertTrue(environment.execute(() -> other.complete(priority())));
-      assertEquals(Thread.NORM_PRIORITY, other.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals(Thread.NORM_PRIORITY, other.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       release.countDown();
-      assertTrue(read.get(PATIENCE_SECONDS, TimeUnit.SECONDS) < Thread.NORM_PRIORITY);
+      assertTrue(read.get(TIMEOUT_SECONDS, TimeUnit.SECONDS) < Thread.NORM_PRIORITY);
     }
   }
 
@@ -90,8 +90,8 @@ class SystemEnvironmentTest {
                 BackgroundTask.FLUSHING,
                 () -> flush.complete(Thread.currentThread().getPriority()));
           });
-      assertEquals(usual, task.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
-      assertEquals(usual, flush.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals(usual, task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+      assertEquals(usual, flush.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       assertEquals(List.of(usual), creators.stream().distinct().toList());
     }
   }
