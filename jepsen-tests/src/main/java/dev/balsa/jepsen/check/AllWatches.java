@@ -32,10 +32,10 @@ final class AllWatches {
     }
     long atRest = history.finals().stream().mapToLong(StateReading::revision).max().orElse(-1);
     Compactions compactions = new Compactions(history);
-    Map<String, RecordedEvent> told = new HashMap<>();
+    Map<String, RecordedEvent> delivered = new HashMap<>();
     List<Finding> findings = new ArrayList<>();
     for (WatchStart watch : history.watches()) {
-      WatchJudge judge = new WatchJudge(watch, timeline, compactions, told);
+      WatchJudge judge = new WatchJudge(watch, timeline, compactions, delivered);
       List<RecordedMessage> messages = byWatch.getOrDefault(watch.watch(), List.of());
       Finding finding = judge(watch, judge, messages, atRest);
       if (finding != null && findings.size() < options.maxFindings()) {

@@ -20,13 +20,13 @@ import picocli.CommandLine.Parameters;
     name = "check",
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    description = "Judges histories that clients of a cluster recorded.",
+    description = "Checks histories recorded by the clients of a cluster.",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:every promise was kept",
-      "1:a promise was broken",
-      "2:a file cannot be read or an option is wrong",
-      "3:nothing was found, but not everything could be decided"
+      "0:no violation was found",
+      "1:a violation was found",
+      "2:a file cannot be read or an option is invalid",
+      "3:no violation was found, but some checks were inconclusive"
     })
 public final class CheckFiles implements Callable<Integer> {
 
@@ -41,25 +41,26 @@ public final class CheckFiles implements Callable<Integer> {
   @Option(
       names = "--drift",
       paramLabel = "FRACTION",
-      description = "By how much a member's clock may run fast: ${DEFAULT-VALUE}.")
-  private double drift = CheckOptions.DEFAULT.clockDriftMax();
+      description = "Maximum drift of a member's clock (default: ${DEFAULT-VALUE}).")
+  private double drift = CheckOptions.DEFAULT.maxClockDrift();
 
   @Option(
       names = "--lease-gone-after",
       paramLabel = "SECONDS",
-      description = "Leases must be gone so long after their end; no limit if not set.")
+      description = "Maximum time from a lease's expiry to its removal (default: no limit).")
   private double leaseGoneAfter = Double.POSITIVE_INFINITY;
 
   @Option(
       names = "--max-executions",
       paramLabel = "N",
-      description = "When to give up the search for an order: ${DEFAULT-VALUE}.")
+      description =
+          "Maximum number of executions in the search for an order (default: ${DEFAULT-VALUE}).")
   private long maxExecutions = CheckOptions.DEFAULT.maxExecutions();
 
-  @Option(names = "--quiet", description = "One line for each file, without the findings.")
+  @Option(names = "--quiet", description = "Print one line per file, without the findings.")
   private boolean quiet;
 
-  @Parameters(arity = "1..*", paramLabel = "FILE", description = "What was recorded.")
+  @Parameters(arity = "1..*", paramLabel = "FILE", description = "The history files.")
   private List<Path> files;
 
   /** Runs the command and ends the process. */
@@ -126,7 +127,7 @@ public final class CheckFiles implements Callable<Integer> {
     for (Finding finding : verdict.findings()) {
       System.out.println("\n" + finding);
       if (finding.part() != null) {
-        System.out.println("\n  The smallest part that shows it, as a history:");
+        System.out.println("\n  Minimal history that reproduces it:");
         System.out.println("    " + text(finding.part()).strip().replace("\n", "\n    "));
       }
     }
@@ -137,7 +138,7 @@ public final class CheckFiles implements Callable<Integer> {
     try {
       HistoryFile.write(text, history);
     } catch (IOException e) {
-      throw new UncheckedIOException("a string takes everything", e);
+      throw new UncheckedIOException("failed to write to a string", e);
     }
     return text.toString();
   }

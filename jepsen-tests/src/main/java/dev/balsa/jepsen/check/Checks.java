@@ -22,19 +22,19 @@ public final class Checks {
     }
     if (outcome.decision() == Search.Decision.UNDECIDED) {
       undecided.add(
-          "after "
+          "inconclusive: after "
               + options.maxExecutions()
-              + " executions neither an order was found that explains every answer nor a proof that"
-              + " there is none");
+              + " executions, the search has neither found nor ruled out an order that explains"
+              + " every response");
     }
     if (outcome.open() && outcome.decision() == Search.Decision.LINEARIZABLE) {
       // Some order explains the linearizable answers. That it does not explain what watchers or
       // serializable reads saw proves nothing as long as another order might.
       undecided.add(
-          "after "
+          "inconclusive: after "
               + options.maxExecutions()
-              + " executions no order was found that explains also what watchers, serializable"
-              + " reads and final states show, nor a proof that there is none");
+              + " executions, the search has neither found nor ruled out an order that also"
+              + " explains watches, serializable reads and final states");
     }
     if (!undecided.isEmpty()) {
       // Needs no order; an unproven order would prove nothing.

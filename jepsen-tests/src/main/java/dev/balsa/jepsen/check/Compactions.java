@@ -10,15 +10,15 @@ import java.util.TreeMap;
 final class Compactions {
 
   /** The time of the first request that was not refused, by revision. */
-  private final TreeMap<Long, Long> asked = new TreeMap<>();
+  private final TreeMap<Long, Long> requested = new TreeMap<>();
 
   Compactions(RunHistory history) {
     if (history.initial() != null && history.initial().compactRevision() > 0) {
-      asked.put(history.initial().compactRevision(), Long.MIN_VALUE);
+      requested.put(history.initial().compactRevision(), Long.MIN_VALUE);
     }
     for (Operation op : history.operations()) {
       if (op.request() instanceof Request.Compact compact && op.refusal() == null) {
-        asked.merge(compact.revision(), op.invoked(), Math::min);
+        requested.merge(compact.revision(), op.invoked(), Math::min);
       }
     }
   }
@@ -30,7 +30,7 @@ final class Compactions {
 
   /** Whether a compaction to this revision or a later one may have happened by this time. */
   boolean mayHaveReached(long revision, long time) {
-    for (Map.Entry<Long, Long> entry : asked.tailMap(revision, true).entrySet()) {
+    for (Map.Entry<Long, Long> entry : requested.tailMap(revision, true).entrySet()) {
       if (entry.getValue() <= time) {
         return true;
       }

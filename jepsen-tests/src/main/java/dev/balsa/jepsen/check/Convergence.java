@@ -43,7 +43,7 @@ final class Convergence {
       only.removeAll(new HashSet<>(other.kvs()));
       Set<Object> onlyOther = new HashSet<>(other.kvs());
       onlyOther.removeAll(new HashSet<>(one.kvs()));
-      return "keys: only the one has " + only + ", only the other has " + onlyOther;
+      return "keys: only the first has " + only + ", only the second has " + onlyOther;
     }
     boolean comparable = one.compactRevision() == other.compactRevision();
     if (comparable && one.hash() != 0 && other.hash() != 0 && one.hash() != other.hash()) {

@@ -44,19 +44,19 @@ final class Evidence {
   }
 
   private void observe(Request request, RecordedReply reply, long revision) {
-    if (request instanceof Request.Range range && reply instanceof RecordedReply.Range answer) {
+    if (request instanceof Request.Range range && reply instanceof RecordedReply.Range response) {
       if (!range.keysOnly()) {
         long at = range.revision() > 0 ? range.revision() : revision;
-        answer.kvs().forEach(kv -> observe(kv, at));
+        response.kvs().forEach(kv -> observe(kv, at));
       }
-    } else if (reply instanceof RecordedReply.Put answer && answer.prev() != null) {
-      observe(answer.prev(), revision - 1);
-    } else if (reply instanceof RecordedReply.Delete answer) {
-      answer.prevs().forEach(kv -> observe(kv, revision - 1));
-    } else if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn answer) {
-      List<Request> branch = answer.succeeded() ? txn.success() : txn.failure();
-      for (int i = 0; i < Math.min(branch.size(), answer.replies().size()); i++) {
-        observe(branch.get(i), answer.replies().get(i), revision);
+    } else if (reply instanceof RecordedReply.Put response && response.prev() != null) {
+      observe(response.prev(), revision - 1);
+    } else if (reply instanceof RecordedReply.Delete response) {
+      response.prevs().forEach(kv -> observe(kv, revision - 1));
+    } else if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn response) {
+      List<Request> branch = response.succeeded() ? txn.success() : txn.failure();
+      for (int i = 0; i < Math.min(branch.size(), response.replies().size()); i++) {
+        observe(branch.get(i), response.replies().get(i), revision);
       }
     }
   }

@@ -40,7 +40,7 @@ final class LeaseJudge {
   static List<Finding> check(RunHistory history, Timeline timeline, CheckOptions options) {
     LeaseJudge leases = new LeaseJudge(history, timeline, options);
     leases.expiries();
-    leases.answers();
+    leases.checkReplies();
     history.finals().forEach(leases::atRest);
     return leases.findings;
   }
@@ -60,7 +60,12 @@ final class LeaseJudge {
         early(
             expiry.lease(),
             lives.last(expiry.lease(), seen, expiry.revision()),
-            "by " + seen + " its keys " + expiry.keys() + " went at revision " + expiry.revision());
+            "by "
+                + seen
+                + " its keys "
+                + expiry.keys()
+                + " were deleted at revision "
+                + expiry.revision());
       }
     }
   }
@@ -71,7 +76,7 @@ final class LeaseJudge {
     String name = "lease " + Long.toHexString(lease);
     add(
         "a lease never ends before its time",
-        name + " was to live until " + renewal.until() + " at least; " + what,
+        name + " should have lived until at least " + renewal.until() + "; " + what,
         all.toArray());
   }
 
@@ -87,27 +92,27 @@ final class LeaseJudge {
   }
 
   /** Checks answers that report a lease as gone or about to expire. */
-  private void answers() {
+  private void checkReplies() {
     for (Operation op : history.operations()) {
       if (op.request() instanceof Request.KeepAlive keepAlive
           && op.reply() instanceof RecordedReply.KeepAlive reply
           && reply.ttlSeconds() <= 0) {
         gone(keepAlive.id(), op);
-      } else if (op.request() instanceof Request.TimeToLive asked
+      } else if (op.request() instanceof Request.TimeToLive requested
           && op.reply() instanceof RecordedReply.TimeToLive reply) {
         if (reply.ttlSeconds() < 0) {
-          gone(asked.id(), op);
+          gone(requested.id(), op);
         } else {
           String what = "that it has " + reply.ttlSeconds() + " s to live";
-          early(asked.id(), op, reply.ttlSeconds() + 1, what);
+          early(requested.id(), op, reply.ttlSeconds() + 1, what);
         }
       } else if (op.request() instanceof Request.Put put
           && Refusals.LEASE_NOT_FOUND.equals(op.refusal())) {
         gone(put.lease(), op);
-      } else if (op.request() instanceof Request.Grant asked
+      } else if (op.request() instanceof Request.Grant requested
           && op.reply() instanceof RecordedReply.Grant reply
-          && reply.ttlSeconds() < asked.ttlSeconds()) {
-        add("a lease is granted for at least the time asked for", "less was granted", op);
+          && reply.ttlSeconds() < requested.ttlSeconds()) {
+        add("a lease is granted for at least the time asked for", "a shorter TTL was granted", op);
       }
     }
   }
@@ -144,7 +149,7 @@ final class LeaseJudge {
       if (reading.time() > over) {
         add(
             "a lease goes in the end",
-            "by %d lease %x was to be gone; at %d %s still has %s"
+            "by %d lease %x should have expired; at %d %s still has %s"
                 .formatted(over, left.getKey(), reading.time(), reading.member(), left.getValue()),
             lives.last(left.getKey(), Long.MAX_VALUE, Long.MAX_VALUE).operation());
       }

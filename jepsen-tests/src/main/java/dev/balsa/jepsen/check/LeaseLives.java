@@ -36,7 +36,7 @@ final class LeaseLives {
   private final double drift;
 
   LeaseLives(RunHistory history, CheckOptions options) {
-    drift = options.clockDriftMax();
+    drift = options.maxClockDrift();
     for (Operation op : history.operations()) {
       if (op.request() instanceof Request.Revoke revoke && op.refusal() == null) {
         revokedFrom.merge(revoke.id(), op.invoked(), Math::min);

@@ -82,7 +82,7 @@ final class NextSteps {
     }
     long limit = position.settled.limit();
     if (complete && !claimed.contains(revision + 1) && position.settled.needsMoreThan(revision)) {
-      makersOfNext(limit, demand).forEach(candidate -> steps.add(candidate.step()));
+      writersOfNextRevision(limit, demand).forEach(candidate -> steps.add(candidate.step()));
     }
     addSilent(steps, limit, demand);
     return steps;
@@ -124,7 +124,7 @@ final class NextSteps {
    */
   private record Candidate(Step step, long sinceNanos) {}
 
-  private List<Candidate> makersOfNext(long limit, Demand demand) {
+  private List<Candidate> writersOfNextRevision(long limit, Demand demand) {
     long revision = position.model.revision() + 1;
     List<Candidate> candidates = new ArrayList<>();
     Set<Request> tried = new HashSet<>();
@@ -135,7 +135,7 @@ final class NextSteps {
         if (bindings.allow(i, revision)
             && ReplyFacts.mayWrite(entry.request())
             && tried.add(entry.request())) {
-          tryOut(Step.open(entry, i), limit - entry.invoked(), candidates);
+          tryStep(Step.open(entry, i), limit - entry.invoked(), candidates);
         }
       }
     }
@@ -143,7 +143,7 @@ final class NextSteps {
       if (!position.model.keysOf(lease).isEmpty()
           && mayEnd(lease, revision)
           && evidence.mayExpire(lease, revision)) {
-        tryOut(Step.expiry(lease), evidence.overFor(lease, limit), candidates);
+        tryStep(Step.expiry(lease), evidence.overFor(lease, limit), candidates);
       }
     }
     candidates.sort(Comparator.comparingLong(Candidate::sinceNanos));
@@ -154,15 +154,15 @@ final class NextSteps {
    * When all settled operations are in the order: the step that created the next revision,
    * according to the known facts; null if there are no facts, or no step fits.
    */
-  Step toldNext() {
+  Step nextObservedStep() {
     List<Candidate> candidates =
         evidence.at(position.model.revision() + 1).isEmpty()
             ? List.of()
-            : makersOfNext(Long.MAX_VALUE, new Demand());
+            : writersOfNextRevision(Long.MAX_VALUE, new Demand());
     return candidates.isEmpty() ? null : candidates.get(0).step();
   }
 
-  private void tryOut(Step step, long sinceNanos, List<Candidate> candidates) {
+  private void tryStep(Step step, long sinceNanos, List<Candidate> candidates) {
     SearchPosition.Mark mark = position.mark();
     long before = position.model.revision();
     if (position.take(step)) {

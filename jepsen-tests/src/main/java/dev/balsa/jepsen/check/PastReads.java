@@ -32,17 +32,17 @@ final class PastReads {
       Operation op, Request request, RecordedReply reply, List<Operation> reads) {
     if (request instanceof Request.Range range
         && range.revision() > 0
-        && reply instanceof RecordedReply.Range answer) {
-      reads.add(then(op, range, answer));
-    } else if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn answer) {
-      List<Request> branch = answer.succeeded() ? txn.success() : txn.failure();
-      for (int i = 0; i < Math.min(branch.size(), answer.replies().size()); i++) {
-        collect(op, branch.get(i), answer.replies().get(i), reads);
+        && reply instanceof RecordedReply.Range response) {
+      reads.add(then(op, range, response));
+    } else if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn response) {
+      List<Request> branch = response.succeeded() ? txn.success() : txn.failure();
+      for (int i = 0; i < Math.min(branch.size(), response.replies().size()); i++) {
+        collect(op, branch.get(i), response.replies().get(i), reads);
       }
     }
   }
 
-  private static Operation then(Operation op, Request.Range range, RecordedReply.Range answer) {
+  private static Operation then(Operation op, Request.Range range, RecordedReply.Range response) {
     return new Operation(
         op.client(),
         op.member(),
@@ -52,6 +52,6 @@ final class PastReads {
             range.key(), range.end(), 0, range.limit(), false, range.keysOnly(), range.countOnly()),
         new OperationOutcome.Answered(
             new RecordedReply.Range(
-                range.revision(), answer.kvs(), answer.more(), answer.count())));
+                range.revision(), response.kvs(), response.more(), response.count())));
   }
 }

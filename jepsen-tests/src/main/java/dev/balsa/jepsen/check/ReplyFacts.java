@@ -48,24 +48,24 @@ final class ReplyFacts {
    * a nested transaction.
    */
   static RecordedReply canonical(Request request, RecordedReply reply) {
-    if (request instanceof Request.Range range && reply instanceof RecordedReply.Range answer) {
+    if (request instanceof Request.Range range && reply instanceof RecordedReply.Range response) {
       return range.keysOnly()
           ? new RecordedReply.Range(
-              answer.revision(), withoutLeases(answer.kvs()), answer.more(), answer.count())
-          : answer;
+              response.revision(), withoutLeases(response.kvs()), response.more(), response.count())
+          : response;
     }
-    if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn answer) {
-      List<Request> branch = answer.succeeded() ? txn.success() : txn.failure();
+    if (request instanceof Request.Txn txn && reply instanceof RecordedReply.Txn response) {
+      List<Request> branch = response.succeeded() ? txn.success() : txn.failure();
       List<RecordedReply> replies = new ArrayList<>();
-      for (int i = 0; i < answer.replies().size(); i++) {
-        RecordedReply inner = answer.replies().get(i);
+      for (int i = 0; i < response.replies().size(); i++) {
+        RecordedReply inner = response.replies().get(i);
         RecordedReply plain = i < branch.size() ? canonical(branch.get(i), inner) : inner;
         replies.add(
             plain instanceof RecordedReply.Txn nested
                 ? new RecordedReply.Txn(0, nested.succeeded(), nested.replies())
                 : plain);
       }
-      return new RecordedReply.Txn(answer.revision(), answer.succeeded(), replies);
+      return new RecordedReply.Txn(response.revision(), response.succeeded(), replies);
     }
     return reply;
   }

@@ -42,7 +42,7 @@ final class Search {
     private final SearchPosition.Mark mark;
     private final List<Step> choices;
     private int next;
-    private boolean wentOn;
+    private boolean advanced;
 
     Frame(SearchPosition.Mark mark, List<Step> choices) {
       this.mark = mark;
@@ -74,12 +74,12 @@ final class Search {
       Frame frame = frames.peek();
       position.backTo(frame.mark);
       if (frame.next == frame.choices.size()) {
-        if (!frame.wentOn) {
+        if (!frame.advanced) {
           deadEnd();
         }
         frames.pop();
       } else if (position.take(frame.choices.get(frame.next++))) {
-        frame.wentOn = true;
+        frame.advanced = true;
         if (arrive()) {
           return Decision.LINEARIZABLE;
         }

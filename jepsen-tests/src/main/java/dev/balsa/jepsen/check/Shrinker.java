@@ -112,13 +112,13 @@ record Shrinker(Predicate<Problem> fails) {
             all.leases().stream().filter(leases::contains).toList());
     List<Operation> open =
         cut.open().stream()
-            .filter(op -> cut.settled().stream().anyMatch(other -> meet(op, other)))
+            .filter(op -> cut.settled().stream().anyMatch(other -> overlap(op, other)))
             .limit(MAX_OPEN)
             .toList();
     return new Problem(state, cut.settled(), open);
   }
 
-  private static boolean meet(Operation one, Operation other) {
+  private static boolean overlap(Operation one, Operation other) {
     return one.request()
         .parts()
         .anyMatch(

@@ -39,16 +39,16 @@ final class Timeline {
     evidence.believe(history);
     NextSteps nextSteps = new NextSteps(position, problem, evidence);
     for (Step step : order) {
-      play(position, step);
+      replayStep(position, step);
     }
-    Step next = position.settled.size() == 0 ? nextSteps.toldNext() : null;
+    Step next = position.settled.size() == 0 ? nextSteps.nextObservedStep() : null;
     while (next != null) {
-      play(position, next);
-      next = nextSteps.toldNext();
+      replayStep(position, next);
+      next = nextSteps.nextObservedStep();
     }
   }
 
-  private void play(SearchPosition position, Step step) {
+  private void replayStep(SearchPosition position, Step step) {
     Model model = position.model;
     boolean taken = position.take(step);
     if (!taken || model.revision() == lastRevision) {

@@ -29,25 +29,25 @@ final class WatchJudge {
   private final Compactions compactions;
 
   /** Changes after the end of the timeline that other watches reported, by key and revision. */
-  private final Map<String, RecordedEvent> toldByOthers;
+  private final Map<String, RecordedEvent> deliveredToOthers;
 
   private boolean created;
   private boolean over;
   private boolean continues;
   private long next;
-  private long lastTold;
-  private final Set<String> toldAtLast = new HashSet<>();
-  private final Set<String> everTold = new HashSet<>();
+  private long lastDelivered;
+  private final Set<String> deliveredAtLast = new HashSet<>();
+  private final Set<String> everDelivered = new HashSet<>();
 
   WatchJudge(
       WatchStart watch,
       Timeline timeline,
       Compactions compactions,
-      Map<String, RecordedEvent> toldByOthers) {
+      Map<String, RecordedEvent> deliveredToOthers) {
     this.watch = watch;
     this.timeline = timeline;
     this.compactions = compactions;
-    this.toldByOthers = toldByOthers;
+    this.deliveredToOthers = deliveredToOthers;
     this.next = watch.startRevision();
   }
 
@@ -56,7 +56,7 @@ final class WatchJudge {
     if (over) {
       return message.kind() == RecordedMessage.Kind.ENDED
           ? null
-          : new Broken("nothing comes after the end", "the watch had been ended before");
+          : new Broken("nothing comes after the end", "the watch had already ended");
     }
     if (!created
         && (message.kind() == RecordedMessage.Kind.EVENTS
@@ -77,7 +77,7 @@ final class WatchJudge {
 
   private Broken create(RecordedMessage message) {
     if (created) {
-      return new Broken("created comes once", "the watch had been created before");
+      return new Broken("created comes once", "the watch had already been created");
     }
     created = true;
     if (watch.startRevision() == 0) {
@@ -93,7 +93,7 @@ final class WatchJudge {
       if (broken != null) {
         return broken;
       }
-      toldAtLast.add(event.kv().key());
+      deliveredAtLast.add(event.kv().key());
     }
     continues = message.fragment();
     if (continues && !watch.fragment()) {
@@ -112,48 +112,50 @@ final class WatchJudge {
           "an event of revision " + revision + " under a header of " + message.revision());
     }
     if (revision < next) {
-      boolean again = toldAtLast.contains(event.kv().key()) && revision == lastTold;
+      boolean again = deliveredAtLast.contains(event.kv().key()) && revision == lastDelivered;
       if (revision < watch.startRevision()) {
-        return new Broken("nothing before the start", "it asked for " + watch.startRevision());
+        return new Broken(
+            "nothing before the start", "the watch started at " + watch.startRevision());
       }
-      if (revision == lastTold && !again) {
+      if (revision == lastDelivered && !again) {
         return new Broken("atomic", "revision " + revision + " came in two messages");
       }
-      return told(event)
-          ? new Broken("unique", "the event of revision " + revision + " had been told before")
+      return wasDelivered(event)
+          ? new Broken("unique", "the event of revision " + revision + " was already delivered")
           : new Broken("ordered", "revision " + revision + " comes after " + (next - 1));
     }
-    if (revision > lastTold) {
+    if (revision > lastDelivered) {
       Broken skipped = finishRevision();
       skipped = skipped == null ? missing(next, revision - 1) : skipped;
       if (skipped != null) {
         return skipped;
       }
       next = revision;
-      lastTold = revision;
-      toldAtLast.clear();
-    } else if (toldAtLast.contains(event.kv().key())) {
-      return new Broken("unique", "twice the same key at revision " + revision);
+      lastDelivered = revision;
+      deliveredAtLast.clear();
+    } else if (deliveredAtLast.contains(event.kv().key())) {
+      return new Broken("unique", "the same key appears twice at revision " + revision);
     }
     return null;
   }
 
-  private boolean told(RecordedEvent event) {
-    return everTold.contains(event.revision() + " " + event.kv().key());
+  private boolean wasDelivered(RecordedEvent event) {
+    return everDelivered.contains(event.revision() + " " + event.kv().key());
   }
 
   /** Checks that the last reported revision is complete. */
   private Broken finishRevision() {
-    if (toldAtLast.isEmpty() || lastTold < next) {
+    if (deliveredAtLast.isEmpty() || lastDelivered < next) {
       return null;
     }
-    for (KeyVersion kv : timeline.changes(lastTold, lastTold).getOrDefault(lastTold, List.of())) {
-      if (concerns(kv) && !toldAtLast.contains(kv.key())) {
-        return new Broken("atomic", "of revision " + lastTold + " is missing: " + kv);
+    for (KeyVersion kv :
+        timeline.changes(lastDelivered, lastDelivered).getOrDefault(lastDelivered, List.of())) {
+      if (concerns(kv) && !deliveredAtLast.contains(kv.key())) {
+        return new Broken("atomic", "an event of revision " + lastDelivered + " is missing: " + kv);
       }
     }
-    toldAtLast.forEach(key -> everTold.add(lastTold + " " + key));
-    next = lastTold + 1;
+    deliveredAtLast.forEach(key -> everDelivered.add(lastDelivered + " " + key));
+    next = lastDelivered + 1;
     return null;
   }
 
@@ -179,12 +181,12 @@ final class WatchJudge {
       return new Broken("only what was asked for", "the key is not in the interval");
     }
     if (event.delete() ? watch.noDelete() : watch.noPut()) {
-      return new Broken("filters", "such events were to be left out");
+      return new Broken("filters", "the watch filters out such events");
     }
     if (event.revision() > timeline.lastRevision()) {
-      RecordedEvent other = toldByOthers.putIfAbsent(event.revision() + " " + kv.key(), event);
+      RecordedEvent other = deliveredToOthers.putIfAbsent(event.revision() + " " + kv.key(), event);
       boolean same = other == null || (other.delete() == event.delete() && other.kv().equals(kv));
-      return same ? null : new Broken(CONTENT, "another watch was told " + other.kv());
+      return same ? null : new Broken(CONTENT, "another watch received " + other.kv());
     }
     KeyVersion truth = timeline.newest(kv.key(), event.revision());
     boolean right =
@@ -192,7 +194,7 @@ final class WatchJudge {
             && truth.modRevision() == event.revision()
             && (event.delete() ? truth.version() == 0 : truth.equals(kv));
     if (!right && event.revision() > timeline.firstRevision) {
-      return new Broken(CONTENT, "what happened is " + Objects.toString(truth, "nothing"));
+      return new Broken(CONTENT, "the actual change is " + Objects.toString(truth, "nothing"));
     }
     return previous(event, message);
   }
@@ -211,10 +213,12 @@ final class WatchJudge {
   }
 
   private Broken progress(RecordedMessage message) {
-    if (message.revision() < Math.max(lastTold, watch.startRevision() - 1)) {
+    if (message.revision() < Math.max(lastDelivered, watch.startRevision() - 1)) {
       return new Broken(
           "bookmarkable",
-          "progress " + message.revision() + " is behind what was told or asked for");
+          "progress "
+              + message.revision()
+              + " is behind the delivered events or the start revision");
     }
     Broken overtaken = missing(next, message.revision());
     if (overtaken != null) {
@@ -233,7 +237,11 @@ final class WatchJudge {
     if (next >= compacted) {
       return new Broken(
           "canceled only if it needs what is gone",
-          "it needs revision " + next + " on, which compaction " + compacted + " left alone");
+          "it needs revisions from "
+              + next
+              + " on, which compaction "
+              + compacted
+              + " did not remove");
     }
     return compactions.mayHaveReached(compacted, message.time())
         ? null

@@ -18,11 +18,11 @@ enum Ending {
   CRASHED(false, "TAKES THE JVM DOWN");
 
   final boolean isAllowed;
-  final String words;
+  final String description;
 
-  Ending(boolean isAllowed, String words) {
+  Ending(boolean isAllowed, String description) {
     this.isAllowed = isAllowed;
-    this.words = words;
+    this.description = description;
   }
 
   /** Whether the member reports damage, and so must name the place. */

@@ -15,23 +15,26 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     mixinStandardHelpOptions = true,
     description = {
-      "Changes every byte of a small data directory, one at a time, and starts a member on each of"
-          + " these: it must serve exactly what was put in, or say what is damaged.",
+      "Corrupts every byte of a small data directory, one at a time, and starts a member on"
+          + " each copy. The member must serve exactly the original data or report the damage.",
       ""
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:all did", "1:one did not", "2:wrong arguments"})
 public final class FlipMain implements Callable<Integer> {
 
-  private static final int TELL_EVERY = 5_000;
+  private static final int REPORT_EVERY = 5_000;
 
   @Option(
       names = "--sample",
       paramLabel = "N",
-      description = "So many bytes of each image instead of all.")
+      description = "Corrupt only this many bytes of each image.")
   private int sample;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Which bits change, and which sample.")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Seed that selects the bits and the sample.")
   private long seed = ProcessHandle.current().pid();
 
   @Option(
@@ -57,14 +60,14 @@ public final class FlipMain implements Callable<Integer> {
     LogLines quiet = new LogLines();
     Path root = Scratch.directory("flip-every-byte");
     try {
-      boolean well = true;
+      boolean passed = true;
       if (!only.equals("killed")) {
-        well = run("stopped", DataDirectoryFixture.stopped(root.resolve("stopped")));
+        passed = run("stopped", DataDirectoryFixture.stopped(root.resolve("stopped")));
       }
       if (!only.equals("stopped")) {
-        well &= run("killed", DataDirectoryFixture.killed(root.resolve("killed")));
+        passed &= run("killed", DataDirectoryFixture.killed(root.resolve("killed")));
       }
-      return well ? 0 : 1;
+      return passed ? 0 : 1;
     } finally {
       quiet.close();
       Scratch.delete(root);
@@ -84,7 +87,7 @@ public final class FlipMain implements Callable<Integer> {
         run.run(
             chosen,
             done -> {
-              if (done % TELL_EVERY == 0) {
+              if (done % REPORT_EVERY == 0) {
                 System.out.printf(Locale.ROOT, "  %,d of %,d%n", done, chosen.size());
               }
             });

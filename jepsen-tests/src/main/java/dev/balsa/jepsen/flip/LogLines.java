@@ -11,7 +11,7 @@ import java.util.logging.Logger;
 /** Collects the warnings of the servers in this JVM instead of printing them. */
 final class LogLines extends Handler {
 
-  private static final int LINES_MAX = 20;
+  private static final int MAX_LINES = 20;
 
   private final List<String> lines = new ArrayList<>();
 
@@ -24,7 +24,7 @@ final class LogLines extends Handler {
 
   @Override
   public synchronized void publish(LogRecord line) {
-    if (line.getLevel().intValue() >= Level.WARNING.intValue() && lines.size() < LINES_MAX) {
+    if (line.getLevel().intValue() >= Level.WARNING.intValue() && lines.size() < MAX_LINES) {
       Object[] facts = line.getParameters();
       lines.add(facts == null ? line.getMessage() : String.valueOf(facts[0]));
     }

@@ -21,7 +21,7 @@ import java.util.Optional;
 /** A member in this JVM with its own directory: no ports, small files, a small index. */
 final class QuietServer implements AutoCloseable {
 
-  private static final String ENTRANCE = "flip";
+  private static final String CHANNEL_NAME = "flip";
 
   /** With this variable, as for a server process, the data is encrypted. */
   private static final String KEY_FILE = "ETCD_BALSA_ENCRYPTION_KEY_FILE";
@@ -35,7 +35,7 @@ final class QuietServer implements AutoCloseable {
 
   private QuietServer(BalsaServer server) {
     this.server = server;
-    this.channel = InProcessChannelBuilder.forName(ENTRANCE).build();
+    this.channel = InProcessChannelBuilder.forName(CHANNEL_NAME).build();
   }
 
   /**
@@ -54,16 +54,16 @@ final class QuietServer implements AutoCloseable {
     Environment environment =
         new SystemEnvironment(
             config.name(), SystemEnvironment.SYSTEM_CLOCK, encryption.disk(), Thread::new);
-    ServerPlatform surroundings =
+    ServerPlatform platform =
         new ServerPlatform(
             environment,
             StoreDirectory.withSmallIndex(config, encryption, MIN_INDEX_RECORDS),
             SMALL_LOG,
             Optional.empty(),
-            Optional.of(new InProcessSocketAddress(ENTRANCE)),
+            Optional.of(new InProcessSocketAddress(CHANNEL_NAME)),
             false,
             Optional.empty());
-    return new QuietServer(BalsaServer.start(config, surroundings));
+    return new QuietServer(BalsaServer.start(config, platform));
   }
 
   @Override

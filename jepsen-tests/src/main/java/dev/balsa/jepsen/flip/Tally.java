@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Counts results by kind of file, and collects failures. */
 final class Tally {
 
-  private static final int FINDINGS_MAX = 50;
+  private static final int MAX_FINDINGS = 50;
   private static final Pattern PLACE = Pattern.compile("(byte|offset|block) ?\\d+");
 
   private final Map<String, Map<Ending, Integer>> byFile = new TreeMap<>();
@@ -26,33 +26,34 @@ final class Tally {
   private int namedFile;
   private int namedPlace;
 
-  void add(FlippedByte which, WatchedWorker.Answer answer) {
+  void add(FlippedByte which, WatchedWorker.Answer response) {
     String kind = kind(which.file());
     byFile
         .computeIfAbsent(kind, any -> new EnumMap<>(Ending.class))
-        .merge(answer.ending(), 1, Integer::sum);
-    examples.putIfAbsent(kind + ", " + answer.ending().words, which + ": " + answer.message());
-    if (answer.ending().isReport()) {
-      report(which, answer);
+        .merge(response.ending(), 1, Integer::sum);
+    examples.putIfAbsent(
+        kind + ", " + response.ending().description, which + ": " + response.message());
+    if (response.ending().isReport()) {
+      report(which, response);
     }
-    if (!answer.ending().isAllowed) {
-      find(which + " " + answer.ending().words + ": " + answer.message());
+    if (!response.ending().isAllowed) {
+      find(which + " " + response.ending().description + ": " + response.message());
     }
   }
 
   /** Checks that a report of damage names the place. */
-  private void report(FlippedByte which, WatchedWorker.Answer answer) {
+  private void report(FlippedByte which, WatchedWorker.Answer response) {
     reports++;
-    if (!answer.message().contains(which.file().getFileName().toString())) {
-      find(which + " is told of without the name of its file: " + answer.message());
+    if (!response.message().contains(which.file().getFileName().toString())) {
+      find(which + " is reported without its file name: " + response.message());
       return;
     }
     namedFile++;
-    namedPlace += PLACE.matcher(answer.message()).find() ? 1 : 0;
+    namedPlace += PLACE.matcher(response.message()).find() ? 1 : 0;
   }
 
   private void find(String finding) {
-    if (findings.size() < FINDINGS_MAX) {
+    if (findings.size() < MAX_FINDINGS) {
       findings.add(finding);
     }
   }
@@ -71,7 +72,7 @@ final class Tally {
         (kind, endings) ->
             endings.forEach(
                 (ending, count) ->
-                    out.printf(Locale.ROOT, "%-14s %7d  %s%n", kind, count, ending.words)));
+                    out.printf(Locale.ROOT, "%-14s %7d  %s%n", kind, count, ending.description)));
     out.printf(
         Locale.ROOT,
         "of %d reports of damage %d name the file that is damaged, %d of them a place in it%n",

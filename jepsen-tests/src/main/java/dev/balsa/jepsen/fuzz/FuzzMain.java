@@ -15,19 +15,19 @@ import picocli.CommandLine.Option;
 @Command(
     name = "fuzz",
     mixinStandardHelpOptions = true,
-    description = "Sends malformed requests to a live server, which must go on serving.")
+    description = "Sends malformed requests to a live server, which must keep serving.")
 public final class FuzzMain implements Callable<Integer> {
 
   private static final int CHECK_EVERY = 100;
-  private static final int TELL_EVERY_SECONDS = 10;
+  private static final int REPORT_INTERVAL_SECONDS = 10;
   private static final long MEBIBYTE = 1 << 20;
 
   private static final Logger LOGGERS = Logger.getLogger("");
 
-  @Option(names = "--minutes", defaultValue = "10", description = "How long. Default: 10.")
+  @Option(names = "--minutes", defaultValue = "10", description = "Duration (default: 10).")
   private double minutes;
 
-  @Option(names = "--seed", description = "Repeats a run. Default: by the clock.")
+  @Option(names = "--seed", description = "Seed, to repeat a run (default: from the clock).")
   private Long seed;
 
   /** Runs the command; the exit code is 1 if the server failed. */
@@ -45,16 +45,16 @@ public final class FuzzMain implements Callable<Integer> {
     System.out.println("seed " + chosen);
     try (FuzzedServer server = new FuzzedServer(directory);
         PortFuzz fuzz = new PortFuzz(server.plainPort(), server.tlsPort())) {
-      tell(0, start);
-      long told = start;
+      report(0, start);
+      long reported = start;
       for (long number = 1; System.nanoTime() - end < 0; number++) {
         fuzz.run(chosen, number);
         if (number % CHECK_EVERY == 0) {
           server.serves(number);
         }
-        if (System.nanoTime() - told > TimeUnit.SECONDS.toNanos(TELL_EVERY_SECONDS)) {
-          told = System.nanoTime();
-          tell(number, start);
+        if (System.nanoTime() - reported > TimeUnit.SECONDS.toNanos(REPORT_INTERVAL_SECONDS)) {
+          reported = System.nanoTime();
+          report(number, start);
         }
       }
       server.serves(-1);
@@ -65,7 +65,7 @@ public final class FuzzMain implements Callable<Integer> {
     }
   }
 
-  private static void tell(long cases, long startNanos) {
+  private static void report(long cases, long startNanos) {
     System.out.printf(
         "%5d s  %8d cases  heap %4d MiB  direct %4d MiB%n",
         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),

@@ -76,8 +76,8 @@ record MalformedTraffic(SplittableRandom random) {
     for (int i = 0; i < frames; i++) {
       byte[] body = new byte[random.nextInt(64)];
       random.nextBytes(body);
-      int told = random.nextInt(4) == 0 ? random.nextInt(1 << 24) : body.length;
-      frame(out, told, random.nextInt(12), random.nextInt(256), stream(), body);
+      int announced = random.nextInt(4) == 0 ? random.nextInt(1 << 24) : body.length;
+      frame(out, announced, random.nextInt(12), random.nextInt(256), stream(), body);
     }
     return damage(out.toByteArray());
   }
@@ -96,9 +96,9 @@ record MalformedTraffic(SplittableRandom random) {
       frame(out, head.length, HEADERS, END_HEADERS, stream, head);
       byte[] message = new byte[random.nextInt(200)];
       random.nextBytes(message);
-      int told = random.nextInt(4) == 0 ? random.nextInt() : message.length;
+      int announced = random.nextInt(4) == 0 ? random.nextInt() : message.length;
       ByteBuffer data = ByteBuffer.allocate(5 + message.length);
-      data.put((byte) (random.nextInt(8) == 0 ? 1 : 0)).putInt(told).put(message);
+      data.put((byte) (random.nextInt(8) == 0 ? 1 : 0)).putInt(announced).put(message);
       frame(out, data.capacity(), DATA, random.nextInt(2), stream, data.array());
     }
     return random.nextInt(3) == 0 ? damage(out.toByteArray()) : out.toByteArray();

@@ -97,7 +97,7 @@ public final class HistoryFile {
         case "initial" -> initial = reader.state(null);
         case "final" -> finals.add(reader.state(null));
         case "note" -> notes.add(reader.note(null));
-        default -> throw new IllegalArgumentException("no record is called " + kind);
+        default -> throw new IllegalArgumentException("unknown record type " + kind);
       }
       line.expectEnd();
     }

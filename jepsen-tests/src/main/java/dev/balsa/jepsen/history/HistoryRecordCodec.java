@@ -68,7 +68,7 @@ record HistoryRecordCodec(HistoryTokenCodec line) {
         (int) watch.number("w", WatchStart::watch),
         (int) watch.number("c", WatchStart::client),
         watch.name(WatchStart::member),
-        watch.number("", WatchStart::asked),
+        watch.number("", WatchStart::requested),
         watch.string(WatchStart::key),
         watch.optional(WatchStart::end),
         watch.number("start=", WatchStart::startRevision, 0),
@@ -178,7 +178,7 @@ record HistoryRecordCodec(HistoryTokenCodec line) {
             question.hex("lease=", Request.TimeToLive::id),
             question.flag("keys", Request.TimeToLive::keys));
       }
-      default -> throw new IllegalArgumentException("no request is called " + kind);
+      default -> throw new IllegalArgumentException("unknown request type " + kind);
     };
   }
 

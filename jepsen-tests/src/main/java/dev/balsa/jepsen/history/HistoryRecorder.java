@@ -58,7 +58,7 @@ public final class HistoryRecorder {
 
   void count() {
     if (records.incrementAndGet() > maxRecords) {
-      throw new IllegalStateException("the history holds its " + maxRecords + " records");
+      throw new IllegalStateException("the history is full: " + maxRecords + " records");
     }
   }
 
@@ -126,7 +126,7 @@ public final class HistoryRecorder {
       starts.add(log.start());
       messages.addAll(log.messages());
     }
-    starts.sort(Comparator.comparingLong(WatchStart::asked));
+    starts.sort(Comparator.comparingLong(WatchStart::requested));
     messages.sort(Comparator.comparingLong(RecordedMessage::time));
     List<Note> remarks = new ArrayList<>(notes);
     remarks.sort(Comparator.comparingLong(Note::time));

@@ -61,7 +61,7 @@ final class HistoryTokenCodec {
 
   private String take() {
     if (tokens.isEmpty()) {
-      throw new IllegalArgumentException("the line ends too early");
+      throw new IllegalArgumentException("unexpected end of line");
     }
     return tokens.remove();
   }
@@ -87,7 +87,7 @@ final class HistoryTokenCodec {
 
   void expectEnd() {
     if (!atEnd()) {
-      throw new IllegalArgumentException("nothing is expected any more, found " + tokens.peek());
+      throw new IllegalArgumentException("expected the end of the line, found " + tokens.peek());
     }
   }
 
@@ -153,7 +153,7 @@ final class HistoryTokenCodec {
       return Arrays.stream(all)
           .filter(each -> word.apply(each).equals(found))
           .findFirst()
-          .orElseThrow(() -> new IllegalArgumentException("nothing is called " + found + " here"));
+          .orElseThrow(() -> new IllegalArgumentException("unknown keyword " + found));
     }
 
     /** Quoted octets. */

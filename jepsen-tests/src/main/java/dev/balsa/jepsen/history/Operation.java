@@ -23,7 +23,8 @@ public record Operation(
       throw new IllegalArgumentException("returned at " + returned + ", invoked at " + invoked);
     }
     if (returned == NEVER && !(outcome instanceof OperationOutcome.Unknown)) {
-      throw new IllegalArgumentException("what never returned has an unknown outcome");
+      throw new IllegalArgumentException(
+          "an operation that never returned must have an unknown outcome");
     }
   }
 

@@ -27,7 +27,7 @@ public final class WatchLog {
     return start.watch();
   }
 
-  public void told(WatchResponse message) {
+  public void onResponse(WatchResponse message) {
     long revision = message.getHeader().getRevision();
     if (message.getCreated()) {
       add(RecordedMessage.Kind.CREATED, revision, 0, "", false, List.of());

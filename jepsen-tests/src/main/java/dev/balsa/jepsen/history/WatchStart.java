@@ -5,7 +5,7 @@ package dev.balsa.jepsen.history;
  *
  * @param watch number of the watch, unique in the history
  * @param member the member that was asked
- * @param asked time on the clock of the history, nanoseconds
+ * @param requested time on the clock of the history, nanoseconds
  * @param startRevision 0 for the current one
  * @param noPut whether the server filters puts out
  * @param noDelete whether the server filters deletions out
@@ -17,7 +17,7 @@ public record WatchStart(
     int watch,
     int client,
     String member,
-    long asked,
+    long requested,
     String key,
     String end,
     long startRevision,

@@ -41,15 +41,16 @@ import picocli.CommandLine.TypeConversionException;
     sortOptions = false,
     usageHelpAutoWidth = true,
     description = {
-      "Real server processes under real faults, judged by what their clients saw: named scenarios,"
-          + " or random faults under a mix of workloads.",
+      "Runs real server processes under real faults and checks what their clients saw:"
+          + " named scenarios, or random faults under a mix of workloads.",
       ""
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:Every promise was kept.",
-      "1:A promise was broken; data, logs and the history are kept, and where is said.",
-      "2:Wrong usage, or something needed is not there."
+      "0:No violation was found.",
+      "1:A violation was found; the data, logs and history are kept, and their location is"
+          + " printed.",
+      "2:Invalid usage, or a required program is missing."
     },
     footer = {
       "",
@@ -58,8 +59,8 @@ import picocli.CommandLine.TypeConversionException;
       "  live --scenario leader-killed --rounds 100     one of them, over and over",
       "  live --minutes 20                              every workload, every nemesis, at random",
       "  live --minutes 5 --workload register,append --nemesis pause,one-way --seed 7",
-      "  live --minutes 1 --endpoints 127.0.0.1:2379    clients alone, on servers that run",
-      "  live --scenario leader-killed --program /usr/bin/etcd     is the test fair?",
+      "  live --minutes 1 --endpoints 127.0.0.1:2379    clients only, against running servers",
+      "  live --scenario leader-killed --program /usr/bin/etcd     validate the test against etcd",
     })
 public final class Live implements Callable<Integer> {
   private static final int NOT_RUN = 2;
@@ -78,13 +79,16 @@ public final class Live implements Callable<Integer> {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How often the fault of a scenario happens; without one, how many at random.")
+      description =
+          "Repetitions of a scenario's fault; without a scenario, the number of random faults.")
   private int rounds;
 
-  @Option(names = "--short", description = "Scenarios in the form that runs in a build.")
+  @Option(
+      names = "--short",
+      description = "Run the short form of each scenario, as the build does.")
   private boolean isShort;
 
-  @Option(names = "--minutes", paramLabel = "M", description = "Random faults for so long.")
+  @Option(names = "--minutes", paramLabel = "M", description = "Duration of the random faults.")
   private double minutes;
 
   @Option(
@@ -98,27 +102,27 @@ public final class Live implements Callable<Integer> {
       names = "--every",
       paramLabel = "S",
       defaultValue = "60",
-      description = "With --tls: seconds between two looks at the memory; ${DEFAULT-VALUE}.")
-  private int lookSeconds;
+      description = "With --tls: seconds between memory samples (default: ${DEFAULT-VALUE}).")
+  private int sampleSeconds;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Operations a second of all clients under random faults; about 1,000 without.")
+      description = "Total operations per second under random faults (default: about 1,000).")
   private int rate;
 
   @Option(
       names = "--members",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Of the cluster that meets random faults; one alone can stand kill-all.")
+      description = "Cluster size for random faults; a single member supports kill-all.")
   private int members;
 
   @Option(
       names = "--observers",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Members without a vote that are added to it and serve the clients, too.")
+      description = "Number of observers to add; they serve clients too.")
   private int observers;
 
   @Option(
@@ -126,14 +130,16 @@ public final class Live implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Of the cluster that meets random faults: all, none, or some of users, tls, encryption, audit, backups, observers, from-etcd. The seed selects them unless said otherwise.")
+          "Cluster features for random faults: all, none, or some of users, tls,"
+              + " encryption, audit, backups, observers, from-etcd (default: selected by the"
+              + " seed).")
   private List<String> featureNames = new ArrayList<>();
 
   @Option(
       names = "--writers",
       paramLabel = "N",
       defaultValue = "24",
-      description = "Clients that write under random faults; ${DEFAULT-VALUE}.")
+      description = "Number of writing clients under random faults (default: ${DEFAULT-VALUE}).")
   private int writers;
 
   @Option(
@@ -154,52 +160,52 @@ public final class Live implements Callable<Integer> {
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Use these servers, and do nothing to them but ask.")
+      description = "Use these running servers and inject no faults.")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description = "Of all choices; processes have a timing of their own.")
+      description = "Seed for all random choices; process timing still varies.")
   private long seed = ProcessHandle.current().pid();
 
   @Option(
       names = "--program",
       paramLabel = "FILE",
       defaultValue = "server/bin/balsa",
-      description = "The server: ${DEFAULT-VALUE} unless said otherwise.")
+      description = "The server program (default: ${DEFAULT-VALUE}).")
   private Path program;
 
   @Option(
       names = "--etcd",
       paramLabel = "FILE",
-      description = "The etcd of scenarios with both: that of the PATH unless said otherwise.")
+      description = "The etcd program for mixed scenarios (default: from the PATH).")
   private Path etcd = OnPath.find("etcd").orElse(Path.of("/usr/bin/etcd"));
 
   @Option(
       names = "--balsautl",
       paramLabel = "FILE",
       defaultValue = "tools/bin/balsautl",
-      description = "What restores snapshots: ${DEFAULT-VALUE} unless said otherwise.")
+      description = "The program that restores snapshots (default: ${DEFAULT-VALUE}).")
   private Path balsautl;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Keys that are in the store before random faults begin.")
+      description = "Number of keys to write before random faults begin.")
   private int keys;
 
   @Option(
       names = "--report",
       paramLabel = "FILE",
       defaultValue = "live-report.tsv",
-      description = "What clients saw second by second: ${DEFAULT-VALUE} unless said otherwise.")
+      description = "File for the per-second client statistics (default: ${DEFAULT-VALUE}).")
   private Path reportFile;
 
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
-      description = "This text.")
+      description = "Show this help.")
   @SuppressWarnings("UnusedVariable") // picocli handles it
   private boolean help;
 
@@ -235,14 +241,14 @@ public final class Live implements Callable<Integer> {
   }
 
   /** Converts names to values; null for {@code all}. */
-  private static <T> ITypeConverter<T> named(T[] things) {
+  private static <T> ITypeConverter<T> named(T[] values) {
     return name ->
         name.equals("all")
             ? null
-            : Arrays.stream(things)
+            : Arrays.stream(values)
                 .filter(each -> each.toString().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new TypeConversionException("nothing is called " + name));
+                .orElseThrow(() -> new TypeConversionException("unknown name: " + name));
   }
 
   private static <T> List<T> chosen(List<T> named, T[] all) {
@@ -252,9 +258,7 @@ public final class Live implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (scenarios.isEmpty() ? minutes <= 0 && rounds <= 0 : minutes > 0) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "either --scenario, or --minutes or --rounds of any faults, is needed");
+      throw new ParameterException(spec.commandLine(), "specify --scenario, --minutes or --rounds");
     }
     Set<Feature> features = features();
     directory = Files.createTempDirectory("balsa-live");
@@ -280,7 +284,7 @@ public final class Live implements Callable<Integer> {
             directory,
             System.out::println,
             overTls || features.contains(Feature.TLS) ? TlsFiles.create(directory) : null,
-            lookSeconds,
+            sampleSeconds,
             features);
     if (scenarios.isEmpty()) {
       soak(setup);
@@ -318,13 +322,12 @@ public final class Live implements Callable<Integer> {
     return Arrays.stream(Feature.values())
         .filter(feature -> feature.toString().equals(name))
         .findFirst()
-        .orElseThrow(
-            () -> new ParameterException(spec.commandLine(), "no feature is called " + name));
+        .orElseThrow(() -> new ParameterException(spec.commandLine(), "unknown feature: " + name));
   }
 
   private static boolean isPossible(Object what, String missing) {
     if (missing != null) {
-      System.out.println("left out: " + what + ": " + missing);
+      System.out.println("skipped: " + what + ": " + missing);
     }
     return missing == null;
   }

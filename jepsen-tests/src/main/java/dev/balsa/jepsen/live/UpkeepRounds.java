@@ -14,16 +14,16 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     mixinStandardHelpOptions = true,
     description = {
-      "Kills a server in the middle of compactions, snapshots, defragmentations and while it saves"
-          + " its key index, and kills restores; nothing acknowledged may be missing, and"
-          + " everything must be usable.",
+      "Kills a server during compactions, snapshots, defragmentations and key index saves,"
+          + " and kills restores. No acknowledged write may be lost, and all data must remain"
+          + " usable.",
       ""
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:it was", "1:it was not", "2:wrong arguments"})
 public final class UpkeepRounds implements Callable<Integer> {
 
-  @Option(names = "--rounds", description = "Kills of each kind.", defaultValue = "20")
+  @Option(names = "--rounds", description = "Number of kills of each kind.", defaultValue = "20")
   private int rounds;
 
   @Option(
@@ -36,7 +36,7 @@ public final class UpkeepRounds implements Callable<Integer> {
   @Option(names = "--keys", description = "Keys in the store.", defaultValue = "60000")
   private int keys;
 
-  @Option(names = "--seed", description = "Decides when it is killed.")
+  @Option(names = "--seed", description = "Seed for the timing of the kills.")
   private long seed = ProcessHandle.current().pid();
 
   @Option(names = "--server", description = "The server.", defaultValue = "server/bin/balsa")

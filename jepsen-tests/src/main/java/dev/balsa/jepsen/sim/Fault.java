@@ -43,7 +43,7 @@ enum Fault {
   @SuppressWarnings("ImmutableEnumChecker") // stateless
   final Consumer<SimNemesis> injection;
 
-  Fault(Consumer<SimNemesis> deed) {
-    this.injection = deed;
+  Fault(Consumer<SimNemesis> action) {
+    this.injection = action;
   }
 }

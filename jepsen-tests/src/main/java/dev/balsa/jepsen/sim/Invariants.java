@@ -55,7 +55,7 @@ final class Invariants {
   }
 
   /** Checks a member after an event. */
-  void look(Machine machine) {
+  void check(Machine machine) {
     ConsensusStatus now = machine.api().cluster().status();
     ConsensusStatus before = seen[machine.place];
     if (now.equals(before)) {
@@ -98,9 +98,9 @@ final class Invariants {
           "state-hash",
           "member "
               + machine.id()
-              + " is in another state at applied index "
+              + "'s state at applied index "
               + view.appliedIndex()
-              + " than the first member that was there");
+              + " differs from that of the first member to reach it");
     }
   }
 

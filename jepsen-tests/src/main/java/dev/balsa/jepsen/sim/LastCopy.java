@@ -19,12 +19,12 @@ record LastCopy(SeedRun run, SimWorld world) {
 
   /** Does nothing if one of the founders has been replaced. */
   void play(long timeoutNanos) {
-    SimRandom dice = SimRandom.of(world.seed, "last copy");
+    SimRandom random = SimRandom.of(world.seed, "last copy");
     List<Machine> founders = new ArrayList<>(world.machines.subList(0, world.settings.members));
     if (founders.stream().anyMatch(Machine::isRetired)) {
       return;
     }
-    Collections.rotate(founders, dice.nextInt(founders.size()));
+    Collections.rotate(founders, random.nextInt(founders.size()));
     List<Machine> wiped = founders.subList(0, founders.size() / 2 + 1);
     Machine last = founders.get(founders.size() - 1);
     long revision = last.store().view().revision();
@@ -42,11 +42,11 @@ record LastCopy(SeedRun run, SimWorld world) {
       machine.wipe();
       machine.boot();
     }
-    long writes = dice.logBetween(1, 2 * index);
-    Machine asked = wiped.get(0);
-    write(asked, writes);
+    long writes = random.logBetween(1, 2 * index);
+    Machine target = wiped.get(0);
+    write(target, writes);
     run.await(
-        () -> asked.store().view().revision() > writes,
+        () -> target.store().view().revision() > writes,
         timeoutNanos + writes * world.settings.electionNanos(),
         "the wiped members found a cluster");
     last.boot();

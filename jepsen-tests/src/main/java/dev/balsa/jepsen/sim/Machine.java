@@ -50,7 +50,7 @@ final class Machine {
 
   private NodeConfig node;
   private List<MemberInfo> firstMembers;
-  private SimStoreLocation home;
+  private SimStoreLocation location;
   private State state = State.DOWN;
   private int life;
   private SimEnvironment environment;
@@ -79,7 +79,7 @@ final class Machine {
     this.self = self;
     this.disk = new SimulatedDisk(SimRandom.of(seed, "disk"));
     this.lives = SimRandom.of(seed, "lives");
-    this.home = new SimStoreLocation(this);
+    this.location = new SimStoreLocation(this);
     this.clock = new SimClock(world.schedule, lives.between(1, 1_000_000_000_000L));
   }
 
@@ -99,7 +99,7 @@ final class Machine {
     return world.injectionPoints.disk(this, disk);
   }
 
-  SimulatedDisk platter() {
+  SimulatedDisk simulatedDisk() {
     return disk;
   }
 
@@ -143,7 +143,7 @@ final class Machine {
   void compareWithStored() {
     String difference;
     try {
-      difference = home.difference();
+      difference = location.difference();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -158,7 +158,7 @@ final class Machine {
   }
 
   /** Flips a bit somewhere in the log files, if there are any. */
-  void corruptLog(SimRandom dice) {
+  void corruptLog(SimRandom random) {
     if (!disk.exists(WAL)) {
       return;
     }
@@ -166,8 +166,8 @@ final class Machine {
       List<String> files = disk.list(WAL).stream().filter(file -> file.endsWith(".wal")).toList();
       if (!files.isEmpty()) {
         damaged = true;
-        String file = dice.pick(files);
-        long bit = dice.nextLong(world.settings.segmentBytes * Byte.SIZE);
+        String file = random.pick(files);
+        long bit = random.nextLong(world.settings.segmentBytes * Byte.SIZE);
         disk.flipBit(WAL.resolve(file), bit);
         note("bit " + bit + " flips in " + file);
       }
@@ -192,23 +192,23 @@ final class Machine {
     diskSlowness = factor;
   }
 
-  long diskNanos(SimRandom dice) {
+  long diskNanos(SimRandom random) {
     long usual = world.settings.syncNanos;
-    return dice.between(usual / 2, usual * 2) * diskSlowness;
+    return random.between(usual / 2, usual * 2) * diskSlowness;
   }
 
   /** Schedules an action inside this process; it is dropped if the process has ended by then. */
   Schedule.Timer after(long delayNanos, Kind kind, Runnable action) {
-    int born = life;
-    return world.schedule.after(delayNanos, () -> happen(born, kind, action));
+    int scheduledLife = life;
+    return world.schedule.after(delayNanos, () -> happen(scheduledLife, kind, action));
   }
 
-  private void happen(int born, Kind kind, Runnable action) {
-    if (born != life || state == State.DOWN) {
+  private void happen(int scheduledLife, Kind kind, Runnable action) {
+    if (scheduledLife != life || state == State.DOWN) {
       return;
     }
     if (state == State.PAUSED) {
-      held.add(() -> happen(born, kind, action));
+      held.add(() -> happen(scheduledLife, kind, action));
       return;
     }
     world.trace.event(kind, place);
@@ -251,7 +251,7 @@ final class Machine {
       disk.kill();
       return;
     }
-    if (!isOfTheDisk(cause)) {
+    if (!isDiskFailure(cause)) {
       throw new BrokenPromiseException(
           BrokenPromiseException.Promise.CRASH,
           "process",
@@ -267,7 +267,7 @@ final class Machine {
   }
 
   /** Whether a disk error caused the failure, so that the member may stop. */
-  private static boolean isOfTheDisk(Throwable cause) {
+  private static boolean isDiskFailure(Throwable cause) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof IOException
           && each.getMessage() != null
@@ -303,7 +303,7 @@ final class Machine {
           Member.start(
               config(WAL),
               environment,
-              home,
+              location,
               new Metrics(),
               world.network.port(place),
               Upkeep::tasks);
@@ -319,20 +319,20 @@ final class Machine {
     }
   }
 
-  private void refused(Exception why) {
-    if (why instanceof MemberRemovedException && world.operator.isRetiring(this)) {
+  private void refused(Exception cause) {
+    if (cause instanceof MemberRemovedException && world.operator.isRetiring(this)) {
       note("does not start because it was removed");
       losePower("removed");
       return;
     }
-    if (!isOfTheDisk(why) && !damaged) {
+    if (!isDiskFailure(cause) && !damaged) {
       throw new BrokenPromiseException(
           BrokenPromiseException.Promise.CRASH,
           "start",
-          "member " + id() + " does not start: " + why,
-          why);
+          "member " + id() + " does not start: " + cause,
+          cause);
     }
-    note("does not start: " + why.getMessage());
+    note("does not start: " + cause.getMessage());
     if (damaged && world.operator.replace(this)) {
       note("will be replaced");
     }
@@ -349,7 +349,7 @@ final class Machine {
 
   /** A copy of the store of a machine that is down. */
   SimStoreLocation copyOfStore() {
-    return home.duplicate();
+    return location.duplicate();
   }
 
   boolean hasStoredData() {
@@ -362,7 +362,7 @@ final class Machine {
   void wipe() {
     note("is wiped");
     disk = new SimulatedDisk(new SimRandom(lives.nextLong()));
-    home = new SimStoreLocation(this);
+    location = new SimStoreLocation(this);
     firstMembers = world.firstMembers;
     damaged = false;
   }
@@ -383,8 +383,8 @@ final class Machine {
   }
 
   /** Cuts the machine's power: data that was not durable is lost. */
-  void losePower(String why) {
-    note("loses power: " + why);
+  void losePower(String cause) {
+    note("loses power: " + cause);
     gone();
     disk.restart();
   }
@@ -404,7 +404,7 @@ final class Machine {
     store = null;
     counter = null;
     held.clear();
-    home = home.crashed();
+    location = location.crashed();
     world.processEnded(this);
   }
 
@@ -413,7 +413,7 @@ final class Machine {
     Member stopping = member;
     try {
       stopping.close();
-      home.close();
+      location.close();
     } catch (SimulatedCrash crash) {
       losePower(crash.getMessage());
       return;

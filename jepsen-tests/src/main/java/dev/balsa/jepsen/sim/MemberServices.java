@@ -75,7 +75,7 @@ class MemberServices {
   }
 
   interface Caller<A> {
-    void told(A message);
+    void onResponse(A message);
 
     void ended(Status status);
 
@@ -93,7 +93,7 @@ class MemberServices {
         new ServerCall<>() {
           @Override
           public void sendMessage(InputStream message) {
-            caller.told(method.parseResponse(message));
+            caller.onResponse(method.parseResponse(message));
           }
 
           @Override
@@ -146,7 +146,7 @@ class MemberServices {
             method,
             new Caller<A>() {
               @Override
-              public void told(A message) {
+              public void onResponse(A message) {
                 answered.accept(message);
               }
 
@@ -187,15 +187,15 @@ class MemberServices {
     token = null;
   }
 
-  void serve(Request request, SimAnswer answer) {
+  void serve(Request request, SimAnswer response) {
     ApiRequestConverter.Call call = ApiRequestConverter.call(request);
-    Consumer<Status> failed = status -> answer.failed(String.valueOf(status.getDescription()));
+    Consumer<Status> failed = status -> response.failed(String.valueOf(status.getDescription()));
     loggedIn(
         () ->
             unary(
                 call.method(),
                 call.message(),
-                message -> answer.reply(ApiResponseConverter.reply(message)),
+                message -> response.reply(ApiResponseConverter.reply(message)),
                 failed),
         failed);
   }

@@ -29,7 +29,7 @@ final class MessageChecks {
   void sent(long sender, Message message) {
     if (message.from() != sender) {
       throw BrokenPromiseException.safety(
-          "sender", sender + " speaks in the name of " + message.from());
+          "sender", sender + " sent a message with the sender ID " + message.from());
     }
     switch (message.type()) {
       case VOTE -> voted(sender, message.term(), sender);

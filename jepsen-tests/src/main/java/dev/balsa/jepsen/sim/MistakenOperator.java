@@ -18,12 +18,12 @@ final class MistakenOperator {
   private static final Path OTHER_WAL = Path.of("/data/elsewhere");
 
   private final SimWorld world;
-  private final SimRandom dice;
+  private final SimRandom random;
   private boolean over;
 
   MistakenOperator(SimWorld world) {
     this.world = world;
-    this.dice = SimRandom.of(world.seed, "mistakes");
+    this.random = SimRandom.of(world.seed, "mistakes");
   }
 
   void start() {
@@ -40,9 +40,9 @@ final class MistakenOperator {
       return;
     }
     world.schedule.after(
-        dice.between(0, 8_000) * MILLI,
+        random.between(0, 8_000) * MILLI,
         () -> {
-          Machine machine = dice.pick(world.members());
+          Machine machine = random.pick(world.members());
           if (!over && machine.state() == Machine.State.RUNNING && !machine.isDamaged()) {
             world.trace.event(Kind.FAULT, machine.place);
             world.trace.line(Kind.FAULT, machine.place, mistake.toString());
@@ -55,10 +55,10 @@ final class MistakenOperator {
 
   /** Starts a process beside the running one; it must refuse without a write. */
   private void secondProcess(Machine machine) {
-    long writes = machine.platter().writes();
+    long writes = machine.simulatedDisk().writes();
     requireRefusal(
         machine, machine.config(Machine.WAL), new SimStoreLocation(machine), "a second process");
-    if (machine.platter().writes() != writes) {
+    if (machine.simulatedDisk().writes() != writes) {
       throw BrokenPromiseException.safety(
           "mistake", "a second process has written to the directory of " + machine.name());
     }
@@ -71,16 +71,16 @@ final class MistakenOperator {
   private void changeFlags(Machine machine) {
     machine.stop();
     boolean hasData = machine.hasStoredData();
-    machine.changeFlags(world.settings.otherLimits(dice), hasData);
+    machine.changeFlags(world.settings.otherLimits(random), hasData);
     if (hasData) {
       requireRefusal(
           machine, machine.config(OTHER_WAL), machine.copyOfStore(), "a process without its log");
     }
-    world.schedule.after(dice.between(10, 1_000) * MILLI, machine::boot);
+    world.schedule.after(random.between(10, 1_000) * MILLI, machine::boot);
   }
 
   private void requireRefusal(
-      Machine machine, MemberConfig config, StoreLocation home, String what) {
+      Machine machine, MemberConfig config, StoreLocation location, String what) {
     PeerLink.Network network =
         host -> {
           throw BrokenPromiseException.safety("mistake", what + " starts on " + machine.name());
@@ -89,8 +89,8 @@ final class MistakenOperator {
       var unused =
           Member.start(
               config,
-              new SimEnvironment(machine, dice.nextLong()),
-              home,
+              new SimEnvironment(machine, random.nextLong()),
+              location,
               new Metrics(),
               network,
               Upkeep::tasks);

@@ -42,7 +42,7 @@ final class Operator {
   static final int NEWCOMERS = 4;
 
   private final SimWorld world;
-  private final SimRandom dice;
+  private final SimRandom random;
 
   /** The machine whose member is to be removed; null if there is none. */
   private Machine retiring;
@@ -50,14 +50,14 @@ final class Operator {
   /** One in this many checks also sends a request that the membership rules refuse. */
   private static final long MISTAKE_ONE_IN = 8;
 
-  private boolean looking;
+  private boolean polling;
 
   /** Whether the last member list required no action. */
   private boolean settled;
 
   Operator(SimWorld world, long seed) {
     this.world = world;
-    this.dice = SimRandom.of(seed, "operator");
+    this.random = SimRandom.of(seed, "operator");
     this.settled = world.settings.observers == 0;
   }
 
@@ -66,31 +66,31 @@ final class Operator {
    * cannot receive a snapshot in etcd's format: a member that needs one waits until then.
    */
   void finishMoveLater() {
-    SimRandom chance = SimRandom.of(world.seed, "finish of the move");
+    SimRandom moveRandom = SimRandom.of(world.seed, "finish of the move");
     world.schedule.after(
-        chance.between(0, world.settings.safetyMillis) * MILLI, () -> finishMove(chance));
+        moveRandom.between(0, world.settings.safetyMillis) * MILLI, () -> finishMove(moveRandom));
   }
 
-  private void finishMove(SimRandom chance) {
+  private void finishMove(SimRandom moveRandom) {
     if (world.counts.containsKey(MOVES_FINISHED)) {
       return;
     }
-    Machine asked = chance.pick(world.members());
+    Machine target = moveRandom.pick(world.members());
     CommandReply reply =
         outcome -> {
           if (!(outcome instanceof CommandOutcome.Failed)) {
             world.count(MOVES_FINISHED);
           }
         };
-    asked.after(
+    target.after(
         0,
         Kind.MEMBER,
         () ->
-            asked
+            target
                 .api()
                 .writes()
                 .propose(CommandKind.FINISH_MOVE, new byte[0], Caller.SERVER, reply));
-    world.schedule.after(1_000 * MILLI, () -> finishMove(chance));
+    world.schedule.after(1_000 * MILLI, () -> finishMove(moveRandom));
   }
 
   /** Starts managing the members. */
@@ -98,8 +98,8 @@ final class Operator {
     // The observers are there soon, so that most of the run has them.
     boolean hasObservers =
         world.machines.size() >= world.settings.members + world.settings.observers;
-    long pause = hasObservers ? dice.between(200, 2_000) : dice.between(50, 500);
-    world.schedule.after(pause * MILLI, this::look);
+    long pause = hasObservers ? random.between(200, 2_000) : random.between(50, 500);
+    world.schedule.after(pause * MILLI, this::poll);
   }
 
   /**
@@ -130,48 +130,48 @@ final class Operator {
     return retiring == machine;
   }
 
-  private void look() {
+  private void poll() {
     start();
-    Machine asked = dice.pick(world.members());
-    if (asked.state() == Machine.State.RUNNING && !asked.api().cluster().alarms().isEmpty()) {
-      asked.after(0, Kind.MEMBER, () -> makeRoom(asked));
+    Machine target = random.pick(world.members());
+    if (target.state() == Machine.State.RUNNING && !target.api().cluster().alarms().isEmpty()) {
+      target.after(0, Kind.MEMBER, () -> makeRoom(target));
     }
-    if (asked.state() == Machine.State.RUNNING && dice.oneIn(MISTAKE_ONE_IN)) {
-      asked.after(0, Kind.MEMBER, () -> askForWhatIsRefused(asked));
+    if (target.state() == Machine.State.RUNNING && random.oneIn(MISTAKE_ONE_IN)) {
+      target.after(0, Kind.MEMBER, () -> sendInvalidRequest(target));
     }
-    if (isSettled() || looking) {
+    if (isSettled() || polling) {
       return;
     }
-    if (asked.state() != Machine.State.RUNNING || asked == retiring) {
+    if (target.state() != Machine.State.RUNNING || target == retiring) {
       return;
     }
-    looking = true;
-    int life = asked.life();
-    asked.after(
+    polling = true;
+    int life = target.life();
+    target.after(
         0,
         Kind.MEMBER,
         () ->
-            asked
+            target
                 .api()
                 .reads()
                 .linearize(
                     new ReadReply() {
                       @Override
                       public void ready(View view) {
-                        looking = false;
-                        act(asked, asked.api().cluster().members());
+                        polling = false;
+                        act(target, target.api().cluster().members());
                       }
 
                       @Override
                       public void failed(EtcdError error) {
-                        looking = false;
+                        polling = false;
                       }
                     }));
     world.schedule.after(
         10_000 * MILLI,
         () -> {
-          if (asked.life() != life) {
-            looking = false;
+          if (target.life() != life) {
+            polling = false;
           }
         });
   }
@@ -181,24 +181,24 @@ final class Operator {
    * is refused, and must then have no effect on any member that replays it. These requests are
    * always refused: one of the addresses is in use, and the ID never existed.
    */
-  private void askForWhatIsRefused(Machine asked) {
-    if (dice.oneIn(4)) {
-      change(asked, new MemberChange.Remove(UNKNOWN_ID));
+  private void sendInvalidRequest(Machine target) {
+    if (random.oneIn(4)) {
+      change(target, new MemberChange.Remove(UNKNOWN_ID));
       return;
     }
     List<String> everyUrl = new ArrayList<>();
     for (int place = 0; place < world.capacity(); place++) {
       everyUrl.add(SimWorld.peerUrl(place));
     }
-    change(asked, new MemberChange.Add(everyUrl, dice.nextBoolean()));
+    change(target, new MemberChange.Add(everyUrl, random.nextBoolean()));
   }
 
   /** Handles a full store: compacts old revisions, then disarms the alarms. */
-  private void makeRoom(Machine asked) {
-    MemberApi memberApi = asked.api();
+  private void makeRoom(Machine target) {
+    MemberApi memberApi = target.api();
     long revision = memberApi.reads().view().revision();
     HistoryRecorder.Call record =
-        world.recorder.invoke(CLIENT, "m" + (asked.place + 1), new Request.Compact(revision));
+        world.recorder.invoke(CLIENT, "m" + (target.place + 1), new Request.Compact(revision));
     CompactionRequest compaction =
         CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
     // Before the compaction is complete, the alarm would be raised again immediately; so wait for
@@ -224,7 +224,7 @@ final class Operator {
   private void disarm(MemberApi memberApi, Alarm alarm) {
     if (alarm.type() != Alarm.NOSPACE) {
       throw BrokenPromiseException.safety(
-          "alarm", "member " + alarm.memberId() + " calls its data corrupt");
+          "alarm", "member " + alarm.memberId() + " reports corrupt data");
     }
     world.count("alarms answered");
     AlarmRequest request =
@@ -239,44 +239,44 @@ final class Operator {
   }
 
   /** Takes the next step that the member list requires; the list is read again afterwards. */
-  private void act(Machine asked, List<MemberInfo> members) {
+  private void act(Machine target, List<MemberInfo> members) {
     world.trace.mix(members.size());
     if (retiring != null) {
-      retire(asked, members);
+      retire(target, members);
       return;
     }
     List<MemberInfo> observers = new ArrayList<>();
     for (MemberInfo member : members) {
       int place = placeOf(member);
       if (place == world.machines.size()) {
-        world.join(member, asked.api().cluster().clusterId());
+        world.join(member, target.api().cluster().clusterId());
         return;
       }
       if (member.learner() && MemberIds.isObserver(member.id())) {
         observers.add(member);
       } else if (member.learner()) {
-        change(asked, new MemberChange.Promote(member.id()));
+        change(target, new MemberChange.Promote(member.id()));
         return;
       }
     }
     List<String> nextUrl = List.of(SimWorld.peerUrl(world.machines.size()));
     if (members.size() - observers.size() < world.settings.members) {
-      if (!observers.isEmpty() && dice.nextBoolean()) {
-        change(asked, new MemberChange.Promote(dice.pick(observers).id()));
+      if (!observers.isEmpty() && random.nextBoolean()) {
+        change(target, new MemberChange.Promote(random.pick(observers).id()));
       } else {
-        change(asked, new MemberChange.Add(nextUrl, dice.nextBoolean()));
+        change(target, new MemberChange.Add(nextUrl, random.nextBoolean()));
       }
     } else if (observers.size() < world.settings.observers) {
-      change(asked, new MemberChange.Add(nextUrl, true, true));
+      change(target, new MemberChange.Add(nextUrl, true, true));
     } else {
       settled = true;
     }
   }
 
-  private void retire(Machine asked, List<MemberInfo> members) {
+  private void retire(Machine target, List<MemberInfo> members) {
     boolean isMember = members.stream().anyMatch(member -> member.id() == retiring.id());
     if (isMember) {
-      change(asked, new MemberChange.Remove(retiring.id()));
+      change(target, new MemberChange.Remove(retiring.id()));
     } else {
       Machine gone = retiring;
       retiring = null;
@@ -289,8 +289,8 @@ final class Operator {
     return SimWorld.placeOf(member.peerUrls().get(0));
   }
 
-  private void change(Machine asked, MemberChange change) {
-    world.trace.line(Kind.MEMBER, asked.place, "is asked to " + change);
-    asked.api().membership().changeMembers(change, outcome -> {});
+  private void change(Machine target, MemberChange change) {
+    world.trace.line(Kind.MEMBER, target.place, "is asked to " + change);
+    target.api().membership().changeMembers(change, outcome -> {});
   }
 }

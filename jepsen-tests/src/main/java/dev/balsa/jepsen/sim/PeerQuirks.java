@@ -20,33 +20,33 @@ final class PeerQuirks {
   private static final int ALONE_ONE_IN = 16;
 
   private final int etcds;
-  private final SimRandom dice;
+  private final SimRandom random;
 
   /**
    * @param etcds number of members that behave like etcd, starting with the first
    */
   PeerQuirks(int etcds, long seed) {
     this.etcds = etcds;
-    this.dice = SimRandom.of(seed, "manners of etcds");
+    this.random = SimRandom.of(seed, "manners of etcds");
   }
 
   /** The message that is actually sent; null if etcd's protocol has no such message. */
-  Message said(Message message, InjectionPoints seams) {
+  Message onWire(Message message, InjectionPoints injectionPoints) {
     if (etcds == 0) {
       return message;
     }
     return switch (message.type()) {
-      case PROPOSE_REFUSED -> seams.sendsRefusalsToEtcds() ? message : null;
+      case PROPOSE_REFUSED -> injectionPoints.sendsRefusalsToEtcds() ? message : null;
       // A member that takes etcd for one of its own kind: etcd does not check the term.
-      case PROPOSE -> seams.sendsRefusalsToEtcds() ? message.withLogTerm(0) : message;
+      case PROPOSE -> injectionPoints.sendsRefusalsToEtcds() ? message.withLogTerm(0) : message;
       case COMMIT -> as(MessageType.APPEND, message, message.to());
       default -> message;
     };
   }
 
   /** Whether a message may overtake earlier ones. */
-  boolean goesAlone() {
-    return etcds > 0 && dice.oneIn(ALONE_ONE_IN);
+  boolean mayOvertake() {
+    return etcds > 0 && random.oneIn(ALONE_ONE_IN);
   }
 
   /** Whether that member forwards proposals that were already forwarded to it. */

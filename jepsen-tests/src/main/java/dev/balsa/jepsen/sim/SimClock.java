@@ -9,7 +9,7 @@ import dev.balsa.server.platform.env.Clock;
 final class SimClock implements Clock {
 
   /** The wall-clock time at the start of every run; any value would do. */
-  private static final long BIRTH_MILLIS = 1_700_000_000_000L;
+  private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
   private static final long MILLION = 1_000_000L;
 
@@ -47,7 +47,7 @@ final class SimClock implements Clock {
 
   @Override
   public long wallMillis() {
-    return BIRTH_MILLIS + schedule.nowNanos() / MILLION + wallOffsetMillis;
+    return EPOCH_MILLIS + schedule.nowNanos() / MILLION + wallOffsetMillis;
   }
 
   /** The first simulation time at which this clock shows the given time. */

@@ -16,7 +16,7 @@ final class SimDates {
   private static final int SAMPLES = 16;
 
   /** Ahead of every clock of the run: a member does not believe dates in its future. */
-  private static final long LATER_MILLIS = 2 * 3_600_000L;
+  private static final long CLOCK_OFFSET_MILLIS = 2 * 3_600_000L;
 
   private final SimWorld world;
 
@@ -32,16 +32,16 @@ final class SimDates {
     long first = Math.max(1, view.compactRevision()) + 1;
     long step = Math.max(1, (view.revision() - first) / SAMPLES);
     for (Machine machine : world.members()) {
-      machine.clock.setWall(LATER_MILLIS);
+      machine.clock.setWall(CLOCK_OFFSET_MILLIS);
       for (long revision = first; revision <= view.revision(); revision += step) {
         pending++;
-        ask(machine, revision, pending);
+        send(machine, revision, pending);
       }
     }
   }
 
-  private void ask(Machine machine, long revision, int turn) {
-    Consumer<Status> failed = status -> ask(machine, revision, turn);
+  private void send(Machine machine, long revision, int turn) {
+    Consumer<Status> failed = status -> send(machine, revision, turn);
     Runnable request =
         () ->
             machine
@@ -63,16 +63,17 @@ final class SimDates {
 
   private void note(Machine machine, long revision, String date) {
     pending--;
-    Map<String, String> answers = dates.computeIfAbsent(revision, any -> new TreeMap<>());
-    answers.put(machine.name(), date);
+    Map<String, String> responses = dates.computeIfAbsent(revision, any -> new TreeMap<>());
+    responses.put(machine.name(), date);
   }
 
   void compare() {
     dates.forEach(
-        (revision, answers) -> {
-          if (Set.copyOf(answers.values()).size() > 1) {
+        (revision, responses) -> {
+          if (Set.copyOf(responses.values()).size() > 1) {
             throw BrokenPromiseException.safety(
-                "revision-date", "members date revision " + revision + " differently: " + answers);
+                "revision-date",
+                "members disagree on the time of revision " + revision + ": " + responses);
           }
           world.count("dates compared");
         });

@@ -30,14 +30,13 @@ import picocli.CommandLine.Spec;
     usageHelpAutoWidth = true,
     mixinStandardHelpOptions = true,
     description = {
-      "A whole cluster on one thread, in virtual time, out of one seed.",
+      "Simulates a whole cluster on one thread, in virtual time, from one seed.",
       "",
-      "A seed draws its own cluster: how many members, how fast network, disks and clocks are,"
-          + " which faults come and how often. The members are the production code; only clock,"
-          + " chance, disk, network and threads are played. First come faults, and after every"
-          + " event it is checked that no promise is broken; then all trouble ends, and the cluster"
-          + " must come together again within a bounded time; at last what the clients saw is"
-          + " judged.",
+      "The seed determines the cluster size, the speed of network, disks and clocks, and"
+          + " the kind and rate of faults. The members run production code; only the clock,"
+          + " randomness, disk, network and threads are simulated. Faults are injected first,"
+          + " with invariants checked after every event. Then all faults end and the cluster must"
+          + " converge within a bounded time. Finally, the client history is checked.",
       ""
     },
     exitCodeListHeading = "%nExit codes:%n",
@@ -50,28 +49,29 @@ import picocli.CommandLine.Spec;
       "  sim --minutes 60              as many seeds as an hour allows",
       "  sim --seed 7 --trace          one seed, and everything that happens in it",
       "",
-      "When a promise is broken, one line names the command that repeats it. Look at the end"
-          + " first:",
+      "A failure prints the command that reproduces it. Start with its last events:",
       "  sim --seed S --trace --kinds fault,member,state --until EVENT"
     })
 public final class SimMain implements Callable<Integer> {
 
-  private static final int THREADS_MAX = 64;
+  private static final int MAX_THREADS = 64;
   private static final long REPORT_NANOS = 10_000_000_000L;
   private static final String COMMIT = System.getProperty("balsa.commit", "unknown");
 
   @Spec private CommandSpec spec;
 
-  @Option(names = "--seeds", description = "How many seeds: 1, or no limit with --minutes.")
+  @Option(
+      names = "--seeds",
+      description = "Number of seeds (default: 1, or no limit with --minutes).")
   private Long seeds;
 
-  @Option(names = "--seed", description = "The first seed; a fresh one if not set.")
+  @Option(names = "--seed", description = "The first seed (default: random).")
   private long seed = System.nanoTime() & 0xffff_ffffL;
 
-  @Option(names = "--minutes", description = "Stop after so many minutes of real time.")
+  @Option(names = "--minutes", description = "Stop after this many minutes of real time.")
   private long minutes;
 
-  @Option(names = "--threads", description = "Seeds that run side by side.")
+  @Option(names = "--threads", description = "Number of seeds to run in parallel.")
   private int threads = 1;
 
   @Option(
@@ -95,7 +95,7 @@ public final class SimMain implements Callable<Integer> {
 
   @Option(
       names = "--trace",
-      description = "A line for everything: event number, virtual seconds, member, kind, what.")
+      description = "Print every event: number, virtual seconds, member, kind, description.")
   private boolean trace;
 
   @Option(
@@ -104,16 +104,18 @@ public final class SimMain implements Callable<Integer> {
       description = "Trace only these kinds: ${COMPLETION-CANDIDATES}.")
   private Set<Kind> kinds = EnumSet.noneOf(Kind.class);
 
-  @Option(names = "--member", description = "Trace only what concerns that one, from 1 on.")
+  @Option(names = "--member", description = "Trace only this member, counted from 1.")
   private int member;
 
-  @Option(names = "--from", description = "Trace nothing before that event.")
+  @Option(names = "--from", description = "Start the trace at this event.")
   private long from;
 
-  @Option(names = "--until", description = "Stop the run at that event.")
+  @Option(names = "--until", description = "Stop the run at this event.")
   private long until = Long.MAX_VALUE;
 
-  @Option(names = "--history", description = "Write down what clients saw, for bin/check.")
+  @Option(
+      names = "--history",
+      description = "Write the client history to this file, for bin/check.")
   private Path history;
 
   private final AtomicLong nextSeed = new AtomicLong();
@@ -137,18 +139,18 @@ public final class SimMain implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (threads < 1 || threads > THREADS_MAX) {
+    if (threads < 1 || threads > MAX_THREADS) {
       throw new ParameterException(spec.commandLine(), "--threads must be between 1 and 64");
     }
     if (trace && threads > 1) {
-      throw new ParameterException(spec.commandLine(), "traces of several threads get mixed up");
+      throw new ParameterException(spec.commandLine(), "--trace requires a single thread");
     }
     if (seeds == null) {
       seeds = minutes > 0 ? Long.MAX_VALUE : 1;
     }
     SimDeployment first = deployment(seed);
     LogManager.getLogManager().reset(); // members' log output would hide the progress
-    say("seeds from " + seed + " on, commit " + COMMIT + (seeds == 1 ? ", " + first : ""));
+    print("seeds from " + seed + " on, commit " + COMMIT + (seeds == 1 ? ", " + first : ""));
     nextSeed.set(seed);
     List<Thread> helpers = new ArrayList<>();
     for (int i = 1; i < threads; i++) {
@@ -160,8 +162,8 @@ public final class SimMain implements Callable<Integer> {
     for (Thread thread : helpers) {
       thread.join();
     }
-    say(progress());
-    say("in all: " + counts.toString().replaceAll("[{}]", ""));
+    print(progress());
+    print("in all: " + counts.toString().replaceAll("[{}]", ""));
     return worst == null ? 0 : worst.exitCode;
   }
 
@@ -206,7 +208,7 @@ public final class SimMain implements Callable<Integer> {
               .toList();
       if (named.isEmpty() && !name.equals("none")) {
         throw new ParameterException(
-            spec.commandLine(), name + " is none of " + Arrays.toString(all));
+            spec.commandLine(), name + " is not one of " + Arrays.toString(all));
       }
       chosen.addAll(named);
     }
@@ -224,7 +226,7 @@ public final class SimMain implements Callable<Integer> {
     result.counts().forEach((what, times) -> counts.merge(what, times, Long::sum));
     if (!result.isClean()) {
       broken++;
-      say(failure(result) + " " + deployment(result.seed()));
+      print(failure(result) + " " + deployment(result.seed()));
       BrokenPromiseException.Promise promise = result.broken().promise;
       worst = worst == null || promise.exitCode < worst.exitCode ? promise : worst;
     }
@@ -232,7 +234,7 @@ public final class SimMain implements Callable<Integer> {
       if (!result.isClean()) {
         result.broken().printStackTrace(spec.commandLine().getOut());
       }
-      say(
+      print(
           String.format(
               Locale.ROOT,
               "seed %d: %d events, %.3f virtual seconds, trace hash %016x",
@@ -243,7 +245,7 @@ public final class SimMain implements Callable<Integer> {
     }
     if (System.nanoTime() - reportedNanos > REPORT_NANOS) {
       reportedNanos = System.nanoTime();
-      say(progress());
+      print(progress());
     }
   }
 
@@ -275,7 +277,7 @@ public final class SimMain implements Callable<Integer> {
         result.events());
   }
 
-  private void say(String line) {
+  private void print(String line) {
     spec.commandLine().getOut().println(line);
   }
 }

@@ -15,13 +15,13 @@ final class SimNemesis {
   private static final long MILLI = 1_000_000L;
 
   final SimWorld world;
-  private final SimRandom dice;
+  private final SimRandom random;
   private final List<Fault> kinds;
   private boolean over;
 
   SimNemesis(SimWorld world, long seed) {
     this.world = world;
-    this.dice = SimRandom.of(seed, "nemesis");
+    this.random = SimRandom.of(seed, "nemesis");
     this.kinds = new ArrayList<>(world.settings.faults);
   }
 
@@ -33,14 +33,14 @@ final class SimNemesis {
 
   private void next() {
     long mean = world.settings.faultMillis * MILLI;
-    world.schedule.after(dice.between(0, 2 * mean), this::strike);
+    world.schedule.after(random.between(0, 2 * mean), this::inject);
   }
 
-  private void strike() {
+  private void inject() {
     if (over) {
       return;
     }
-    Fault fault = dice.pick(kinds);
+    Fault fault = random.pick(kinds);
     world.trace.event(Kind.FAULT, -1);
     world.trace.mix(kinds.indexOf(fault));
     world.count("fault " + fault.name().toLowerCase(Locale.ROOT).replace('_', '-'));
@@ -54,22 +54,22 @@ final class SimNemesis {
   }
 
   Machine victim() {
-    return dice.pick(world.members());
+    return random.pick(world.members());
   }
 
   private long span() {
-    return dice.logBetween(50, 10_000) * MILLI;
+    return random.logBetween(50, 10_000) * MILLI;
   }
 
   /** Schedules the end of a fault, unless all faults have ended by then. */
-  private void later(String what, Runnable cure) {
+  private void later(String what, Runnable recovery) {
     world.schedule.after(
         span(),
         () -> {
           if (!over) {
             world.trace.event(Kind.FAULT, -1);
             note(null, "ends: " + what);
-            cure.run();
+            recovery.run();
           }
         });
   }
@@ -80,7 +80,7 @@ final class SimNemesis {
     int size = world.machines.size();
     boolean[] here = new boolean[size];
     for (int i = 0; i < size; i++) {
-      here[i] = dice.nextBoolean();
+      here[i] = random.nextBoolean();
     }
     note(null, "partition " + Arrays.toString(here));
     for (int i = 0; i < size; i++) {
@@ -108,13 +108,13 @@ final class SimNemesis {
   }
 
   void loss() {
-    long oneIn = dice.logBetween(2, 64);
+    long oneIn = random.logBetween(2, 64);
     onOneWire(
         "one in " + oneIn + " is lost", wire -> wire.lossOneIn = oneIn, wire -> wire.lossOneIn = 0);
   }
 
   void repeat() {
-    long oneIn = dice.logBetween(1, 64);
+    long oneIn = random.logBetween(1, 64);
     onOneWire(
         "one in " + oneIn + " arrives again",
         wire -> wire.repeatOneIn = oneIn,
@@ -122,7 +122,7 @@ final class SimNemesis {
   }
 
   void delay() {
-    long extra = dice.logBetween(1, 2_000) * MILLI;
+    long extra = random.logBetween(1, 2_000) * MILLI;
     onOneWire(
         "delay of " + extra / MILLI + " ms",
         wire -> wire.extraNanos = extra,
@@ -140,9 +140,9 @@ final class SimNemesis {
 
   void powerInWrite(Machine machine) {
     if (machine.isUp()) {
-      long operations = dice.logBetween(1, 64);
+      long operations = random.logBetween(1, 64);
       note(machine, "power will be lost in " + operations + " operations of the disk");
-      machine.platter().crashAt(operations);
+      machine.simulatedDisk().crashAt(operations);
     }
     later("power", machine::boot);
   }
@@ -167,7 +167,7 @@ final class SimNemesis {
   }
 
   void loseObservers() {
-    int how = dice.nextInt(3);
+    int how = random.nextInt(3);
     for (Machine machine : world.members().stream().filter(Machine::observes).toList()) {
       if (how == 0) {
         power(machine);
@@ -190,26 +190,26 @@ final class SimNemesis {
   // ---- Disks.
 
   void slowDisk(Machine machine) {
-    long factor = dice.logBetween(2, 500);
+    long factor = random.logBetween(2, 500);
     note(machine, "disk is " + factor + " times slower");
     machine.diskSlowness(factor);
     later("slow disk", () -> machine.diskSlowness(1));
   }
 
   void diskError(Machine machine) {
-    long operations = dice.logBetween(1, 64);
+    long operations = random.logBetween(1, 64);
     note(machine, "disk will fail in " + operations + " operations");
-    machine.platter().failAt(operations);
+    machine.simulatedDisk().failAt(operations);
     later("disk error", machine::boot);
   }
 
   void diskFull(Machine machine) {
     note(machine, "disk is full");
-    machine.platter().capacityBytes(0);
+    machine.simulatedDisk().capacityBytes(0);
     later(
         "disk full",
         () -> {
-          machine.platter().capacityBytes(Long.MAX_VALUE);
+          machine.simulatedDisk().capacityBytes(Long.MAX_VALUE);
           machine.boot();
         });
   }
@@ -217,14 +217,14 @@ final class SimNemesis {
   // ---- Clocks and leaders.
 
   void drift(Machine machine) {
-    long partsPerMillion = dice.between(-50_000, 50_000);
+    long partsPerMillion = random.between(-50_000, 50_000);
     note(machine, "clock gains " + partsPerMillion + " us a second");
     machine.clock.drift(partsPerMillion);
     later("drift", () -> machine.clock.drift(0));
   }
 
   void date(Machine machine) {
-    long offset = dice.between(-3_600_000, 3_600_000);
+    long offset = random.between(-3_600_000, 3_600_000);
     note(machine, "date jumps to " + offset + " ms");
     machine.clock.setWall(offset);
   }
@@ -254,12 +254,12 @@ final class SimNemesis {
     boolean sound = world.members().stream().noneMatch(Machine::isDamaged);
     if (sound && world.operator.canReplace(machine)) {
       kill(machine);
-      machine.corruptLog(dice);
+      machine.corruptLog(random);
     }
   }
 
   void rotInCopy(Machine machine) {
-    long oneIn = dice.between(1, 4);
+    long oneIn = random.between(1, 4);
     note(machine, "a bit flips in one of " + oneIn + " copies");
     machine.rotOneIn(oneIn);
     later("rot in copies", () -> machine.rotOneIn(0));
@@ -271,9 +271,9 @@ final class SimNemesis {
     note(null, "all trouble ends");
     world.network.heal();
     for (Machine machine : world.machines) {
-      machine.platter().capacityBytes(Long.MAX_VALUE);
-      machine.platter().crashAt(Long.MAX_VALUE / 2);
-      machine.platter().failAt(Long.MAX_VALUE / 2);
+      machine.simulatedDisk().capacityBytes(Long.MAX_VALUE);
+      machine.simulatedDisk().crashAt(Long.MAX_VALUE / 2);
+      machine.simulatedDisk().failAt(Long.MAX_VALUE / 2);
       machine.diskSlowness(1);
       machine.rotOneIn(0);
       machine.clock.drift(0);

@@ -22,10 +22,10 @@ final class SimNetwork {
   private static final long FOREVER = Long.MAX_VALUE;
 
   /** Maximum delay of a duplicate after the original message. */
-  private static final long MOST_LATE_NANOS = 5_000_000_000L;
+  private static final long MAX_DUPLICATE_DELAY_NANOS = 5_000_000_000L;
 
   /** Maximum additional delay of a message without a stream. */
-  private static final long MOST_ALONE_NANOS = 50_000_000L;
+  private static final long MAX_REORDER_DELAY_NANOS = 50_000_000L;
 
   /** One direction between two members. */
   static final class Wire {
@@ -46,19 +46,19 @@ final class SimNetwork {
   }
 
   private final SimWorld world;
-  private final SimRandom dice;
+  private final SimRandom random;
   private final SimRandom repeats;
   private final SimRandom endings;
-  private final PeerQuirks manners;
+  private final PeerQuirks quirks;
   private final Map<Integer, PeerHost> hosts = new TreeMap<>();
   private final Wire[][] wires;
 
   SimNetwork(SimWorld world, long seed, int capacity) {
     this.world = world;
-    this.dice = SimRandom.of(seed, "network");
+    this.random = SimRandom.of(seed, "network");
     this.repeats = SimRandom.of(seed, "repeated messages");
     this.endings = SimRandom.of(seed, "who notices that a process has ended");
-    this.manners = new PeerQuirks(world.settings.etcds, seed);
+    this.quirks = new PeerQuirks(world.settings.etcds, seed);
     this.wires = new Wire[capacity][capacity];
     for (Wire[] row : wires) {
       for (int i = 0; i < capacity; i++) {
@@ -102,28 +102,30 @@ final class SimNetwork {
   /** Handles the end of a process: no more messages reach it. */
   void leave(int place) {
     if (hosts.remove(place) != null) {
-      tellGone(place);
+      notifyDisconnected(place);
     }
   }
 
   void leave(int place, PeerHost self) {
     if (hosts.remove(place, self)) {
-      tellGone(place);
+      notifyDisconnected(place);
     }
   }
 
   /** Tells other members that their connection to an ended process broke; some never notice. */
-  private void tellGone(int place) {
+  private void notifyDisconnected(int place) {
     long id = world.machine(place).id();
     for (int from : List.copyOf(hosts.keySet())) {
       if (endings.nextBoolean() && !wires[from][place].cut) {
         long noticed = endings.logBetween(100_000, 500_000_000);
-        world.machine(from).after(noticed, Kind.LOST, () -> tell(from, host -> host.gone(id)));
+        world
+            .machine(from)
+            .after(noticed, Kind.LOST, () -> notifyMember(from, host -> host.gone(id)));
       }
     }
   }
 
-  private void tell(int place, Consumer<PeerHost> what) {
+  private void notifyMember(int place, Consumer<PeerHost> what) {
     PeerHost host = hosts.get(place);
     if (host != null) {
       what.accept(host);
@@ -137,8 +139,8 @@ final class SimNetwork {
 
   // ---- Traffic.
 
-  void send(Machine sender, PeerHost self, Message said) {
-    Message message = manners.said(world.injectionPoints.message(said), world.injectionPoints);
+  void send(Machine sender, PeerHost self, Message onWire) {
+    Message message = quirks.onWire(world.injectionPoints.message(onWire), world.injectionPoints);
     if (message == null) {
       return;
     }
@@ -156,7 +158,7 @@ final class SimNetwork {
     // The wire is outside the sender's process: sent messages arrive even if that process ends.
     world.schedule.at(arrival, () -> arrive(sender.place, to, message));
     if (mayRepeat(message) && repeats.oneIn(wires[sender.place][to].repeatOneIn)) {
-      long again = arrival + repeats.logBetween(1_000, MOST_LATE_NANOS);
+      long again = arrival + repeats.logBetween(1_000, MAX_DUPLICATE_DELAY_NANOS);
       world.schedule.at(again, () -> arrive(sender.place, to, message));
     }
   }
@@ -170,13 +172,13 @@ final class SimNetwork {
   private long arrival(int from, int to, Message message) {
     Wire wire = wires[from][to];
     long delay = delayNanos(wire);
-    if (wire.cut || dice.oneIn(wire.lossOneIn)) {
+    if (wire.cut || random.oneIn(wire.lossOneIn)) {
       return FOREVER;
     }
     int lane = sizeBytes(message) >= world.settings.bulkBytes ? 1 : 0;
     long earliest = world.schedule.nowNanos() + (lane == 1 ? 2 * delay : delay);
-    if (manners.goesAlone()) {
-      return earliest + dice.between(0, MOST_ALONE_NANOS);
+    if (quirks.mayOvertake()) {
+      return earliest + random.between(0, MAX_REORDER_DELAY_NANOS);
     }
     wire.lastArrival[lane] = Math.max(wire.lastArrival[lane] + 1, earliest);
     return wire.lastArrival[lane];
@@ -184,7 +186,7 @@ final class SimNetwork {
 
   private long delayNanos(Wire wire) {
     SimSettings settings = world.settings;
-    return settings.latencyNanos + dice.between(0, settings.jitterNanos) + wire.extraNanos;
+    return settings.latencyNanos + random.between(0, settings.jitterNanos) + wire.extraNanos;
   }
 
   /** The latency of a client's request or answer, or of a request between members. */
@@ -204,11 +206,11 @@ final class SimNetwork {
     if (world.trace.isOn()) {
       world.trace.line(Kind.LOST, sender.place, MessageText.of(message));
     }
-    if (message.type() == MessageType.PROPOSE && dice.nextBoolean()) {
+    if (message.type() == MessageType.PROPOSE && random.nextBoolean()) {
       self.undelivered(message);
     }
-    if (dice.nextBoolean()) {
-      long noticed = dice.logBetween(100_000, 500_000_000);
+    if (random.nextBoolean()) {
+      long noticed = random.logBetween(100_000, 500_000_000);
       sender.after(noticed, Kind.LOST, () -> self.unreachable(message.to()));
     }
   }
@@ -232,7 +234,7 @@ final class SimNetwork {
             return;
           }
           if (host != null && host.cluster().removed().contains(message.from())) {
-            tellRemoved(from);
+            notifyRemoved(from);
           } else if (host != null) {
             host.receive(message);
           }
@@ -243,7 +245,7 @@ final class SimNetwork {
    * Forwards a proposal from an etcd follower to its leader; false if the member handles it itself.
    */
   private boolean passOn(int place, Message message) {
-    if (!manners.passesOn(place) || world.machine(place).leads()) {
+    if (!quirks.passesOn(place) || world.machine(place).leads()) {
       return false;
     }
     long leaderId = world.machine(place).api().cluster().status().leaderId();
@@ -257,7 +259,7 @@ final class SimNetwork {
   }
 
   /** Tells a removed member that it was removed, as recipients of its messages do. */
-  private void tellRemoved(int place) {
-    world.machine(place).after(0, Kind.MESSAGE, () -> tell(place, PeerHost::removed));
+  private void notifyRemoved(int place) {
+    world.machine(place).after(0, Kind.MESSAGE, () -> notifyMember(place, PeerHost::removed));
   }
 }

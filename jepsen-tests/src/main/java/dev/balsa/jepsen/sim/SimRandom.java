@@ -63,7 +63,7 @@ final class SimRandom implements RandomGenerator {
   @Override
   public long nextLong(long bound) {
     if (bound <= 0) {
-      throw new IllegalArgumentException("no number lies below " + bound);
+      throw new IllegalArgumentException("bound must be positive: " + bound);
     }
     return Long.remainderUnsigned(nextLong(), bound);
   }
@@ -84,18 +84,18 @@ final class SimRandom implements RandomGenerator {
   }
 
   /** A random number between two inclusive limits. */
-  long between(long least, long most) {
-    return least + nextLong(most - least + 1);
+  long between(long min, long max) {
+    return min + nextLong(max - min + 1);
   }
 
   /** A random number between two inclusive limits; each power of two is equally likely. */
-  long logBetween(long least, long most) {
-    int low = Long.SIZE - Long.numberOfLeadingZeros(least);
-    int high = Long.SIZE - Long.numberOfLeadingZeros(most);
+  long logBetween(long min, long max) {
+    int low = Long.SIZE - Long.numberOfLeadingZeros(min);
+    int high = Long.SIZE - Long.numberOfLeadingZeros(max);
     int bits = (int) between(low, high);
     long from = bits == 0 ? 0 : 1L << (bits - 1);
     long to = bits == 0 ? 0 : (from << 1) - 1;
-    return Math.max(least, Math.min(most, between(from, to)));
+    return Math.max(min, Math.min(max, between(from, to)));
   }
 
   /** True with a probability of one in {@code times}; never if that is 0. */

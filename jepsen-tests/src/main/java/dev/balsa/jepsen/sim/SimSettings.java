@@ -78,22 +78,24 @@ final class SimSettings {
   }
 
   static SimSettings draw(long seed, SimDeployment deployment) {
-    SimRandom dice = SimRandom.of(seed, "faults");
+    SimRandom random = SimRandom.of(seed, "faults");
     EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
-    int share = (int) dice.between(1, 9); // some seeds enable few kinds of faults, some nearly all
+    int share =
+        (int) random.between(1, 9); // some seeds enable few kinds of faults, some nearly all
     for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.OBSERVERS_LOST))) {
-      if (dice.nextInt(10) < share) {
+      if (random.nextInt(10) < share) {
         faults.add(fault);
       }
     }
     // One seed in four has one or two, so that either kind can have the majority.
-    int etcds = dice.oneIn(4) ? (int) dice.between(1, 2) : 0;
+    int etcds = random.oneIn(4) ? (int) random.between(1, 2) : 0;
     SimRandom replicas = SimRandom.of(seed, "observers");
     int observers = replicas.oneIn(3) ? (int) replicas.between(1, 3) : 0;
     if (observers > 0 && replicas.nextBoolean()) {
       faults.add(Fault.OBSERVERS_LOST);
     }
-    return new SimSettings(seed, faults, dice.logBetween(200, 8_000), etcds, observers, deployment);
+    return new SimSettings(
+        seed, faults, random.logBetween(200, 8_000), etcds, observers, deployment);
   }
 
   SimSettings(long seed, Set<Fault> faults, long faultMillis, int etcds) {
@@ -112,38 +114,39 @@ final class SimSettings {
       int observers,
       SimDeployment deployment) {
     this.deployment = deployment;
-    SimRandom dice = SimRandom.of(seed, "settings");
+    SimRandom random = SimRandom.of(seed, "settings");
     this.faults = faults;
     this.faultMillis = faultMillis;
     this.etcds = etcds;
     this.observers = observers;
-    members = dice.nextInt(3) == 0 ? 5 : 3;
-    heartbeatMillis = dice.between(20, 200);
-    electionTicks = (int) dice.between(8, 12);
-    latencyNanos = dice.logBetween(20_000, 5 * MILLI);
-    jitterNanos = dice.logBetween(1_000, 10 * MILLI);
-    bulkBytes = (int) dice.logBetween(1, 1 << 16);
-    syncNanos = dice.logBetween(20_000, 20 * MILLI);
+    members = random.nextInt(3) == 0 ? 5 : 3;
+    heartbeatMillis = random.between(20, 200);
+    electionTicks = (int) random.between(8, 12);
+    latencyNanos = random.logBetween(20_000, 5 * MILLI);
+    jitterNanos = random.logBetween(1_000, 10 * MILLI);
+    bulkBytes = (int) random.logBetween(1, 1 << 16);
+    syncNanos = random.logBetween(20_000, 20 * MILLI);
     // With a tiny log, the archive would lose its place all the time and ask for a new backup.
-    segmentBytes = Math.max(dice.logBetween(4_096, 1 << 18), has(SimFeature.BACKUPS) ? 1 << 17 : 0);
-    watch = watchLimits(dice);
-    clients = (int) dice.between(2, 10);
-    subscribers = (int) dice.between(0, 4);
+    segmentBytes =
+        Math.max(random.logBetween(4_096, 1 << 18), has(SimFeature.BACKUPS) ? 1 << 17 : 0);
+    watch = watchLimits(random);
+    clients = (int) random.between(2, 10);
+    subscribers = (int) random.between(0, 4);
     load =
         new RequestGenerator.Load(
-            (int) dice.between(5, 40),
-            (int) dice.between(5, 40),
-            (int) dice.between(0, 10),
-            (int) dice.between(0, 20),
-            (int) dice.between(0, 20),
-            dice.nextBoolean() ? (int) dice.between(0, 3) : 0);
-    keys = (int) dice.logBetween(1, 64);
-    thinkMillis = dice.logBetween(20, 1_000);
-    valueBytes = (int) dice.logBetween(8, 2_048);
-    safetyMillis = dice.between(10, 40) * 1_000;
-    long snapshotCount = dice.logBetween(5, 2_000);
-    long catchupEntries = dice.logBetween(1, 2_000);
-    long quotaBytes = dice.oneIn(4) ? dice.between(400_000, 800_000) : 0;
+            (int) random.between(5, 40),
+            (int) random.between(5, 40),
+            (int) random.between(0, 10),
+            (int) random.between(0, 20),
+            (int) random.between(0, 20),
+            random.nextBoolean() ? (int) random.between(0, 3) : 0);
+    keys = (int) random.logBetween(1, 64);
+    thinkMillis = random.logBetween(20, 1_000);
+    valueBytes = (int) random.logBetween(8, 2_048);
+    safetyMillis = random.between(10, 40) * 1_000;
+    long snapshotCount = random.logBetween(5, 2_000);
+    long catchupEntries = random.logBetween(1, 2_000);
+    long quotaBytes = random.oneIn(4) ? random.between(400_000, 800_000) : 0;
     node = node(snapshotCount, catchupEntries, quotaBytes);
   }
 
@@ -158,25 +161,25 @@ final class SimSettings {
   }
 
   /** The settings of a member whose operator has changed the limits of its log. */
-  NodeConfig otherLimits(SimRandom dice) {
-    return node(dice.logBetween(5, 2_000), dice.logBetween(1, 2_000), node.quotaBytes());
+  NodeConfig otherLimits(SimRandom random) {
+    return node(random.logBetween(5, 2_000), random.logBetween(1, 2_000), node.quotaBytes());
   }
 
   boolean has(SimFeature feature) {
     return deployment.features().contains(feature);
   }
 
-  private static WatchConfig watchLimits(SimRandom dice) {
-    int catchUpRevisions = (int) dice.logBetween(1, 200);
-    int catchUpBytes = (int) dice.logBetween(64, 1 << 16);
-    int messageBytes = (int) dice.logBetween(64, 1 << 16);
-    int recentRevisions = (int) dice.logBetween(0, 512);
-    int recentBytes = (int) dice.logBetween(1 << 8, 1 << 20);
+  private static WatchConfig watchLimits(SimRandom random) {
+    int catchUpRevisions = (int) random.logBetween(1, 200);
+    int catchUpBytes = (int) random.logBetween(64, 1 << 16);
+    int messageBytes = (int) random.logBetween(64, 1 << 16);
+    int recentRevisions = (int) random.logBetween(0, 512);
+    int recentBytes = (int) random.logBetween(1 << 8, 1 << 20);
     return new WatchConfig(
         0,
         1_024,
         2 << 20,
-        dice.logBetween(100, 10_000),
+        random.logBetween(100, 10_000),
         catchUpRevisions,
         catchUpBytes,
         messageBytes,

@@ -42,13 +42,13 @@ final class SimStoreLocation extends MemoryStoreLocation {
     }
   }
 
-  private InjectionPoints seams() {
+  private InjectionPoints injectionPoints() {
     return machine.world.injectionPoints;
   }
 
   @Override
   public synchronized SimStoreLocation crashed() {
-    return closeInto(new SimStoreLocation(machine, seams().survivor(backend(), orderly)));
+    return closeInto(new SimStoreLocation(machine, injectionPoints().survivor(backend(), orderly)));
   }
 
   @Override
@@ -59,17 +59,17 @@ final class SimStoreLocation extends MemoryStoreLocation {
 
   @Override
   protected Backend wrapBackend(MemoryBackend real) {
-    return seams().backend(machine, real);
+    return injectionPoints().backend(machine, real);
   }
 
   @Override
   protected Backend readable(MemoryBackend stored) {
-    return seams().readable(stored);
+    return injectionPoints().readable(stored);
   }
 
   @Override
   protected byte[] filterSent(MemoryBackend copy, byte[] bytes) throws IOException {
-    seams().copied(copy);
+    injectionPoints().copied(copy);
     machine.world.count("snapshots copied");
     return bytes(copy);
   }

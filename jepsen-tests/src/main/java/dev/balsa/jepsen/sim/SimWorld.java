@@ -147,7 +147,7 @@ final class SimWorld {
   /** Checks the invariants after an event in that machine's process. */
   void happened(Machine machine) {
     if (machine.isUp() && !twoHistories) {
-      invariants.look(machine);
+      invariants.check(machine);
     }
   }
 

@@ -23,7 +23,7 @@ final class Subscriber {
 
   private final SimWorld world;
   private final int number;
-  private final SimRandom dice;
+  private final SimRandom random;
 
   /** The watch request, each time with another start revision. */
   private final WatchCreateRequest.Builder wish =
@@ -38,7 +38,7 @@ final class Subscriber {
   private Stream stream;
 
   /** The client has received everything up to this revision; 0 for nothing yet. */
-  private long toldRevision;
+  private long deliveredRevision;
 
   /** Number of the watch that ended last, if the next one resumes it; else -1. */
   private int resumes = -1;
@@ -46,18 +46,18 @@ final class Subscriber {
   Subscriber(SimWorld world, int number, long seed) {
     this.world = world;
     this.number = number;
-    this.dice = SimRandom.of(seed, "subscriber " + number);
-    this.window = (int) dice.logBetween(1, 64);
+    this.random = SimRandom.of(seed, "subscriber " + number);
+    this.window = (int) random.logBetween(1, 64);
     if (number % 2 == 0) {
       wish.setKey(ByteString.copyFromUtf8("\0")).setRangeEnd(wish.getKey()).setPrevKv(true);
       return;
     }
-    wish.setKey(ByteString.copyFromUtf8(RequestGenerator.key(dice, world.settings.keys)));
-    wish.setRangeEnd(ByteString.copyFromUtf8(dice.nextBoolean() ? "l" : ""));
-    wish.setPrevKv(dice.nextBoolean());
-    if (dice.oneIn(4)) {
+    wish.setKey(ByteString.copyFromUtf8(RequestGenerator.key(random, world.settings.keys)));
+    wish.setRangeEnd(ByteString.copyFromUtf8(random.nextBoolean() ? "l" : ""));
+    wish.setPrevKv(random.nextBoolean());
+    if (random.oneIn(4)) {
       wish.addFilters(
-          dice.nextBoolean()
+          random.nextBoolean()
               ? WatchCreateRequest.FilterType.NOPUT
               : WatchCreateRequest.FilterType.NODELETE);
     }
@@ -69,13 +69,13 @@ final class Subscriber {
 
   /** Whether the client has received everything up to this revision, or does not have to. */
   boolean knows(long revision) {
-    return toldRevision >= revision;
+    return deliveredRevision >= revision;
   }
 
   /** Requests a progress notification, so that {@link #knows} can become true. */
   void askForProgress() {
     if (stream != null && stream.open) {
-      stream.say(
+      stream.sendRequest(
           WatchRequest.newBuilder()
               .setProgressRequest(WatchProgressRequest.getDefaultInstance())
               .build());
@@ -83,25 +83,25 @@ final class Subscriber {
   }
 
   private void connectLater() {
-    world.schedule.after(dice.logBetween(1, 1_000) * MILLI, this::connect);
+    world.schedule.after(random.logBetween(1, 1_000) * MILLI, this::connect);
   }
 
   private void connect() {
     world.trace.event(Kind.WATCH, place);
-    place = dice.nextInt(world.machines.size());
+    place = random.nextInt(world.machines.size());
     Machine machine = world.machine(place);
     if (!machine.isUp()) {
       connectLater();
       return;
     }
-    wish.setStartRevision(toldRevision == 0 ? 0 : toldRevision + 1);
+    wish.setStartRevision(deliveredRevision == 0 ? 0 : deliveredRevision + 1);
     WatchCreateRequest create = wish.build();
     WatchLog log = world.recorder.watch(1_000 + number, "m" + (place + 1), create, resumes);
     Stream opened = new Stream(machine, log, create.getStartRevision() == 0);
     stream = opened;
     opened.begin(create);
-    if (dice.oneIn(3)) {
-      long stay = dice.logBetween(10, 8_000) * MILLI;
+    if (random.oneIn(3)) {
+      long stay = random.logBetween(10, 8_000) * MILLI;
       world.schedule.after(stay, () -> opened.leave("the client goes elsewhere"));
     }
   }
@@ -110,7 +110,7 @@ final class Subscriber {
   void connectionLost(Machine machine) {
     Stream broken = stream;
     if (broken != null && broken.machine == machine) {
-      world.schedule.after(dice.between(1, 100) * MILLI, () -> broken.leave("connection lost"));
+      world.schedule.after(random.between(1, 100) * MILLI, () -> broken.leave("connection lost"));
     }
   }
 
@@ -125,7 +125,7 @@ final class Subscriber {
     private ServerCall.Listener<InputStream> member;
 
     private long lastArrivalNanos;
-    private int underWay;
+    private int inFlight;
     private boolean open = true;
 
     Stream(Machine machine, WatchLog log, boolean fromNowOn) {
@@ -152,7 +152,7 @@ final class Subscriber {
     }
 
     /** Sends a message to the member, which arrives later and only if the call itself did. */
-    private void tell(Consumer<ServerCall.Listener<InputStream>> what) {
+    private void sendToMember(Consumer<ServerCall.Listener<InputStream>> what) {
       machine.after(
           world.settings.latencyNanos,
           Kind.WATCH,
@@ -163,18 +163,18 @@ final class Subscriber {
           });
     }
 
-    private void say(WatchRequest request) {
-      tell(ear -> ear.onMessage(WatchGrpc.getWatchMethod().streamRequest(request)));
+    private void sendRequest(WatchRequest request) {
+      sendToMember(ear -> ear.onMessage(WatchGrpc.getWatchMethod().streamRequest(request)));
     }
 
     @Override
     public boolean isReady() {
-      return underWay < window;
+      return inFlight < window;
     }
 
     @Override
-    public void told(WatchResponse message) {
-      underWay++;
+    public void onResponse(WatchResponse message) {
+      inFlight++;
       arrives(() -> arrived(message));
     }
 
@@ -185,8 +185,9 @@ final class Subscriber {
 
     /** Schedules the arrival of a member's message; messages arrive in order. */
     private void arrives(Runnable arrival) {
-      long way = world.settings.latencyNanos + dice.between(0, world.settings.jitterNanos);
-      lastArrivalNanos = Math.max(lastArrivalNanos + 1, world.schedule.nowNanos() + way);
+      long latencyNanos =
+          world.settings.latencyNanos + random.between(0, world.settings.jitterNanos);
+      lastArrivalNanos = Math.max(lastArrivalNanos + 1, world.schedule.nowNanos() + latencyNanos);
       world.schedule.at(lastArrivalNanos, arrival);
     }
 
@@ -197,46 +198,46 @@ final class Subscriber {
       world.trace.event(Kind.WATCH, place);
       world.trace.mix(message.getHeader().getRevision() * 31 + message.getEventsCount());
       if (world.trace.isOn()) {
-        String told = message.toString().replaceAll("\\s+", " ");
-        world.trace.line(Kind.WATCH, place, "w" + log.number() + " is told " + told);
+        String onResponse = message.toString().replaceAll("\\s+", " ");
+        world.trace.line(Kind.WATCH, place, "w" + log.number() + " is told " + onResponse);
       }
-      underWay--;
-      if (underWay == window - 1) {
-        tell(ServerCall.Listener::onReady);
+      inFlight--;
+      if (inFlight == window - 1) {
+        sendToMember(ServerCall.Listener::onReady);
       }
       world.injectionPoints.messages(this, message).forEach(this::learn);
     }
 
     private void learn(WatchResponse message) {
       if (message.getCancelReason().endsWith("invalid auth token")) {
-        tell(listener -> machine.counter().forgetToken());
+        sendToMember(listener -> machine.counter().forgetToken());
         leave("the member has forgotten the token");
         return;
       }
-      log.told(message);
+      log.onResponse(message);
       if (message.getCanceled()) {
-        toldRevision = Math.max(toldRevision, message.getCompactRevision() - 1);
+        deliveredRevision = Math.max(deliveredRevision, message.getCompactRevision() - 1);
         resumes = -1;
         close();
       } else if (message.getEventsCount() > 0) {
         long last = message.getEvents(message.getEventsCount() - 1).getKv().getModRevision();
-        toldRevision = Math.max(toldRevision, last);
+        deliveredRevision = Math.max(deliveredRevision, last);
       } else if (!message.getCreated() || fromNowOn) {
-        toldRevision = Math.max(toldRevision, message.getHeader().getRevision());
+        deliveredRevision = Math.max(deliveredRevision, message.getHeader().getRevision());
       }
     }
 
-    private void leave(String why) {
+    private void leave(String reason) {
       if (open) {
-        log.ended(why);
-        resumes = toldRevision == 0 ? -1 : log.number();
+        log.ended(reason);
+        resumes = deliveredRevision == 0 ? -1 : log.number();
         close();
       }
     }
 
     private void close() {
       open = false;
-      tell(ServerCall.Listener::onCancel);
+      sendToMember(ServerCall.Listener::onCancel);
       connectLater();
     }
   }

@@ -4,7 +4,7 @@
  * <pre>
  *   Schedule      virtual time: jumps to the next event
  *     Machine     disk, clock, process: production code of a member between SimEnvironment and SimNetwork
- *     Client      sends requests to the member's services (Counter) and records the answers
+ *     Client      sends requests to the member's services and records the responses
  *     SimNemesis  starts and ends faults
  *   Invariants        check a member after every event that concerned it
  *   SeedRun           faults, then healing: the cluster must recover in time

@@ -41,13 +41,13 @@ class KnownHistoriesTest {
 
   @ParameterizedTest
   @MethodSource("good")
-  void goodHistoriesAreAccepted(Path file) throws Exception {
+  void acceptsValidHistories(Path file) throws Exception {
     assertEquals("[]", judge(file).findings().toString(), file.getFileName().toString());
   }
 
   @ParameterizedTest
   @MethodSource("bad")
-  void badHistoriesAreFoundByTheRightChecker(Path file) throws Exception {
+  void detectsEachInvalidHistoryWithTheRightChecker(Path file) throws Exception {
     String expected =
         Files.readAllLines(file).stream()
             .filter(line -> line.startsWith("# expect "))
@@ -63,7 +63,7 @@ class KnownHistoriesTest {
 
   @ParameterizedTest
   @MethodSource("bad")
-  void theSmallestPartOfAViolationFailsByItself(Path file) throws Exception {
+  void aMinimizedViolationFailsOnItsOwn(Path file) throws Exception {
     for (Finding finding : judge(file).findings()) {
       RunHistory part = finding.part();
       if (part != null) {

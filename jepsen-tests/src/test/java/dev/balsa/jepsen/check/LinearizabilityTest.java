@@ -39,7 +39,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void tenThousandOperationsAreDecidedWithUnknownOutcomesLeasesThatRunOutAndOneFullWatch() {
+  void tenThousandOperationsAreDecidedWithUnknownOutcomesExpiringLeasesAndOneFullWatch() {
     decide(new RandomRun.Shape(25, 10_000, 50, 0.05, true, true));
   }
 

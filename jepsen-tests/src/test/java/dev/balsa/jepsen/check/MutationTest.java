@@ -17,7 +17,7 @@ class MutationTest {
   private static final int TINY_RUNS = 1_500;
 
   @Test
-  void anImpossibleAnswerIsFound() {
+  void detectsAnImpossibleResponse() {
     long first = new Random().nextLong();
     Undecided undecided = new Undecided(RUNS);
     for (long seed = first; seed < first + RUNS; seed++) {
@@ -32,7 +32,7 @@ class MutationTest {
   }
 
   @Test
-  void onTinyHistoriesTheSearchSaysWhatTryingEveryOrderSays() {
+  void searchAgreesWithBruteForceOnTinyHistories() {
     long first = new Random().nextLong();
     int rejected = 0;
     for (long seed = first; seed < first + TINY_RUNS; seed++) {

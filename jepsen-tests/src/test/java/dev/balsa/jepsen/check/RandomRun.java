@@ -77,7 +77,7 @@ final class RandomRun implements RequestGenerator.Knowledge {
             ? new RequestGenerator.Load(38, 24, 6, 24, 6, 2)
             : new RequestGenerator.Load(38, 20, 6, 36, 0, 0);
     this.requests = new RequestGenerator(random, this, load, "v", shape.keys(), 0);
-    tell(RecordedMessage.Kind.CREATED, List.of());
+    deliver(RecordedMessage.Kind.CREATED, List.of());
   }
 
   static RunHistory history(long seed, Shape shape) {
@@ -130,11 +130,11 @@ final class RandomRun implements RequestGenerator.Knowledge {
           request,
           new OperationOutcome.Refused("etcdserver: too many requests"));
     } else {
-      in(random.nextInt(1000), () -> end(client, member, invoked, request, answer(request)));
+      in(random.nextInt(1000), () -> end(client, member, invoked, request, respond(request)));
     }
   }
 
-  private OperationOutcome answer(Request request) {
+  private OperationOutcome respond(Request request) {
     if (request instanceof Request.Range range && range.serializable() && range.revision() == 0) {
       long revision = Math.max(1, etcd.revision() - random.nextInt(3));
       revision = Math.max(revision, etcd.compactRevision());
@@ -152,9 +152,9 @@ final class RandomRun implements RequestGenerator.Knowledge {
       }
       return new OperationOutcome.Answered(new RecordedReply.KeepAlive(etcd.revision(), ttl));
     }
-    if (request instanceof Request.TimeToLive asked) {
-      long ttl = ttl(asked.id());
-      long left = ttl == 0 ? -1 : (deadlines.get(asked.id()) - now) / 1000 / MILLI;
+    if (request instanceof Request.TimeToLive requested) {
+      long ttl = ttl(requested.id());
+      long left = ttl == 0 ? -1 : (deadlines.get(requested.id()) - now) / 1000 / MILLI;
       return new OperationOutcome.Answered(
           new RecordedReply.TimeToLive(etcd.revision(), left, ttl, List.of()));
     }
@@ -162,7 +162,7 @@ final class RandomRun implements RequestGenerator.Knowledge {
     OperationOutcome outcome =
         execution.execute(request, new RecordedReply.Grant(0, nextLease++, 0));
     if (etcd.revision() > before) {
-      tell(
+      deliver(
           RecordedMessage.Kind.EVENTS,
           execution.changed.stream().map(key -> change(key, etcd.revision())).toList());
     }
@@ -175,7 +175,7 @@ final class RandomRun implements RequestGenerator.Knowledge {
     return new OperationOutcome.Answered(ReplyFacts.canonical(request, answered.reply()));
   }
 
-  private void tell(RecordedMessage.Kind kind, List<RecordedEvent> events) {
+  private void deliver(RecordedMessage.Kind kind, List<RecordedEvent> events) {
     messages.add(new RecordedMessage(0, now + 1, kind, etcd.revision(), 0, "", false, events));
   }
 

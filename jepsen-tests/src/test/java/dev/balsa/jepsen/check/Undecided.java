@@ -15,7 +15,7 @@ final class Undecided {
   /** Two million executions, some seconds of one core. */
   static final CheckOptions OPTIONS = CheckOptions.DEFAULT.withMaxExecutions(2_000_000);
 
-  private static final double SHARE_MAX = 0.05;
+  private static final double MAX_SHARE = 0.05;
 
   private final int runs;
   private final List<String> which = new ArrayList<>();
@@ -32,6 +32,6 @@ final class Undecided {
 
   void assertFew() {
     System.out.println("undecided: " + which.size() + " of " + runs + " " + which);
-    assertTrue(which.size() <= SHARE_MAX * runs, () -> which.size() + " undecided: " + which);
+    assertTrue(which.size() <= MAX_SHARE * runs, () -> which.size() + " undecided: " + which);
   }
 }

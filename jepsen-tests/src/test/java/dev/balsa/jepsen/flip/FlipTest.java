@@ -19,8 +19,7 @@ class FlipTest {
   private static final long SEED = Long.getLong("flip.seed", new Random().nextLong());
 
   @Test
-  void whatAMemberServesFromADamagedDirectoryIsWhatWasPutIn()
-      throws IOException, InterruptedException {
+  void aMemberNeverServesCorruptedData() throws IOException, InterruptedException {
     System.out.println("flip test: -Dflip.seed=" + SEED + " -Dflip.bytes=" + BYTES);
     Path root = Scratch.directory("flip");
     try {

@@ -16,7 +16,7 @@ class PortFuzzTest {
   @TempDir Path directory;
 
   @Test
-  void servesOthersAndHoldsNoMemoryWhateverIsSent() throws Exception {
+  void keepsServingAndLeaksNoMemoryUnderMalformedTraffic() throws Exception {
     long fresh = new SecureRandom().nextLong();
     System.out.println("fuzz with seed " + fresh);
     try (FuzzedServer server = new FuzzedServer(directory)) {

@@ -51,18 +51,18 @@ class HistoryFileTest {
   }
 
   @Test
-  void everyKindOfRecordIsReadAndWrittenAsItWas() throws Exception {
+  void everyRecordKindRoundTrips() throws Exception {
     assertEquals(EVERY_KIND, print(parse(EVERY_KIND)));
     assertEquals(parse(EVERY_KIND), parse(print(parse(EVERY_KIND))));
   }
 
   @Test
-  void commentsAndBlankLinesDoNotCount() throws Exception {
+  void ignoresCommentsAndBlankLines() throws Exception {
     assertEquals(parse("balsa-history 1\n"), parse("balsa-history 1\n# nothing\n\n  \n# at all"));
   }
 
   @Test
-  void whatIsWrongIsNamedWithItsLine() {
+  void reportsParseErrorsWithTheirLine() {
     for (String line :
         List.of(
             "op c1 m1 5 4 put \"a\" \"b\" -> rev=1",
@@ -85,7 +85,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void aRecorderGivesEveryStampOnceAndKeepsWhatDidNotReturn() {
+  void aRecorderIssuesUniqueTimestampsAndKeepsPendingOperations() {
     AtomicLong clock = new AtomicLong(100);
     HistoryRecorder recorder = new HistoryRecorder(clock::get);
     HistoryRecorder.Call put = recorder.invoke(1, "m1", Request.Put.of("a", "1"));
@@ -107,7 +107,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void aFullRecorderSaysSo() {
+  void aRecorderReportsWhenItIsFull() {
     HistoryRecorder recorder = new HistoryRecorder(() -> 0, 1);
     recorder.invoke(1, "m1", Request.Put.of("a", "1"));
     assertThrows(

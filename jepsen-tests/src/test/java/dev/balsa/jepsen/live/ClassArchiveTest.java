@@ -44,7 +44,7 @@ class ClassArchiveTest {
    * verified, too.
    */
   @Test
-  void whatIsAskedFirstFindsItsClassesInTheArchive(@TempDir Path directory) throws Exception {
+  void firstRequestsLoadTheirClassesFromTheArchive(@TempDir Path directory) throws Exception {
     Path loaded = directory.resolve("loaded.txt");
     Map<String, String> environment = Map.of("BALSA_JAVA_OPTS", "-Xlog:class+load:file=" + loaded);
     try (ServerProcess server =
@@ -59,10 +59,10 @@ class ClassArchiveTest {
         assertEquals(2, AuthGrpc.newBlockingStub(channel).userAdd(user).getHeader().getRevision());
       }
       URI metrics = URI.create(Ports.url(server.clientPort()) + "/metrics");
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           HttpClient.newHttpClient()
               .send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofString());
-      assertEquals(200, answer.statusCode());
+      assertEquals(200, response.statusCode());
       server.terminate();
     }
     List<String> classes = Files.readAllLines(loaded);

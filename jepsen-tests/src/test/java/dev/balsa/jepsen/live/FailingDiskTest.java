@@ -32,7 +32,7 @@ class FailingDiskTest {
       Path.of(System.getProperty("live.server", "../server/bin/balsa"));
 
   private static final String STOPS = "fatal error; stopping member (acknowledged writes are safe)";
-  private static final int PATIENCE_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 120;
   private static final int BEFORE = 10;
   private static final String VALUE = "\0".repeat(512 << 10);
 
@@ -71,7 +71,7 @@ class FailingDiskTest {
       this.wordsWhileSyncing = wordsWhileSyncing;
     }
 
-    boolean isToldIn(String line) {
+    boolean isReportedIn(String line) {
       return line.contains(words) || line.contains(wordsWhileSyncing);
     }
 
@@ -95,7 +95,7 @@ class FailingDiskTest {
         ServerProcess server = new ServerProcess(program, mounted.resolve("data"))) {
       server.start();
       for (Trouble trouble : Trouble.values()) {
-        meet(trouble, disk, server);
+        runInto(trouble, disk, server);
         trouble.end(disk);
         server.start();
         assertNothingIsMissing(server);
@@ -104,7 +104,7 @@ class FailingDiskTest {
     }
   }
 
-  private void meet(Trouble trouble, LoopDisk disk, ServerProcess server)
+  private void runInto(Trouble trouble, LoopDisk disk, ServerProcess server)
       throws IOException, InterruptedException {
     try (LiveConnections clients = connect(server)) {
       ManagedChannel channel = clients.channel(0);
@@ -118,11 +118,11 @@ class FailingDiskTest {
     } catch (StatusRuntimeException stopped) {
       // the member has answered with an error or ended: this put may or may not exist
     }
-    assertTrue(server.awaitExit(PATIENCE_SECONDS), server::log);
+    assertTrue(server.awaitExit(TIMEOUT_SECONDS), server::log);
     assertEquals(1, server.exitCode(), server::log);
-    List<String> told = server.log().lines().filter(line -> line.contains(STOPS)).toList();
-    assertEquals(1, told.size(), server::log);
-    assertTrue(trouble.isToldIn(told.get(0)), told.get(0));
+    List<String> lines = server.log().lines().filter(line -> line.contains(STOPS)).toList();
+    assertEquals(1, lines.size(), server::log);
+    assertTrue(trouble.isReportedIn(lines.get(0)), lines.get(0));
     assertTrue(server.log().lines().allMatch(line -> line.startsWith("{")), server::log);
   }
 
@@ -130,19 +130,20 @@ class FailingDiskTest {
     return new LiveConnections(List.of("127.0.0.1:" + server.clientPort()));
   }
 
-  private static RecordedReply ask(ManagedChannel channel, Request request) {
-    return ApiRequestConverter.ask(channel, request, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+  private static RecordedReply send(ManagedChannel channel, Request request) {
+    return ApiRequestConverter.ask(channel, request, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
   }
 
   private void put(ManagedChannel channel) {
-    ask(channel, Request.Put.of("key " + acknowledged, VALUE));
+    send(channel, Request.Put.of("key " + acknowledged, VALUE));
     acknowledged++;
   }
 
   private void assertNothingIsMissing(ServerProcess server) {
     try (LiveConnections clients = connect(server)) {
       for (int i = 0; i < acknowledged; i++) {
-        var found = (RecordedReply.Range) ask(clients.channel(0), Request.Range.of("key " + i, ""));
+        var found =
+            (RecordedReply.Range) send(clients.channel(0), Request.Range.of("key " + i, ""));
         assertEquals(VALUE, found.kvs().get(0).value(), "key " + i);
       }
     }

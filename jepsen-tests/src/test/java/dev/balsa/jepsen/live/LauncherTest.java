@@ -49,9 +49,9 @@ class LauncherTest {
     launcher.environment().put("JAVA_HOME", javaHome.toString());
     launcher.environment().put(variable, ofUser);
     Process process = launcher.start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), said);
-    return said.lines().toList();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
+    return output.lines().toList();
   }
 
   /**
@@ -109,7 +109,7 @@ class LauncherTest {
   }
 
   @Test
-  void aFixedYoungSpaceComesWithTheParallelCollectorAlone() throws Exception {
+  void fixesTheYoungGenerationSizeOnlyWithTheParallelCollector() throws Exception {
     List<String> options = optionsWith("-Dany=thing");
     assertEquals(1, collectors(options), options::toString);
     assertEquals(
@@ -132,7 +132,7 @@ class LauncherTest {
 
   /** Without system support, the JVM would start with a warning. */
   @Test
-  void largePagesAreAskedForOnlyWhereTheSystemGivesThem() throws Exception {
+  void requestsLargePagesOnlyIfTheSystemSupportsThem() throws Exception {
     Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
     boolean given = Files.isReadable(modes) && !Files.readString(modes).contains("[never]");
     List<String> options = optionsWith("");
@@ -158,7 +158,7 @@ class LauncherTest {
 
   /** A fixed young generation would leave no space for anything else in a small heap. */
   @Test
-  void whoSetsTheHeapOrACollectorGetsNoYoungSpaceBesides() throws Exception {
+  void anExplicitHeapOrCollectorDisablesTheYoungGenerationSize() throws Exception {
     for (String own : List.of("-Xmx128m", "-XX:MaxRAM=512m", "-XX:MaxHeapSize=128m")) {
       List<String> options = optionsWith(own);
       assertTrue(options.contains("-XX:+UseSerialGC"), options::toString);
@@ -175,7 +175,7 @@ class LauncherTest {
    * precedence.
    */
   @Test
-  void whatTheVariablesOfTheJvmSayIsNeitherContradictedNorOverridden() throws Exception {
+  void doesNotOverrideOptionsFromJvmEnvironmentVariables() throws Exception {
     for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
       List<String> options = optionsWith(variable, "-XX:+UseG1GC -XX:MaxRAMPercentage=70");
       assertEquals(0, collectors(options), options::toString);
@@ -187,7 +187,7 @@ class LauncherTest {
 
   /** Flags in a file have the lowest priority; the JVM itself applies it. */
   @Test
-  void theFlagsOfTheServerApplyUnlessAVariableOfTheJvmSetsThem() throws Exception {
+  void defaultJvmFlagsApplyUnlessAnEnvironmentVariableSetsThem() throws Exception {
     assertTrue(flagsWith("").contains("ExitOnOutOfMemoryError=true"));
     String own = flagsWith("-XX:-ExitOnOutOfMemoryError");
     assertTrue(own.contains("ExitOnOutOfMemoryError=false"), own);
@@ -201,14 +201,14 @@ class LauncherTest {
     launcher.environment().put("JAVA_TOOL_OPTIONS", options);
     launcher.environment().put("BALSA_JAVA_OPTS", "-XX:+PrintFlagsFinal");
     Process process = launcher.start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), said);
-    return said.replaceAll(" += ", "=");
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
+    return output.replaceAll(" += ", "=");
   }
 
   /** After copying, moving or installing, the jars have other paths. */
   @Test
-  void aCopiedFolderKeepsItsArchiveOfClasses(@TempDir Path elsewhere) throws Exception {
+  void aCopiedInstallationKeepsItsClassArchive(@TempDir Path elsewhere) throws Exception {
     Path loaded = elsewhere.resolve("loaded.txt");
     Path root = PROGRAM.getParent().getParent();
     copy(root.resolve("target/launch"), elsewhere.resolve("balsa"));
@@ -237,30 +237,30 @@ class LauncherTest {
 
   /** The server speaks to a person at a terminal, but a JVM older than 22 cannot recognize one. */
   @Test
-  void theServerIsToldWhichOfItsStreamsAreTerminals() throws Exception {
+  void passesWhichStreamsAreTerminalsToTheServer() throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "nothing here makes terminals");
     String asChild = "; exit";
-    String typed = saidAtATerminal(asChild);
+    String typed = outputAtATerminal(asChild);
     assertTrue(typed.contains("-Dbalsa.terminal.in=true"), typed);
     assertTrue(typed.contains("-Dbalsa.terminal.err=true"), typed);
-    String fed = saidAtATerminal("</dev/null" + asChild);
+    String fed = outputAtATerminal("</dev/null" + asChild);
     assertFalse(fed.contains("-Dbalsa.terminal.in"), fed);
   }
 
-  private String saidAtATerminal(String end) throws Exception {
+  private String outputAtATerminal(String end) throws Exception {
     ProcessBuilder launcher =
         new ProcessBuilder("script", "-qec", "'" + PROGRAM + "'" + end, "/dev/null")
             .redirectErrorStream(true);
     launcher.environment().put("JAVA_HOME", javaHome.toString());
     Process process = launcher.start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), said);
-    return said;
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
+    return output;
   }
 
   /** Without a UTF-8 locale, the JVM replaces each such letter with two identical characters. */
   @Test
-  void whatIsTypedArrivesUnderAnyLocale() throws Exception {
+  void argumentsSurviveAnyLocale() throws Exception {
     for (String locale : List.of("C", "xx_YY.UTF-8")) {
       ProcessBuilder launcher =
           new ProcessBuilder(
@@ -272,14 +272,14 @@ class LauncherTest {
       launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
       launcher.environment().put("LC_ALL", locale);
       Process process = launcher.start();
-      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertTrue(said.contains("--gr\u00fc\u00df"), said);
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertTrue(output.contains("--gr\u00fc\u00df"), output);
     }
   }
 
   /** The JVM refuses to start with both, and with {@code -Xshare} beside a cache. */
   @Test
-  void whoHasAnAheadOfTimeCacheGetsNoArchiveOfClassesBesides() throws Exception {
+  void anAheadOfTimeCacheDisablesTheClassArchive() throws Exception {
     for (String own : List.of("-XX:AOTCache=balsa.aot", "-XX:AOTCacheOutput=balsa.aot")) {
       List<String> options = optionsWith(own);
       assertTrue(options.contains(own), options::toString);

@@ -99,7 +99,7 @@ class LiveTest {
   }
 
   @Test
-  void aMemberThatIsAloneLosesNothingAcknowledgedHoweverOftenItIsKilled(@TempDir Path directory)
+  void aSingleMemberLosesNoAcknowledgedWriteWhenKilledRepeatedly(@TempDir Path directory)
       throws IOException, InterruptedException {
     new Soak(1, 0, 0, KILLS, List.of(LiveWorkload.PUT), List.of(Nemesis.KILL_ALL), WRITERS, 0)
         .run(setup(directory), List.of(), LiveTest::assertKept);

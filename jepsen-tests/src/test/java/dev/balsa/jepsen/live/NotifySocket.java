@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored") // unclosed resources end with the test
 final class NotifySocket implements AutoCloseable {
 
-  private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
   private final Channel channel;
@@ -40,7 +40,7 @@ final class NotifySocket implements AutoCloseable {
                   @Override
                   protected void channelRead0(
                       ChannelHandlerContext ctx, DomainDatagramPacket packet) {
-                    told.add(packet.content().toString(StandardCharsets.UTF_8));
+                    received.add(packet.content().toString(StandardCharsets.UTF_8));
                   }
                 })
             .bind(new DomainSocketAddress(path))
@@ -50,7 +50,7 @@ final class NotifySocket implements AutoCloseable {
 
   /** The next notification; null on timeout. */
   String next(int seconds) throws InterruptedException {
-    return told.poll(seconds, TimeUnit.SECONDS);
+    return received.poll(seconds, TimeUnit.SECONDS);
   }
 
   @Override

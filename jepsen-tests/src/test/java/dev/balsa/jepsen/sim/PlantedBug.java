@@ -56,7 +56,7 @@ enum PlantedBug {
     this.check = check;
   }
 
-  InjectionPoints seams() {
+  InjectionPoints injectionPoints() {
     return switch (this) {
       case VOTE_NOT_SYNCED -> new VoteNotSynced();
       case ACKNOWLEDGED_BEFORE_FSYNC -> new AcknowledgedBeforeFsync();
@@ -174,7 +174,7 @@ enum PlantedBug {
     @Override
     void beforeBoot(Machine machine) {
       try {
-        Disk disk = machine.platter();
+        Disk disk = machine.simulatedDisk();
         if (!disk.exists(Machine.WAL)) {
           return;
         }

@@ -26,7 +26,8 @@ class SelfTest {
   void aPlantedBugIsFound(PlantedBug plant) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       SeedResult result =
-          new SeedRun(seed, plant.settings(seed), plant.seams(), TraceFilter.NOTHING).run();
+          new SeedRun(seed, plant.settings(seed), plant.injectionPoints(), TraceFilter.NOTHING)
+              .run();
       if (plant.isFoundIn(result)) {
         System.out.println(plant + " found by seed " + seed + ": " + SimMain.failure(result));
         return;

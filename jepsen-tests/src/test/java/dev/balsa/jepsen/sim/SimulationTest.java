@@ -36,8 +36,9 @@ class SimulationTest {
 
   @Test
   void aClusterKeepsItsPromisesUnderEverySeedOfThisList() {
-    String said = assertClean(1, FIXED_SEEDS, PLAIN);
-    assertTrue(said.contains("snapshots installed="), "no member lagged behind the log: " + said);
+    String output = assertClean(1, FIXED_SEEDS, PLAIN);
+    assertTrue(
+        output.contains("snapshots installed="), "no member lagged behind the log: " + output);
   }
 
   @Test
@@ -48,7 +49,7 @@ class SimulationTest {
   /** Seed 1 replaces no member, so that its founders can be wiped at the end. */
   @Test
   void aClusterWithAllFeaturesSurvivesAllMistakes() {
-    String said = assertClean(1, 1, List.of("--features=all", "--mistakes=all"));
+    String output = assertClean(1, 1, List.of("--features=all", "--mistakes=all"));
     for (String count :
         List.of(
             "audit logs checked",
@@ -58,12 +59,12 @@ class SimulationTest {
             "mistake second-process",
             "mistake changed-flags",
             "mistake last-copy")) {
-      assertTrue(said.contains(count + "="), () -> "no " + count + " in: " + said);
+      assertTrue(output.contains(count + "="), () -> "no " + count + " in: " + output);
     }
   }
 
   @Test
-  void aClusterKeepsItsPromisesUnderSeedsThatNobodyHasSeen() {
+  void aClusterKeepsItsPromisesUnderFreshSeeds() {
     var unused = assertClean(System.nanoTime() & 0xffff_ffffL, FRESH_SEEDS, PLAIN);
   }
 
@@ -76,10 +77,10 @@ class SimulationTest {
         new CommandLine(new SimMain())
             .setOut(new PrintWriter(text))
             .execute(arguments.toArray(String[]::new));
-    String said = text.toString();
-    System.out.print(said);
-    assertEquals(0, exitCode, said);
-    return said;
+    String output = text.toString();
+    System.out.print(output);
+    assertEquals(0, exitCode, output);
+    return output;
   }
 
   /**
@@ -87,7 +88,7 @@ class SimulationTest {
    * failure loses them.
    */
   @Test
-  void whatAFailedSyncHasLostIsNotTakenForDurableByTheNextProcess() {
+  void dataLostByAFailedSyncIsNotTreatedAsDurableAfterARestart() {
     for (long seed = 1; seed <= 12; seed++) {
       SimSettings settings =
           new SimSettings(seed, EnumSet.of(Fault.DISK_ERROR, Fault.POWER), 300, 0);
@@ -172,19 +173,19 @@ class SimulationTest {
                     "103"))
             .redirectErrorStream(true)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), said);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
     SimDeployment deployment =
         new SimDeployment(
             Set.of(SimFeature.USERS, SimFeature.AUDIT, SimFeature.BACKUPS),
             Set.of(SimMistake.values()));
     String hash =
         String.format("trace hash %016x", run(103, SimSettings.draw(103, deployment)).traceHash());
-    assertTrue(said.contains(hash), () -> said + " does not have " + hash);
+    assertTrue(output.contains(hash), () -> output + " does not have " + hash);
   }
 
   @Test
-  void eachPurposeHasASourceOfChanceOfItsOwn() {
+  void eachPurposeHasItsOwnRandomSource() {
     SimRandom one = SimRandom.of(7, "one");
     SimRandom other = SimRandom.of(7, "other");
     long next = SimRandom.of(7, "other").nextLong();

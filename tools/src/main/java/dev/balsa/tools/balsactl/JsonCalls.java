@@ -33,8 +33,8 @@ record JsonCalls(BalsaCtl ctl) {
    *
    * @param call the last part of the path
    */
-  JsonObject post(String call, JsonObject question) {
-    return find(call, question)
+  JsonObject post(String call, JsonObject body) {
+    return find(call, body)
         .orElseThrow(
             () ->
                 new UserError(
@@ -48,11 +48,11 @@ record JsonCalls(BalsaCtl ctl) {
    *
    * @return empty if the server does not have this call
    */
-  Optional<JsonObject> find(String call, JsonObject question) {
-    return find(ctl.flags().endpoints(), call, question);
+  Optional<JsonObject> find(String call, JsonObject body) {
+    return find(ctl.flags().endpoints(), call, body);
   }
 
-  Optional<JsonObject> find(List<String> endpoints, String call, JsonObject question) {
+  Optional<JsonObject> find(List<String> endpoints, String call, JsonObject body) {
     Optional<String> token =
         ctl.flags().token().or(() -> ctl.flags().login(ctl.terminal()).map(this::token));
     IOException last = null;
@@ -60,7 +60,7 @@ record JsonCalls(BalsaCtl ctl) {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create(ctl.flags().url(endpoint)).resolve("/balsa/" + call))
               .timeout(ctl.flags().commandTimeout())
-              .POST(HttpRequest.BodyPublishers.ofString(question.toString()));
+              .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
       token.ifPresent(shown -> request.header("Authorization", shown));
       try {
         return read(send(request.build()));

@@ -23,7 +23,7 @@ final class MoveLeaderCommand extends CtlCommand {
   public Integer call() {
     long target = hexId(only(arguments, "move-leader command needs 1 argument"), "member ID arg");
     List<Long> from = new ArrayList<>();
-    new EachMember(ctl(), false).visit(asking -> transferLeadership(asking, target, from));
+    new EachMember(ctl(), false).visit(leader -> transferLeadership(leader, target, from));
     if (from.isEmpty()) {
       throw new UserError(
           UserError.FAILED, "no leader endpoint given at " + ctl().flags().endpoints());
@@ -37,12 +37,12 @@ final class MoveLeaderCommand extends CtlCommand {
     return 0;
   }
 
-  private void transferLeadership(Asking asking, long target, List<Long> from) {
+  private void transferLeadership(Asking leader, long target, List<Long> from) {
     StatusResponse status =
-        asking.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        leader.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     long id = status.getHeader().getMemberId();
     if (from.isEmpty() && status.getLeader() == id) {
-      asking.write(
+      leader.write(
           MaintenanceGrpc.getMoveLeaderMethod(),
           MoveLeaderRequest.newBuilder().setTargetID(target).build());
       from.add(id);

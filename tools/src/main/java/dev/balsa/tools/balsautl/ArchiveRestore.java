@@ -171,7 +171,7 @@ final class ArchiveRestore {
       }
       if (i + 1 == restorePaths.size()) {
         throw new UtlException(
-            "there is no '" + change + "' since " + restorePaths.get(i).backup().at());
+            "found no '" + change + "' since " + restorePaths.get(i).backup().at());
       }
       Archive.RestorePath older = restorePaths.get(i + 1);
       boolean continues = older.line() != 0 && older.line() == from.restorePath().line();

@@ -107,7 +107,7 @@ class ArchiveRestoreTest extends OwnDirectory {
   }
 
   @Test
-  void everyMomentIsTheOneThatClientsSaw() throws Exception {
+  void everyRestorePointMatchesWhatClientsSaw() throws Exception {
     System.out.println("archive: -Darchive.seed=" + SEED);
     List<Seen> moments = new ArrayList<>();
     for (int life = 0; life < 3; life++) {
@@ -163,7 +163,7 @@ class ArchiveRestoreTest extends OwnDirectory {
   }
 
   @Test
-  void somebodyDeletedTheWrongThingAndEveryWayLeadsBack() throws Exception {
+  void everyRestoreOptionRecoversFromAnAccidentalDelete() throws Exception {
     try (BalsaServer member = member();
         HeldState state = new HeldState(member.clientPort())) {
       state.put("app/a", "1", 0);
@@ -184,15 +184,14 @@ class ArchiveRestoreTest extends OwnDirectory {
     assertEquals("[other=1]", greeting("--revision", "4"));
     assertEquals("[other=1]", greeting("--at", "4"));
     assertEquals("[other=2]", greeting("--at", "now"));
-    assertTrue(
-        refused("--before", "delete nothing").contains("there is no 'delete nothing' since"));
+    assertTrue(refused("--before", "delete nothing").contains("found no 'delete nothing' since"));
     assertTrue(refused("--revision", 9).contains("the newest revision in " + backups + " is 5"));
     assertTrue(UtlRun.ok("snapshot list --backup-dir", backups).contains("-r1.db, 1, "));
   }
 
   /** With the same flags, the clusters also have the same IDs. */
   @Test
-  void severalClustersShareADirectoryAndEachGetsItsOwnBack() throws Exception {
+  void clustersThatShareADirectoryRestoreTheirOwnData() throws Exception {
     for (String name : List.of("one", "two")) {
       try (BalsaServer member = member(directory.resolve(name), "", "");
           HeldState state = new HeldState(member.clientPort())) {
@@ -214,7 +213,7 @@ class ArchiveRestoreTest extends OwnDirectory {
   }
 
   @Test
-  void aRestoredClusterThatGoesOnInTheSameDirectoryIsAClusterOfItsOwn() throws Exception {
+  void aRestoredClusterInTheSameBackupDirectoryIsASeparateCluster() throws Exception {
     try (BalsaServer member = member();
         HeldState state = new HeldState(member.clientPort())) {
       state.put("name", "first", 0);
@@ -245,7 +244,7 @@ class ArchiveRestoreTest extends OwnDirectory {
   }
 
   @Test
-  void onlyTheKeyOpensWhatIsEncryptedToIt() throws Exception {
+  void encryptedBackupsRequireTheMatchingKey() throws Exception {
     Path key = directory.resolve("key.txt");
     Files.createDirectories(directory);
     Files.writeString(key, "# public key: " + PUBLIC_KEY + "\n" + PRIVATE_KEY + "\n");
@@ -291,7 +290,7 @@ class ArchiveRestoreTest extends OwnDirectory {
 
   /** The program receives the command's arguments unchanged, because no shell interprets them. */
   @Test
-  void everyFinishedFileGoesWhereTheCommandTakesIt() throws Exception {
+  void theUploadCommandReceivesEveryFinishedFile() throws Exception {
     Path away = Files.createDirectories(directory.resolve("away $(touch x) ;"));
     String command = "cp {} '" + away + "'";
     try (BalsaServer member = member("", command);

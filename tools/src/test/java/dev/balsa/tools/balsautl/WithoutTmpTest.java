@@ -71,7 +71,7 @@ class WithoutTmpTest {
     Path here = Path.of("").toAbsolutePath();
     assumeTrue(!here.startsWith("/tmp"), "the build itself is in /tmp");
     assumeTrue(
-        Files.isExecutable(Path.of("/usr/bin/unshare")) && said("true").isEmpty(),
+        Files.isExecutable(Path.of("/usr/bin/unshare")) && output("true").isEmpty(),
         "nobody may mount here");
     directory = Files.createTempDirectory(here.resolve("target"), "without");
     makeCertificate();
@@ -90,8 +90,8 @@ class WithoutTmpTest {
                         .split(" ")))
             .redirectErrorStream(true)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), said);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
     char[] password = "changeit".toCharArray();
     KeyStore keys = KeyStore.getInstance(new File(store), password);
     write("own.pem", "CERTIFICATE", keys.getCertificate("own").getEncoded());
@@ -113,7 +113,7 @@ class WithoutTmpTest {
   }
 
   /** The output of a command with its own mounts. */
-  private static String said(String mounts, String... command) throws Exception {
+  private static String output(String mounts, String... command) throws Exception {
     Process process =
         new ProcessBuilder(
                 Stream.concat(
@@ -124,9 +124,9 @@ class WithoutTmpTest {
             .redirectErrorStream(true)
             .start();
     process.getOutputStream().close();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(process.waitFor(1, TimeUnit.MINUTES));
-    return process.exitValue() == 0 ? said : process.exitValue() + " " + said;
+    return process.exitValue() == 0 ? output : process.exitValue() + " " + output;
   }
 
   /** Only the programs: other clients in tests have their own native network libraries. */
@@ -186,9 +186,9 @@ class WithoutTmpTest {
       require(BalsaUtl.commandLine().execute(words) == 0, "balsautl failed: " + words[0]);
     }
 
-    private static void require(boolean fulfilled, String complaint) {
+    private static void require(boolean fulfilled, String error) {
       if (!fulfilled) {
-        System.out.println(complaint);
+        System.out.println(error);
         System.exit(1);
       }
     }
@@ -209,12 +209,12 @@ class WithoutTmpTest {
     for (String way :
         System.getProperty("tmp.ways", "one").equals("all") ? ways : ways.subList(0, 1)) {
       System.out.println("/tmp " + way);
-      String said =
-          said(WAYS.get(way), java(QUIET, Application.class.getName(), directory.toString()));
-      assertTrue(said.startsWith("log, ok"), said);
+      String output =
+          output(WAYS.get(way), java(QUIET, Application.class.getName(), directory.toString()));
+      assertTrue(output.startsWith("log, ok"), output);
       // The output of check, hashkv and restore, and one warning, without the server's own log.
-      assertTrue(said.contains("\nwarning: the encryption key file is world-readable"), said);
-      assertEquals(6, said.lines().count(), said);
+      assertTrue(output.contains("\nwarning: the encryption key file is world-readable"), output);
+      assertEquals(6, output.lines().count(), output);
       Scratch.delete(directory.resolve("data"));
       Scratch.delete(directory.resolve("restored"));
     }
@@ -253,6 +253,6 @@ class WithoutTmpTest {
                     "sh", "-ec", "cd '" + directory + "'\n" + script, "sh", SERVER.toString()),
                 Stream.of(put))
             .toArray(String[]::new);
-    assertEquals("ready to serve client requests\nOK\n", said(WITHOUT, command));
+    assertEquals("ready to serve client requests\nOK\n", output(WITHOUT, command));
   }
 }

@@ -29,17 +29,17 @@ import java.util.concurrent.TimeoutException;
 /** Inspects members from outside: the leader, their progress and their content. Thread-safe. */
 public record Admin(LiveConnections connections) {
   private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
-  private static final int STATUS_MILLIS_MAX = 1_000;
-  private static final int READ_SECONDS_MAX = 60;
-  private static final int LEADER_SECONDS_MAX = 120;
-  private static final int LOOK_AGAIN_MILLIS = 20;
+  private static final int MAX_STATUS_MILLIS = 1_000;
+  private static final int MAX_READ_SECONDS = 60;
+  private static final int MAX_LEADER_SECONDS = 120;
+  private static final int POLL_MILLIS = 20;
   private static final int NO_LEADER = -1;
 
   /** A member's status; null if it does not answer promptly. */
   public StatusResponse status(int member) {
     try {
       return MaintenanceGrpc.newBlockingStub(connections.channel(member))
-          .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
+          .withDeadlineAfter(MAX_STATUS_MILLIS, TimeUnit.MILLISECONDS)
           .status(StatusRequest.getDefaultInstance());
     } catch (StatusRuntimeException e) {
       connections.retryNow(member);
@@ -64,14 +64,14 @@ public record Admin(LiveConnections connections) {
   }
 
   public int awaitLeader(List<Integer> members) throws InterruptedException {
-    for (int i = 0; i < LEADER_SECONDS_MAX * 1_000 / LOOK_AGAIN_MILLIS; i++) {
+    for (int i = 0; i < MAX_LEADER_SECONDS * 1_000 / POLL_MILLIS; i++) {
       int leader = leader(members);
       if (leader != NO_LEADER) {
         return leader;
       }
-      Thread.sleep(LOOK_AGAIN_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
-    throw new AssertionError("no member became the leader within " + LEADER_SECONDS_MAX + " s");
+    throw new AssertionError("no member became the leader within " + MAX_LEADER_SECONDS + " s");
   }
 
   /**
@@ -106,7 +106,7 @@ public record Admin(LiveConnections connections) {
   /** The hash over all revisions up to this one. */
   public HashKVResponse hash(int member, long revision) {
     return MaintenanceGrpc.newBlockingStub(connections.channel(member))
-        .withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS)
+        .withDeadlineAfter(MAX_READ_SECONDS, TimeUnit.SECONDS)
         .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
   }
 
@@ -116,7 +116,7 @@ public record Admin(LiveConnections connections) {
 
   private KVGrpc.KVBlockingStub kv(int member) {
     return KVGrpc.newBlockingStub(connections.channel(member))
-        .withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS);
+        .withDeadlineAfter(MAX_READ_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Records a member's history between two revisions, both inclusive, as a watch. */
@@ -135,11 +135,11 @@ public record Admin(LiveConnections connections) {
               connections.channel(member), WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
       watch.write(WatchRequest.newBuilder().setCreateRequest(create).build());
       while (last < to) {
-        WatchResponse response = watch.read(READ_SECONDS_MAX, TimeUnit.SECONDS);
+        WatchResponse response = watch.read(MAX_READ_SECONDS, TimeUnit.SECONDS);
         if (response == null || response.getCanceled()) {
           throw new TimeoutException("the watch ended: " + response);
         }
-        log.told(response);
+        log.onResponse(response);
         for (Event event : response.getEventsList()) {
           last = event.getKv().getModRevision();
         }

@@ -22,7 +22,7 @@ final class ClientCredentials implements ClientInterceptor {
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   /** Verifying a password hash is expensive, so it may take long on a busy machine. */
-  private static final int LOG_IN_SECONDS_MAX = 30;
+  private static final int MAX_LOG_IN_SECONDS = 30;
 
   private volatile LiveConnections.Account account;
 
@@ -71,7 +71,7 @@ final class ClientCredentials implements ClientInterceptor {
     if (last == null) {
       last =
           AuthGrpc.newBlockingStub(member)
-              .withDeadlineAfter(LOG_IN_SECONDS_MAX, TimeUnit.SECONDS)
+              .withDeadlineAfter(MAX_LOG_IN_SECONDS, TimeUnit.SECONDS)
               .authenticate(
                   AuthenticateRequest.newBuilder()
                       .setName(account.name())

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
  * immediately, and shared counters. Thread-safe.
  */
 public final class Journal {
-  private static final int VIOLATIONS_MAX = 20;
+  private static final int MAX_VIOLATIONS = 20;
 
   private final HistoryRecorder recorder = new HistoryRecorder(System::nanoTime);
   private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
@@ -46,7 +46,7 @@ public final class Journal {
 
   /** Reports a violation; repetitions are ignored. */
   public void violation(String what) {
-    if (violations.size() < VIOLATIONS_MAX && !violations.contains(what)) {
+    if (violations.size() < MAX_VIOLATIONS && !violations.contains(what)) {
       violations.add(what);
     }
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The clients' shared connections, one per member; members are numbered from 0. Thread-safe. */
 public final class LiveConnections implements AutoCloseable {
-  private static final int INBOUND_BYTES_MAX = 256 << 20;
+  private static final int MAX_INBOUND_BYTES = 256 << 20;
 
   private final ChannelCredentials credentials;
   private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
@@ -38,20 +38,20 @@ public final class LiveConnections implements AutoCloseable {
 
   public void add(String address) {
     addresses.add(address);
-    ClientCredentials badge = new ClientCredentials();
-    badge.belongTo(account);
-    badges.add(badge);
+    ClientCredentials credential = new ClientCredentials();
+    credential.belongTo(account);
+    badges.add(credential);
     channels.add(
         NettyChannelBuilder.forTarget("dns:///" + address, credentials)
-            .intercept(badge)
+            .intercept(credential)
             .proxyDetector(target -> null)
-            .maxInboundMessageSize(INBOUND_BYTES_MAX)
+            .maxInboundMessageSize(MAX_INBOUND_BYTES)
             .build());
   }
 
   public void authenticateAs(Account user) {
     account = user;
-    badges.forEach(badge -> badge.belongTo(user));
+    badges.forEach(credential -> credential.belongTo(user));
   }
 
   /** Discards the token for a member that no longer knows it; the next call gets a new one. */

@@ -14,13 +14,13 @@ import java.util.function.Supplier;
  */
 public final class LiveLoad implements AutoCloseable {
   private static final int PAUSE_AFTER_FAILURE_MILLIS = 20;
-  private static final int PAUSE_MILLIS_MAX = 200;
+  private static final int MAX_PAUSE_MILLIS = 200;
 
   /** Smaller client numbers belong to watchers. */
   private static final int FIRST_CLIENT = 100;
 
   private static final int DEADLINE_MILLIS = 2_000;
-  private static final int PUTS_A_TXN = 100;
+  private static final int PUTS_PER_TXN = 100;
   private static final String VOLUME = "-".repeat(80);
 
   private final LiveConnections connections;
@@ -91,9 +91,9 @@ public final class LiveLoad implements AutoCloseable {
    */
   public void change(int member, int first, int count, int keys) {
     Session session = new Session(0, connections, journal, DEADLINE_MILLIS);
-    for (int from = first; from < first + count; from += PUTS_A_TXN) {
+    for (int from = first; from < first + count; from += PUTS_PER_TXN) {
       List<Request> puts = new ArrayList<>();
-      for (int key = from; key < from + PUTS_A_TXN; key++) {
+      for (int key = from; key < from + PUTS_PER_TXN; key++) {
         String value = name + "/lasting/" + changes++ + VOLUME;
         puts.add(Request.Put.of("lasting/" + key % keys, value));
       }
@@ -122,13 +122,15 @@ public final class LiveLoad implements AutoCloseable {
     int member = session.client();
     int failures = 0;
     for (int i = 0; !stopped; i++) {
-      int asked = connections.from(member);
+      int requested = connections.from(member);
       String unique = name + "/" + session.client() + "/" + i;
       Supplier<RecordedReply> operation =
-          () -> turn.take(session, asked, new LiveWorkload.Step(name, unique, random, mayCompact));
+          () ->
+              turn.take(
+                  session, requested, new LiveWorkload.Step(name, unique, random, mayCompact));
       boolean answered = atWork(operation) != null;
       failures = answered ? 0 : failures + 1;
-      member = answered || !moves ? member : asked + 1;
+      member = answered || !moves ? member : requested + 1;
       pause(answered ? pauseMillis : failures * PAUSE_AFTER_FAILURE_MILLIS);
     }
   }
@@ -166,7 +168,7 @@ public final class LiveLoad implements AutoCloseable {
   /** Gives the processor to starting members while requests fail repeatedly. */
   private static void pause(int millis) {
     try {
-      Thread.sleep(Math.min(millis, PAUSE_MILLIS_MAX));
+      Thread.sleep(Math.min(millis, MAX_PAUSE_MILLIS));
     } catch (InterruptedException e) {
       throw new IllegalStateException("clients are never interrupted", e);
     }

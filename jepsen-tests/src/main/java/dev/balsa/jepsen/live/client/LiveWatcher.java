@@ -78,7 +78,7 @@ public final class LiveWatcher {
     if (stopped || from != current) {
       return;
     }
-    from.log.told(response);
+    from.log.onResponse(response);
     attempts = 0;
     if (response.getCanceled()) {
       canceled(from, response);
@@ -118,11 +118,11 @@ public final class LiveWatcher {
     return reason.endsWith("permission denied") || reason.endsWith("invalid auth token");
   }
 
-  private synchronized void ended(Arrivals from, String why) {
+  private synchronized void ended(Arrivals from, String reason) {
     if (stopped || from != current) {
       return;
     }
-    from.log.ended(why);
+    from.log.ended(reason);
     resumed++;
     if (++attempts % ATTEMPTS_BEFORE_MOVING == 0) {
       member++;

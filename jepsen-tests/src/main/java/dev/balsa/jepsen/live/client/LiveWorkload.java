@@ -44,7 +44,7 @@ public enum LiveWorkload {
         return null;
       }
       String before = read.kvs().isEmpty() ? "" : read.kvs().get(0).value();
-      String kept = before.length() > LIST_OCTETS_MAX ? "" : before + " ";
+      String kept = before.length() > MAX_LIST_OCTETS ? "" : before + " ";
       return session.ask(
           member,
           new Request.Txn(
@@ -121,7 +121,7 @@ public enum LiveWorkload {
 
   private static final int REGISTERS = 8;
   private static final int LISTS = 4;
-  private static final int LIST_OCTETS_MAX = 1_000;
+  private static final int MAX_LIST_OCTETS = 1_000;
   private static final int ELEMENTS = 16;
   private static final int ACCOUNTS = 8;
   private static final int LOCKS = 4;

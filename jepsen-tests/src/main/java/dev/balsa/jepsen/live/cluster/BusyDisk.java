@@ -17,7 +17,7 @@ import java.util.List;
 public final class BusyDisk {
   private static final int WRITERS = 3;
   private static final int CHUNK_BYTES = 8 << 20;
-  private static final int FILE_BYTES_MAX = 64 << 20;
+  private static final int MAX_FILE_BYTES = 64 << 20;
 
   private final List<Thread> writers = new ArrayList<>();
   private volatile boolean ended;
@@ -41,7 +41,7 @@ public final class BusyDisk {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
-      for (long at = 0; !ended; at = (at + CHUNK_BYTES) % FILE_BYTES_MAX) {
+      for (long at = 0; !ended; at = (at + CHUNK_BYTES) % MAX_FILE_BYTES) {
         chunk.clear();
         channel.write(chunk, at);
         channel.force(true);

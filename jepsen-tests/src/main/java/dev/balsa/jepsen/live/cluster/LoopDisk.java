@@ -55,7 +55,9 @@ public final class LoopDisk implements AutoCloseable {
    */
   public static String obstacle(Path scratch) throws IOException {
     try (LoopDisk trial = under(scratch.resolve("trial"))) {
-      return Files.isWritable(trial.trigger()) ? null : "this kernel fails on no command";
+      return Files.isWritable(trial.trigger())
+          ? null
+          : "this kernel does not support injecting disk errors";
     } catch (IOException e) {
       return e.getMessage();
     } finally {
@@ -103,7 +105,7 @@ public final class LoopDisk implements AutoCloseable {
 
   /** Writing to this file triggers an error of the file system. */
   private Path trigger() throws IOException {
-    String device = run("findmnt", "-n", "-o", "SOURCE", directory.toString()).said();
+    String device = run("findmnt", "-n", "-o", "SOURCE", directory.toString()).output();
     return ERRORS.resolve(Path.of(device).getFileName()).resolve("trigger_fs_error");
   }
 
@@ -117,14 +119,14 @@ public final class LoopDisk implements AutoCloseable {
     must("umount", directory.toString());
     Said fsck = run("fsck.ext4", "-f", "-p", image.toString());
     if (fsck.exitCode() > 1) { // exit code 1: errors were corrected
-      throw new IOException("fsck.ext4: exit code " + fsck.exitCode() + " " + fsck.said());
+      throw new IOException("fsck.ext4: exit code " + fsck.exitCode() + " " + fsck.output());
     }
     mount();
   }
 
   /** Makes it read-only or writable; no file may be open for writing. */
-  public void readOnly(boolean isSo) throws IOException {
-    must("mount", "-o", isSo ? "remount,ro" : "remount,rw", directory.toString());
+  public void readOnly(boolean readOnly) throws IOException {
+    must("mount", "-o", readOnly ? "remount,ro" : "remount,rw", directory.toString());
   }
 
   /** Fills it completely, with decreasing chunk sizes. */
@@ -178,21 +180,21 @@ public final class LoopDisk implements AutoCloseable {
     }
   }
 
-  private record Said(int exitCode, String said) {}
+  private record Said(int exitCode, String output) {}
 
   private static void must(String... command) throws IOException {
     Said done = run(command);
     if (done.exitCode() != 0) {
       throw new IOException(
-          String.join(" ", command) + ": exit code " + done.exitCode() + " " + done.said());
+          String.join(" ", command) + ": exit code " + done.exitCode() + " " + done.output());
     }
   }
 
   private static Said run(String... command) throws IOException {
     Process process = new ProcessBuilder(List.of(command)).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
     try {
-      return new Said(process.waitFor(), said);
+      return new Said(process.waitFor(), output);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted during " + String.join(" ", command), e);

@@ -32,7 +32,7 @@ final class PeerProxy implements AutoCloseable {
   private final int targetPort;
   private final Links links;
   private final Callers callers;
-  private final ServerSocket door;
+  private final ServerSocket serverSocket;
 
   /** The open connections, each with both sockets. */
   private final Map<Connection, Boolean> connections = new ConcurrentHashMap<>();
@@ -52,7 +52,7 @@ final class PeerProxy implements AutoCloseable {
     this.targetPort = targetPort;
     this.links = links;
     this.callers = callers;
-    door = new ServerSocket(proxyPort, BACKLOG, InetAddress.getLoopbackAddress());
+    serverSocket = new ServerSocket(proxyPort, BACKLOG, InetAddress.getLoopbackAddress());
     start("proxy-" + target, this::acceptAll);
   }
 
@@ -65,7 +65,7 @@ final class PeerProxy implements AutoCloseable {
   private void acceptAll() {
     while (!closed) {
       try {
-        Socket caller = door.accept();
+        Socket caller = serverSocket.accept();
         start("proxy-" + target + "-opening", () -> open(caller));
       } catch (IOException e) {
         if (!closed) {
@@ -77,7 +77,7 @@ final class PeerProxy implements AutoCloseable {
 
   private void open(Socket caller) {
     try {
-      OptionalInt from = callers.find(caller.getPort(), door.getLocalPort());
+      OptionalInt from = callers.find(caller.getPort(), serverSocket.getLocalPort());
       if (from.isEmpty() || links.isCut(from.getAsInt(), target)) {
         caller.setSoLinger(true, 0); // a reset, as from a closed port
         caller.close();
@@ -100,7 +100,7 @@ final class PeerProxy implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      throw new IllegalStateException("a socket does not close", e);
+      throw new IllegalStateException("failed to close a socket", e);
     }
   }
 
@@ -139,7 +139,7 @@ final class PeerProxy implements AutoCloseable {
   @Override
   public void close() throws IOException {
     closed = true;
-    door.close();
+    serverSocket.close();
     connections.keySet().forEach(Connection::close);
   }
 }

@@ -9,13 +9,13 @@ import java.util.List;
 
 /** Records the state of the members at rest for the checkers. */
 public record Agreement(Admin admin, Journal journal) {
-  private static final int REST_SECONDS_MAX = 60;
-  private static final int LOOK_AGAIN_MILLIS = 50;
+  private static final int MAX_REST_SECONDS = 60;
+  private static final int POLL_MILLIS = 50;
 
   /** Waits until all of these members have applied the same entries; returns their revision. */
-  public long awaitRest(List<Integer> members) throws InterruptedException {
+  public long awaitQuiescence(List<Integer> members) throws InterruptedException {
     String last = "";
-    for (int i = 0; i < REST_SECONDS_MAX * 1_000 / LOOK_AGAIN_MILLIS; i++) {
+    for (int i = 0; i < MAX_REST_SECONDS * 1_000 / POLL_MILLIS; i++) {
       try {
         long revision = admin.revision(members.get(0), false);
         boolean same = true;
@@ -30,10 +30,10 @@ public record Agreement(Admin admin, Journal journal) {
       } catch (io.grpc.StatusRuntimeException e) {
         last = e.toString();
       }
-      Thread.sleep(LOOK_AGAIN_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
     throw new AssertionError(
-        "the members did not come to rest within " + REST_SECONDS_MAX + " s: " + last);
+        "the members did not converge within " + MAX_REST_SECONDS + " s: " + last);
   }
 
   /**

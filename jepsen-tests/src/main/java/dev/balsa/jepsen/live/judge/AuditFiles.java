@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 public final class AuditFiles {
 
   /** A member gathers lines before it writes them, so {@code kill -9} loses the last ones. */
-  private static final long LOST_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+  private static final long MAX_LOST_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private static final int SECONDS_MAX = 20;
+  private static final int MAX_SECONDS = 20;
   private static final int POLL_MILLIS = 200;
 
   private final LiveCluster cluster;
@@ -45,7 +45,7 @@ public final class AuditFiles {
   public void check(Journal journal) throws IOException, InterruptedException {
     RunHistory history = journal.history();
     List<String> missing = read().missing(history, this::precedesKill);
-    for (int i = 0; !missing.isEmpty() && i < SECONDS_MAX * 1_000 / POLL_MILLIS; i++) {
+    for (int i = 0; !missing.isEmpty() && i < MAX_SECONDS * 1_000 / POLL_MILLIS; i++) {
       Thread.sleep(POLL_MILLIS);
       missing = read().missing(history, this::precedesKill);
     }
@@ -60,7 +60,7 @@ public final class AuditFiles {
             kill ->
                 operation.member().equals("m" + kill.member())
                     && operation.invoked() <= kill.nanos()
-                    && operation.returned() >= kill.nanos() - LOST_NANOS_MAX);
+                    && operation.returned() >= kill.nanos() - MAX_LOST_NANOS);
   }
 
   private AuditTrail read() throws IOException {

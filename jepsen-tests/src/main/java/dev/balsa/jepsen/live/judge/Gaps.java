@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * acknowledgements that reaches into the time after the fault.
  */
 public final class Gaps {
-  private static final double NANOS_A_MILLI = 1_000_000;
+  private static final double NANOS_PER_MILLI = 1_000_000;
 
   private final List<Fault> faults = new ArrayList<>();
 
@@ -33,7 +33,7 @@ public final class Gaps {
       long from = faults.get(i).at();
       long to = i + 1 < faults.size() ? faults.get(i + 1).at() : Long.MAX_VALUE;
       gaps.computeIfAbsent(faults.get(i).kind(), kind -> new ArrayList<>())
-          .add(longest(acknowledgedAt, from, to) / NANOS_A_MILLI);
+          .add(longest(acknowledgedAt, from, to) / NANOS_PER_MILLI);
     }
     gaps.values().forEach(Collections::sort);
     return gaps;

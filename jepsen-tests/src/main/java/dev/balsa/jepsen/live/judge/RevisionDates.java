@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public record RevisionDates(LiveConnections connections, Journal journal) {
 
   private static final int SAMPLES = 100;
-  private static final int SECONDS_MAX = 60;
+  private static final int MAX_SECONDS = 60;
 
   /** Compares evenly spaced revisions between two, which all members must have and keep. */
   public void compare(List<Integer> members, long from, long to) {
@@ -32,7 +32,7 @@ public record RevisionDates(LiveConnections connections, Journal journal) {
       if (differ(dates(members, revision))) {
         Map<String, String> dates = dates(members, revision);
         if (differ(dates)) {
-          journal.violation("members date revision " + revision + " differently: " + dates);
+          journal.violation("members disagree on the time of revision " + revision + ": " + dates);
           return;
         }
       }
@@ -55,7 +55,7 @@ public record RevisionDates(LiveConnections connections, Journal journal) {
           ClientCalls.blockingUnaryCall(
                   connections.channel(member),
                   HistoryMethods.getTimeOfMethod(),
-                  CallOptions.DEFAULT.withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS),
+                  CallOptions.DEFAULT.withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS),
                   Int64Value.of(revision))
               .getSeconds();
       return second == 0 ? "unknown" : Instant.ofEpochSecond(second).toString();

@@ -43,7 +43,7 @@ public enum Feature {
     } else if (this != TLS && program.endsWith("etcd")) {
       return "the server is not Balsa";
     }
-    return this == FROM_ETCD && !Files.isExecutable(etcd) ? etcd + " is not there" : null;
+    return this == FROM_ETCD && !Files.isExecutable(etcd) ? etcd + " does not exist" : null;
   }
 
   /** The name on the command line. */

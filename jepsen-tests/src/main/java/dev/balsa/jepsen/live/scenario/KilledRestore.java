@@ -57,9 +57,9 @@ final class KilledRestore {
   private long finish() throws IOException, InterruptedException {
     long began = System.nanoTime();
     Process restore = begin();
-    String said = new String(restore.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(restore.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (restore.waitFor() != 0) {
-      throw new AssertionError("a restore failed: " + said);
+      throw new AssertionError("a restore failed: " + output);
     }
     long nanos = System.nanoTime() - began;
     requireServed();
@@ -73,7 +73,7 @@ final class KilledRestore {
     restore.waitFor();
     Path incomplete = restored.resolveSibling("restored.incomplete");
     if (Files.exists(restored)) {
-      run.say("the restore left all");
+      run.say("the restore completed");
       requireServed();
     } else if (Files.exists(incomplete)) {
       run.say("the restore left a directory that the server refuses");
@@ -93,8 +93,8 @@ final class KilledRestore {
         run.authenticate(copy);
         Admin admin = new Admin(copy);
         long revision = admin.revision(0, true);
-        String expected = UpkeepWork.look(run.admin, member, revision);
-        String found = UpkeepWork.look(admin, 0, revision);
+        String expected = UpkeepWork.describeState(run.admin, member, revision);
+        String found = UpkeepWork.describeState(admin, 0, revision);
         if (!found.equals(expected)) {
           throw new AssertionError("saved: " + expected + "\nrestored: " + found);
         }
@@ -106,10 +106,10 @@ final class KilledRestore {
   private void requireRefused(Path incomplete) throws InterruptedException {
     try (ServerProcess server = new ServerProcess(run.setup.program(), incomplete)) {
       server.start();
-      throw new AssertionError("a server started on half a restore");
+      throw new AssertionError("a server started on an incomplete restore");
     } catch (IOException refused) {
       if (!String.valueOf(refused.getMessage()).contains(REFUSAL)) {
-        throw new AssertionError("half a restore is refused for another reason", refused);
+        throw new AssertionError("an incomplete restore was refused for another reason", refused);
       }
     }
   }

@@ -101,19 +101,19 @@ public enum LiveScenario {
   private final int roundsInBrief;
 
   @SuppressWarnings("ImmutableEnumChecker") // stateless
-  private final LiveFaults.FaultAction deed;
+  private final LiveFaults.FaultAction action;
 
   @SuppressWarnings("ImmutableEnumChecker") // created by List.of
   private final List<String> flags;
 
-  LiveScenario(int rounds, int roundsInBrief, LiveFaults.FaultAction deed) {
-    this(rounds, roundsInBrief, deed, List.of());
+  LiveScenario(int rounds, int roundsInBrief, LiveFaults.FaultAction action) {
+    this(rounds, roundsInBrief, action, List.of());
   }
 
-  LiveScenario(int rounds, int roundsInBrief, LiveFaults.FaultAction deed, List<String> flags) {
+  LiveScenario(int rounds, int roundsInBrief, LiveFaults.FaultAction action, List<String> flags) {
     this.rounds = rounds;
     this.roundsInBrief = roundsInBrief;
-    this.deed = deed;
+    this.action = action;
     this.flags = flags;
   }
 
@@ -129,7 +129,7 @@ public enum LiveScenario {
   public String missing(Setup setup) {
     Path first = first(setup);
     if (!Files.isExecutable(first)) {
-      return first + " is not there";
+      return first + " does not exist";
     }
     boolean changesMembers = isAmongEtcds() || this == MEMBER_REPLACED;
     return changesMembers && OnPath.find("etcdctl").isEmpty() ? "etcdctl is not on the PATH" : null;
@@ -158,7 +158,7 @@ public enum LiveScenario {
         load(run);
         int times = setup.rounds() > 0 ? setup.rounds() : run.pick(rounds, roundsInBrief);
         for (int round = 0; round < times; round++) {
-          deed.happen(run);
+          action.happen(run);
         }
         return run.judged();
       } catch (AssertionError | RuntimeException | IOException e) {

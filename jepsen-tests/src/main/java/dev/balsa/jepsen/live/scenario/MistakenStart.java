@@ -8,7 +8,7 @@ import io.grpc.StatusRuntimeException;
 /** Judges the start of a member after an operator's mistake. */
 final class MistakenStart {
 
-  static final int SECONDS_MAX = 120;
+  static final int MAX_SECONDS = 120;
 
   private MistakenStart() {}
 
@@ -22,7 +22,7 @@ final class MistakenStart {
       throws InterruptedException {
     ServerProcess process = run.cluster.process(member);
     if (!becomesReady(process, "member " + member)) {
-      run.say("member " + member + " refuses: " + lastLine(process));
+      run.say("member " + member + " refuses to start: " + lastLine(process));
       return false;
     }
     long revision = revision(run, member);
@@ -36,7 +36,7 @@ final class MistakenStart {
 
   /** Waits until a launched process is ready, or has ended with an error. */
   static boolean becomesReady(ServerProcess process, String name) throws InterruptedException {
-    for (int i = 0; i < SECONDS_MAX && !process.wasReady(); i++) {
+    for (int i = 0; i < MAX_SECONDS && !process.wasReady(); i++) {
       if (process.awaitExit(1)) {
         if (process.exitCode() == 0) {
           throw new AssertionError(name + " has ended without an error: " + process.log());
@@ -47,7 +47,7 @@ final class MistakenStart {
     if (!process.wasReady()) {
       throw new AssertionError(
           "%s neither serves nor stops within %d s: %s"
-              .formatted(name, SECONDS_MAX, lastLine(process)));
+              .formatted(name, MAX_SECONDS, lastLine(process)));
     }
     return true;
   }

@@ -47,21 +47,21 @@ public enum Nemesis {
   CHANGED_FLAGS(run -> ChangedFlags.restart(run, run.randomMember())),
   WIPE_ONE(run -> new WipedDisks(run).one()),
   /** A majority starts on empty disks while the rest runs. */
-  WIPE_MOST(run -> new WipedDisks(run).most()),
+  WIPE_MOST(run -> new WipedDisks(run).wipeMajority()),
   /** A majority starts on empty disks while the rest is down; then the last copy returns. */
   LAST_COPY(run -> new WipedDisks(run).allButLastCopy()),
   RESTORE(run -> new RestoreUnderClients(run).restore());
 
   @SuppressWarnings("ImmutableEnumChecker") // stateless
-  private final LiveFaults.FaultAction deed;
+  private final LiveFaults.FaultAction action;
 
-  Nemesis(LiveFaults.FaultAction deed) {
-    this.deed = deed;
+  Nemesis(LiveFaults.FaultAction action) {
+    this.action = action;
   }
 
   /** Injects the fault and waits for the recovery. */
-  void strike(ScenarioRun run) throws IOException, InterruptedException {
-    deed.happen(run);
+  void inject(ScenarioRun run) throws IOException, InterruptedException {
+    action.happen(run);
   }
 
   /** What the fault needs and this machine does not have; null if nothing is missing. */
@@ -77,7 +77,7 @@ public enum Nemesis {
       case FINISH_MOVE -> setup.has(Feature.FROM_ETCD) ? null : "the cluster is not from etcd";
       case WIPE_ONE, WIPE_MOST, LAST_COPY -> voters < 3 ? "it needs three members" : null;
       case AMID_RESTORE, RESTORE ->
-          Files.isExecutable(setup.balsautl()) ? null : setup.balsautl() + " is not there";
+          Files.isExecutable(setup.balsautl()) ? null : setup.balsautl() + " does not exist";
       default -> null;
     };
   }

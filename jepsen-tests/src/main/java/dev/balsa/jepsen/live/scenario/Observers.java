@@ -20,15 +20,15 @@ final class Observers {
   /** Spares a new cluster the seconds after which its members count as healthy. */
   static final List<String> FLAGS = List.of("--strict-reconfig-check=false");
 
-  private static final int ATTEMPTS_MAX = 300;
-  private static final int AGAIN_MILLIS = 100;
+  private static final int MAX_ATTEMPTS = 300;
+  private static final int RETRY_MILLIS = 100;
 
   private Observers() {}
 
   /** Adds an observer and waits until it serves. */
   static void add(ScenarioRun run) throws IOException, InterruptedException {
     LiveCluster.Newcomer newcomer = run.cluster.newcomer();
-    MemberAddResponse added = ask(run, newcomer.peerUrl());
+    MemberAddResponse added = addWithRetry(run, newcomer.peerUrl());
     String initialCluster =
         added.getMembersList().stream()
             .map(member -> nameOf(member, newcomer) + "=" + member.getPeerURLs(0))
@@ -54,7 +54,7 @@ final class Observers {
   }
 
   /** Repeats the request while members do not count as healthy yet. */
-  private static MemberAddResponse ask(ScenarioRun run, String peerUrl)
+  private static MemberAddResponse addWithRetry(ScenarioRun run, String peerUrl)
       throws InterruptedException {
     MemberAddRequest request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build();
     for (int i = 0; ; i++) {
@@ -65,10 +65,10 @@ final class Observers {
             CallOptions.DEFAULT,
             request);
       } catch (StatusRuntimeException e) {
-        if (i == ATTEMPTS_MAX || !e.getMessage().contains("unhealthy cluster")) {
+        if (i == MAX_ATTEMPTS || !e.getMessage().contains("unhealthy cluster")) {
           throw e;
         }
-        Thread.sleep(AGAIN_MILLIS);
+        Thread.sleep(RETRY_MILLIS);
       }
     }
   }

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * added: while it is in the cluster, membership changes are refused as unhealthy.
  */
 final class Replacement {
-  private static final int ATTEMPTS_MAX = 300;
-  private static final int AGAIN_MILLIS = 100;
+  private static final int MAX_ATTEMPTS = 300;
+  private static final int RETRY_MILLIS = 100;
 
   /**
    * Errors after which an operator must retry: a member has been unreachable for some seconds, or
@@ -75,20 +75,20 @@ final class Replacement {
   }
 
   private static void awaitVoter(ScenarioRun run, int member) throws InterruptedException {
-    for (int i = 0; i < ATTEMPTS_MAX; i++) {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       StatusResponse status = run.admin.status(member);
       if (status != null && !status.getIsLearner()) {
         return;
       }
-      Thread.sleep(AGAIN_MILLIS);
+      Thread.sleep(RETRY_MILLIS);
     }
-    throw new AssertionError("member " + member + " still takes itself for a learner");
+    throw new AssertionError("member " + member + " still considers itself a learner");
   }
 
-  private static String find(Pattern wanted, String said) throws IOException {
-    Matcher found = wanted.matcher(said);
+  private static String find(Pattern wanted, String output) throws IOException {
+    Matcher found = wanted.matcher(output);
     if (!found.find()) {
-      throw new IOException("no " + wanted + " in what etcdctl said: " + said);
+      throw new IOException("no " + wanted + " in etcdctl's output: " + output);
     }
     return found.group(1);
   }
@@ -101,16 +101,16 @@ final class Replacement {
   static String etcdctl(ScenarioRun run, boolean byLeader, String... command)
       throws IOException, InterruptedException {
     Etcdctl.Output output = null;
-    for (int i = 0; i < ATTEMPTS_MAX; i++) {
-      List<Integer> asked = byLeader ? List.of(run.awaitLeader()) : List.copyOf(run.members);
-      output = run.etcdctl(asked).run(command);
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
+      List<Integer> requested = byLeader ? List.of(run.awaitLeader()) : List.copyOf(run.members);
+      output = run.etcdctl(requested).run(command);
       String error = output.err();
       if (output.exit() == 0) {
         return output.out().strip();
       } else if (NOT_YET.stream().noneMatch(error::contains)) {
         break;
       }
-      Thread.sleep(AGAIN_MILLIS);
+      Thread.sleep(RETRY_MILLIS);
     }
     throw new IOException("etcdctl " + String.join(" ", command) + ": " + output);
   }

@@ -28,7 +28,7 @@ record RestoreUnderClients(ScenarioRun run) {
 
   private static final String KEY = "restored";
   private static final int LOST_WRITES = 50;
-  private static final int SECONDS_MAX = 60;
+  private static final int MAX_SECONDS = 60;
   private static final int POLL_MILLIS = 100;
 
   void restore() throws IOException, InterruptedException {
@@ -41,7 +41,7 @@ record RestoreUnderClients(ScenarioRun run) {
       client.kv().put(KEY, "kept").await();
       long revision = run.compareAtRest();
       UpkeepWork.snapshot(run.administrators.channel(source), snapshot);
-      String saved = UpkeepWork.look(run.admin, source, revision);
+      String saved = UpkeepWork.describeState(run.admin, source, revision);
       CompletableFuture<Void> watchEnded = new CompletableFuture<>();
       Watcher watcher = client.watches().listen(Watch.key(KEY), batch -> {});
       watcher.started().await();
@@ -59,7 +59,7 @@ record RestoreUnderClients(ScenarioRun run) {
       run.fault("cluster restored", "to revision " + revision + " of member " + source);
       replaceData(source, snapshot, revision);
       for (int member : run.members) {
-        String found = UpkeepWork.look(run.admin, member, revision);
+        String found = UpkeepWork.describeState(run.admin, member, revision);
         if (!found.equals(saved)) {
           throw new AssertionError(
               "saved: %s; restored on member %d: %s".formatted(saved, member, found));
@@ -136,7 +136,7 @@ record RestoreUnderClients(ScenarioRun run) {
         .flags(member)
         .get(Deployment.KEY_FILE)
         .ifPresent(key -> command.add(Deployment.KEY_FILE + "=" + key));
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
     while (true) {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -151,7 +151,7 @@ record RestoreUnderClients(ScenarioRun run) {
   private static void await(BooleanSupplier condition, String otherwise)
       throws InterruptedException {
     for (int i = 0; !condition.getAsBoolean(); i++) {
-      if (i == SECONDS_MAX * 1_000 / POLL_MILLIS) {
+      if (i == MAX_SECONDS * 1_000 / POLL_MILLIS) {
         throw new AssertionError(otherwise);
       }
       Thread.sleep(POLL_MILLIS);

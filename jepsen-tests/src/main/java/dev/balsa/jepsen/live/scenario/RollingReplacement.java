@@ -30,7 +30,7 @@ record RollingReplacement(ScenarioRun run) {
   static final List<String> FLAGS =
       List.of("--bcrypt-cost=4", "--heartbeat-interval=300", "--election-timeout=3000");
 
-  private static final int END_SECONDS_MAX = 60;
+  private static final int MAX_END_SECONDS = 60;
   private static final Account ROOT = new Account("root", "secret");
 
   /** Only root may compact. */
@@ -96,10 +96,10 @@ record RollingReplacement(ScenarioRun run) {
     run.connections.avoid(old, true);
     run.fault(old == run.awaitLeader() ? "leader removed" : "follower removed", "member " + old);
     Replacement.remove(run, old);
-    if (!run.cluster.process(old).awaitExit(END_SECONDS_MAX)) {
-      run.journal().violation("member " + old + " was removed, and does not end");
+    if (!run.cluster.process(old).awaitExit(MAX_END_SECONDS)) {
+      run.journal().violation("member " + old + " was removed but did not exit");
     }
-    run.say("m" + added + " is there in the place of m" + old);
+    run.say("m" + added + " has replaced m" + old);
   }
 
   /** Checks that all members are running and have the same content. */
@@ -110,7 +110,7 @@ record RollingReplacement(ScenarioRun run) {
             .violation("member " + member + " stopped: " + run.cluster.process(member).log());
       }
     }
-    run.say("all hold the same at revision " + run.compareAtRest());
+    run.say("all members agree at revision " + run.compareAtRest());
   }
 
   /** Kills and restarts one member of each kind, including the leader. */

@@ -46,9 +46,9 @@ public final class ScenarioRun implements AutoCloseable {
 
   public static final int READERS = 6;
 
-  private static final int KEYS_MIN = 10_000;
-  private static final int PROGRESS_SECONDS_MAX = 120;
-  private static final int LOOK_AGAIN_MILLIS = 20;
+  private static final int MIN_KEYS = 10_000;
+  private static final int MAX_PROGRESS_SECONDS = 120;
+  private static final int POLL_MILLIS = 20;
   private static final int FRESH_STORE_REVISION = 1;
 
   private final String name;
@@ -150,7 +150,7 @@ public final class ScenarioRun implements AutoCloseable {
             .toArray(String[]::new);
     BalsaClient.Builder builder =
         setup.tls() == null
-            ? BalsaClient.builder().requestTimeout(Duration.ofSeconds(PROGRESS_SECONDS_MAX))
+            ? BalsaClient.builder().requestTimeout(Duration.ofSeconds(MAX_PROGRESS_SECONDS))
             : setup.tls().client(endpoints[0], false);
     return (root == null ? builder : builder.user(root.name(), root.password()))
         .endpoints(endpoints)
@@ -184,7 +184,7 @@ public final class ScenarioRun implements AutoCloseable {
 
   /** Changes many permanent keys through one member. */
   void change(int member, int count) {
-    int keys = Math.max(KEYS_MIN, setup.keys());
+    int keys = Math.max(MIN_KEYS, setup.keys());
     load.change(member, random.nextInt(keys), count, keys);
   }
 
@@ -203,7 +203,7 @@ public final class ScenarioRun implements AutoCloseable {
     if (round > 0) {
       admin.deletePrefix(member, name + round + "/");
     }
-    long revision = new Agreement(admin, journal).awaitRest(List.copyOf(members));
+    long revision = new Agreement(admin, journal).awaitQuiescence(List.copyOf(members));
     firstRevision = revision + 1;
     if (revision > FRESH_STORE_REVISION) {
       journal
@@ -243,7 +243,7 @@ public final class ScenarioRun implements AutoCloseable {
     try {
       Agreement agreement = new Agreement(admin, journal);
       List<Integer> all = List.copyOf(members);
-      long revision = agreement.awaitRest(all);
+      long revision = agreement.awaitQuiescence(all);
       agreement.compareHashes(all, revision);
       return revision;
     } finally {
@@ -336,12 +336,12 @@ public final class ScenarioRun implements AutoCloseable {
     long last = journal.acknowledgedWrites();
     int still = 0;
     while (last < enough) {
-      Thread.sleep(LOOK_AGAIN_MILLIS);
+      Thread.sleep(POLL_MILLIS);
       long now = journal.acknowledgedWrites();
       still = now == last ? still + 1 : 0;
       last = now;
-      if (still > PROGRESS_SECONDS_MAX * 1_000 / LOOK_AGAIN_MILLIS) {
-        throw new AssertionError("no write succeeded within " + PROGRESS_SECONDS_MAX + " s");
+      if (still > MAX_PROGRESS_SECONDS * 1_000 / POLL_MILLIS) {
+        throw new AssertionError("no write succeeded within " + MAX_PROGRESS_SECONDS + " s");
       }
     }
   }
@@ -353,7 +353,7 @@ public final class ScenarioRun implements AutoCloseable {
   void awaitCaughtUp(int member) throws InterruptedException {
     long wanted = Long.MAX_VALUE;
     String last = "";
-    for (int i = 0; i < PROGRESS_SECONDS_MAX * 1_000 / LOOK_AGAIN_MILLIS; i++) {
+    for (int i = 0; i < MAX_PROGRESS_SECONDS * 1_000 / POLL_MILLIS; i++) {
       try {
         wanted = wanted == Long.MAX_VALUE ? admin.revision(awaitLeader(), false) : wanted;
         long local = admin.revision(member, true);
@@ -365,10 +365,10 @@ public final class ScenarioRun implements AutoCloseable {
         last = e.toString(); // the leader is changing, or the member is not ready yet
         connections.retryNow(member);
       }
-      Thread.sleep(LOOK_AGAIN_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
     throw new AssertionError(
-        "member %d has not caught up after %d s: %s".formatted(member, PROGRESS_SECONDS_MAX, last));
+        "member %d has not caught up after %d s: %s".formatted(member, MAX_PROGRESS_SECONDS, last));
   }
 
   /** The real {@code etcdctl}, connected to some members. */
@@ -401,7 +401,7 @@ public final class ScenarioRun implements AutoCloseable {
     List<Integer> all = List.copyOf(members);
     if (load != null) {
       load.stop();
-      long revision = new Agreement(admin, journal).awaitRest(all);
+      long revision = new Agreement(admin, journal).awaitQuiescence(all);
       say("at rest at revision " + revision + ", comparing");
       awaitWatchers(revision);
       for (LiveWatcher watcher : load.watchers()) {
@@ -430,12 +430,12 @@ public final class ScenarioRun implements AutoCloseable {
     for (Finding finding : verdict.findings()) {
       StringWriter text = new StringWriter().append(finding.toString());
       if (finding.part() != null) {
-        text.append("\nthe smallest part that shows it:\n");
+        text.append("\nminimal history that reproduces it:\n");
         HistoryFile.write(text, finding.part());
       }
       journal.violation(text.toString());
     }
-    verdict.undecided().forEach(why -> journal.violation("undecided: " + why));
+    verdict.undecided().forEach(cause -> journal.violation("undecided: " + cause));
   }
 
   private void heal() {
@@ -447,20 +447,20 @@ public final class ScenarioRun implements AutoCloseable {
   private void awaitWatchers(long revision) throws InterruptedException {
     for (LiveWatcher watcher : load.watchers()) {
       for (int i = 0; watcher.lastRevision() < revision; i++) {
-        if (i > PROGRESS_SECONDS_MAX * 1_000 / LOOK_AGAIN_MILLIS) {
+        if (i > MAX_PROGRESS_SECONDS * 1_000 / POLL_MILLIS) {
           journal.violation(
-              "a watcher is at revision %d of %d and gets nothing more"
+              "a watcher is stuck at revision %d of %d"
                   .formatted(watcher.lastRevision(), revision));
           return;
         }
-        Thread.sleep(LOOK_AGAIN_MILLIS);
+        Thread.sleep(POLL_MILLIS);
       }
     }
   }
 
   /** The result of a scenario that could not be completed. */
-  ScenarioResult broken(Throwable why) {
-    journal.violation(String.valueOf(why));
+  ScenarioResult broken(Throwable cause) {
+    journal.violation(String.valueOf(cause));
     return result();
   }
 

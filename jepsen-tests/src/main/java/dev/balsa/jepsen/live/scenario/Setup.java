@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * @param directory for data, logs and histories
  * @param progress receives a line for every event
  * @param tls the certificates of a run over TLS; null: without
- * @param lookSeconds seconds between two looks at the memory in a run over TLS
+ * @param sampleSeconds seconds between two looks at the memory in a run over TLS
  * @param features those of a cluster under random faults
  */
 public record Setup(
@@ -32,7 +32,7 @@ public record Setup(
     Path directory,
     Consumer<String> progress,
     TlsFiles tls,
-    int lookSeconds,
+    int sampleSeconds,
     Set<Feature> features) {
 
   boolean has(Feature feature) {

@@ -85,10 +85,10 @@ public record Soak(
   private void overTls(ScenarioRun run, Consumer<ScenarioResult> results)
       throws IOException, InterruptedException {
     try (TlsSoak soak = new TlsSoak(run)) {
-      boolean passed = rounds(run, results.andThen(soak::look));
+      boolean passed = rounds(run, results.andThen(soak::sampleIfDue));
       if (passed && !soak.wasFlat()) {
         run.nextRound();
-        results.accept(run.broken(new AssertionError("a member's memory is not flat")));
+        results.accept(run.broken(new AssertionError("a member's memory keeps growing")));
       }
     }
   }
@@ -97,26 +97,28 @@ public record Soak(
       throws InterruptedException {
     long end = System.nanoTime() + (long) (minutes * TimeUnit.MINUTES.toNanos(1));
     boolean passed = true;
-    ShuffledFaults<Nemesis> deck = new ShuffledFaults<>(nemeses, run.random);
-    while (passed && (faults > 0 ? deck.drawn() < faults : System.nanoTime() < end)) {
-      ScenarioResult result = round(run, deck);
+    ShuffledFaults<Nemesis> shuffled = new ShuffledFaults<>(nemeses, run.random);
+    while (passed && (faults > 0 ? shuffled.drawn() < faults : System.nanoTime() < end)) {
+      ScenarioResult result = round(run, shuffled);
       passed = result.passed();
       results.accept(result);
     }
     return passed;
   }
 
-  private ScenarioResult round(ScenarioRun run, ShuffledFaults<Nemesis> deck)
+  private ScenarioResult round(ScenarioRun run, ShuffledFaults<Nemesis> shuffled)
       throws InterruptedException {
     try {
       run.nextRound();
       run.load(writers, workloads, pauseMillis);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ROUND_SECONDS);
-      while (run.hasLoad() && System.nanoTime() < end && (faults == 0 || deck.drawn() < faults)) {
+      while (run.hasLoad()
+          && System.nanoTime() < end
+          && (faults == 0 || shuffled.drawn() < faults)) {
         if (nemeses.isEmpty()) {
           LiveFaults.awaitTimeouts();
         } else {
-          deck.next().strike(run);
+          shuffled.next().inject(run);
         }
       }
       return run.judged();

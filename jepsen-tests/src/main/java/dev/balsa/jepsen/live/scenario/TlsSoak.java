@@ -32,7 +32,7 @@ final class TlsSoak implements AutoCloseable {
   private final Guests guests;
   private final List<MemorySample> samples = new ArrayList<>();
   private final long startNanos = System.nanoTime();
-  private long answers;
+  private long operations;
 
   /** Enables authentication, logs the run's clients in, and starts the guests. */
   TlsSoak(ScenarioRun run) throws IOException, InterruptedException {
@@ -56,16 +56,16 @@ final class TlsSoak implements AutoCloseable {
   }
 
   /** Called after each round: takes a sample if one is due. */
-  void look(ScenarioResult round) {
-    answers += round.writes() + round.reads();
+  void sampleIfDue(ScenarioResult round) {
+    operations += round.writes() + round.reads();
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-    if (seconds < (long) samples.size() * run.setup.lookSeconds()) {
+    if (seconds < (long) samples.size() * run.setup.sampleSeconds()) {
       return;
     }
     try {
       URI metrics = server.resolve("/metrics");
       long pid = run.cluster.process(0).pid();
-      MemorySample sample = MemorySample.of(pid, metrics, guests.http(), seconds, answers);
+      MemorySample sample = MemorySample.of(pid, metrics, guests.http(), seconds, operations);
       System.out.println(sample.row());
       samples.add(sample);
     } catch (IOException e) {

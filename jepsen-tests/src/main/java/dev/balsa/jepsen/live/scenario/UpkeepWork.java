@@ -64,7 +64,10 @@ enum UpkeepWork {
     CompletableFuture<Boolean> whole = CompletableFuture.supplyAsync(() -> isDone(run, member));
     TimeUnit.NANOSECONDS.sleep((long) (nanos * run.random.nextDouble()));
     process.kill();
-    run.say(whole.join() ? "it was done by then" : "it was in the middle of it");
+    run.say(
+        whole.join()
+            ? "the operation finished before the kill"
+            : "the kill interrupted the operation");
     run.withoutCompactions(underLoad -> compare(underLoad, member));
   }
 
@@ -95,7 +98,7 @@ enum UpkeepWork {
       case SNAPSHOT -> {
         Path file = run.cluster.directory().resolve("snapshot.db");
         snapshot(channel, file);
-        requireWhole(file);
+        requireComplete(file);
       }
       case INDEX -> run.cluster.process(member).terminate();
     }
@@ -128,14 +131,15 @@ enum UpkeepWork {
   }
 
   /** Checks that a stream without an error was complete, including the checksum. */
-  private static void requireWhole(Path file) throws IOException {
+  private static void requireComplete(Path file) throws IOException {
     byte[] all = Files.readAllBytes(file);
     int content = Math.max(0, all.length - SHA_256_BYTES);
     try {
       MessageDigest sha = MessageDigest.getInstance("SHA-256");
       sha.update(all, 0, content);
       if (!Arrays.equals(sha.digest(), Arrays.copyOfRange(all, content, all.length))) {
-        throw new AssertionError("a snapshot of " + all.length + " bytes ended, and is not whole");
+        throw new AssertionError(
+            "a snapshot of " + all.length + " bytes ended without an error but is incomplete");
       }
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
@@ -150,13 +154,13 @@ enum UpkeepWork {
     double withIndex = start(run, member);
     boolean used = process.log().contains("loaded the key index");
     long revision = run.admin.revision(member, true);
-    String first = look(run.admin, member, revision);
+    String first = describeState(run.admin, member, revision);
     process.kill();
     Files.deleteIfExists(index);
     double whole = start(run, member);
-    String second = look(run.admin, member, revision);
+    String second = describeState(run.admin, member, revision);
     if (!first.equals(second)) {
-      run.journal().violation("over the index: " + first + "\nover the history: " + second);
+      run.journal().violation("from the index: " + first + "\nfrom the history: " + second);
     }
     process.terminate(); // saves an index, which is behind the log after the next kill
     double afterStop = start(run, member);
@@ -180,7 +184,7 @@ enum UpkeepWork {
   }
 
   /** What a member serves at a revision, on one line. */
-  static String look(Admin admin, int member, long revision) {
+  static String describeState(Admin admin, int member, long revision) {
     return String.format(
         Locale.ROOT,
         "revision %d, hash %08x, digest %08x",

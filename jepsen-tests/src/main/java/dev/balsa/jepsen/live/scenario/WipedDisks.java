@@ -33,7 +33,7 @@ record WipedDisks(ScenarioRun run) {
   }
 
   /** Wipes a majority while the rest runs: the wiped members must not found a cluster. */
-  void most() throws IOException, InterruptedException {
+  void wipeMajority() throws IOException, InterruptedException {
     whileOthersRun(majority());
   }
 
@@ -68,7 +68,7 @@ record WipedDisks(ScenarioRun run) {
     int last =
         run.voters().stream().filter(voter -> !wiped.contains(voter)).findFirst().orElseThrow();
     long revision = run.admin.revision(last, true);
-    String before = UpkeepWork.look(run.admin, last, revision);
+    String before = UpkeepWork.describeState(run.admin, last, revision);
     run.fault(
         "disks wiped, the rest down", "members " + wiped + "; member " + last + " has " + before);
     run.members.forEach(member -> run.cluster.process(member).kill());
@@ -84,7 +84,7 @@ record WipedDisks(ScenarioRun run) {
     run.members.forEach(member -> run.cluster.process(member).kill());
     putBack(wiped);
     run.startMembers(List.copyOf(run.members));
-    String after = UpkeepWork.look(run.admin, last, revision);
+    String after = UpkeepWork.describeState(run.admin, last, revision);
     if (!after.equals(before)) {
       throw new AssertionError(
           "member %d had the last copy, %s, and now has %s".formatted(last, before, after));
@@ -118,7 +118,7 @@ record WipedDisks(ScenarioRun run) {
     ServerProcess process = run.cluster.process(last);
     process.launch();
     List<Integer> all = Stream.concat(Stream.of(last), wiped.stream()).toList();
-    for (int i = 0; i < MistakenStart.SECONDS_MAX * 1_000 / POLL_MILLIS; i++) {
+    for (int i = 0; i < MistakenStart.MAX_SECONDS * 1_000 / POLL_MILLIS; i++) {
       for (int member : all) {
         if (!run.cluster.process(member).isAlive()) {
           run.say(

@@ -119,8 +119,8 @@ public final class Guests implements AutoCloseable {
 
   private void useGateway() throws IOException, InterruptedException {
     String login = "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(NAME, PASSWORD);
-    String answer = post("/v3/auth/authenticate", "", login);
-    String token = JsonParser.parseString(answer).getAsJsonObject().get("token").getAsString();
+    String response = post("/v3/auth/authenticate", "", login);
+    String token = JsonParser.parseString(response).getAsJsonObject().get("token").getAsString();
     post("/v3/kv/range", token, "{\"key\":\"Z3Vlc3Qva2V5\"}"); // guest/key
   }
 
@@ -132,23 +132,24 @@ public final class Guests implements AutoCloseable {
     if (!token.isEmpty()) {
       request.header("Authorization", token);
     }
-    HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    if (answer.statusCode() != 200) {
-      throw new IOException(path + ": HTTP " + answer.statusCode() + " " + answer.body());
+    HttpResponse<String> response =
+        http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != 200) {
+      throw new IOException(path + ": HTTP " + response.statusCode() + " " + response.body());
     }
-    return answer.body();
+    return response.body();
   }
 
   /** Disconnects in the middle of a handshake, or of a request. */
   private void breakOff() throws IOException {
-    boolean shakesHands = random.nextBoolean();
+    boolean handshakes = random.nextBoolean();
     InetAddress host = InetAddress.getLoopbackAddress();
     try (Socket socket =
-        shakesHands
+        handshakes
             ? context.getSocketFactory().createSocket(host, server.getPort())
             : new Socket(host, server.getPort())) {
       byte[] request = "POST /v3/kv/r".getBytes(StandardCharsets.US_ASCII);
-      socket.getOutputStream().write(shakesHands ? request : new byte[] {22, 3});
+      socket.getOutputStream().write(handshakes ? request : new byte[] {22, 3});
       socket.getOutputStream().flush();
     }
   }

@@ -37,7 +37,7 @@ public record MemorySample(
   public static MemorySample of(
       long pid, URI metrics, HttpClient http, long seconds, long operations)
       throws IOException, InterruptedException {
-    String told =
+    String text =
         http.send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofString())
             .body();
     Path process = Path.of("/proc/" + pid);
@@ -45,11 +45,11 @@ public record MemorySample(
       return new MemorySample(
           seconds,
           status(process, "VmRSS:") * KIBIBYTE,
-          metric(told, "jvm_memory_bytes_used", "area=\"heap\""),
-          metric(told, "jvm_memory_pool_collection_used_bytes", "pool=\"Tenured Gen\""),
+          metric(text, "jvm_memory_bytes_used", "area=\"heap\""),
+          metric(text, "jvm_memory_pool_collection_used_bytes", "pool=\"Tenured Gen\""),
           open.count(),
           status(process, "Threads:"),
-          metric(told, "etcd_mvcc_db_total_size_in_bytes", ""),
+          metric(text, "etcd_mvcc_db_total_size_in_bytes", ""),
           operations);
     }
   }

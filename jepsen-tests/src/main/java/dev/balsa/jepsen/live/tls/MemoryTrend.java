@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 public record MemoryTrend(boolean flat, List<String> lines) {
 
   /** The allowed growth from the middle to the last third. */
-  private static final double GROWTH_MAX = 0.05;
+  private static final double MAX_GROWTH = 0.05;
 
   /** The growth in MiB, files or threads that is always allowed. */
   private static final long SPARE = 8;
@@ -23,7 +23,8 @@ public record MemoryTrend(boolean flat, List<String> lines) {
   /** Judges samples in chronological order; fewer than six are not enough. */
   public static MemoryTrend of(List<MemorySample> samples) {
     if (samples.size() < 6) {
-      return new MemoryTrend(false, List.of("too short to say: at least five minutes are needed"));
+      return new MemoryTrend(
+          false, List.of("the run is too short for a trend: at least five minutes are needed"));
     }
     List<String> lines = new ArrayList<>();
     lines.add(MemorySample.HEADINGS);
@@ -54,7 +55,7 @@ public record MemoryTrend(boolean flat, List<String> lines) {
                 before,
                 after,
                 slope(figure, samples.subList(third, samples.size())) * SECONDS_PER_HOUR));
-    return after <= before * (1 + GROWTH_MAX) + SPARE;
+    return after <= before * (1 + MAX_GROWTH) + SPARE;
   }
 
   private static long median(ToLongFunction<MemorySample> figure, List<MemorySample> samples) {

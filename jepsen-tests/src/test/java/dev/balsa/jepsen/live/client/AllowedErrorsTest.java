@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class AllowedErrorsTest {
 
   @Test
-  void aRequestThatWasWrittenWhileItsConnectionBrokeIsAFaultOfTheConnection() {
+  void aConnectionThatBreaksDuringASendIsAnAllowedError() {
     Status status =
         Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
 
@@ -22,7 +22,7 @@ class AllowedErrorsTest {
   }
 
   @Test
-  void anUnknownErrorThatAMemberAnsweredStaysAViolation() {
+  void anUnknownServerErrorIsAViolation() {
     Status seen = AllowedErrors.ofConnection(Status.UNKNOWN.withDescription("channel closed"));
 
     assertFalse(AllowedErrors.isAllowed(AllowedErrors.describe(seen)));

@@ -14,10 +14,10 @@ class ShuffledFaultsTest {
   private static final List<Integer> ALL = IntStream.range(0, 20).boxed().toList();
 
   @Test
-  void eachComesOnceBeforeAnyComesAgain() {
-    ShuffledFaults<Integer> deck = new ShuffledFaults<>(ALL, new SplittableRandom(7));
+  void everyFaultOccursOnceBeforeAnyRepeats() {
+    ShuffledFaults<Integer> shuffled = new ShuffledFaults<>(ALL, new SplittableRandom(7));
     for (int round = 0; round < 3; round++) {
-      List<Integer> drawn = Stream.generate(deck::next).limit(ALL.size()).toList();
+      List<Integer> drawn = Stream.generate(shuffled::next).limit(ALL.size()).toList();
       assertEquals(Set.copyOf(ALL), Set.copyOf(drawn));
       assertNotEquals(ALL, drawn);
     }
