@@ -102,9 +102,7 @@ public final class Store implements AutoCloseable {
     if (batchOpen) {
       throw new IllegalStateException("a batch is open already");
     }
-    if (isWriteDue()) {
-      writeBatch();
-    }
+    writeBatch();
     batchOpen = true;
     batch.clear();
     contents.writer.beginBatch(batch);
@@ -138,9 +136,8 @@ public final class Store implements AutoCloseable {
 
   /**
    * Makes the batch visible. The backend receives it, atomically with the position of its last log
-   * entry, only with {@link #writeBatch} or when a reader needs it; small batches gather until
-   * then. After a crash before that, the store is as it was before the batch: the log must contain
-   * it.
+   * entry, only with {@link #writeBatch}, when the next batch begins, or when a reader needs it.
+   * After a crash before that, the store is as it was before the batch: the log must contain it.
    */
   public void publishBatch(long appliedIndex, long appliedTerm) {
     checkInBatch();
@@ -158,17 +155,22 @@ public final class Store implements AutoCloseable {
     publish(appliedIndex, appliedTerm);
   }
 
-  /** Whether there are published batches that the backend has not received. */
+  /** Whether the backend has not received the published batch yet. */
   public boolean hasUnwritten() {
     return contents.backend.isWaiting();
   }
 
-  /** Whether the published batches have to be written before the next one begins. */
+  /**
+   * Whether the published batch has to be written before the next one begins.
+   *
+   * @deprecated every batch has to; use {@link #hasUnwritten}
+   */
+  @Deprecated
   public boolean isWriteDue() {
-    return contents.backend.isFull();
+    return contents.backend.isWaiting();
   }
 
-  /** Writes the batches that {@link #publishBatch} has published. */
+  /** Writes the batch that {@link #publishBatch} has published. */
   public void writeBatch() {
     try {
       contents.backend.writeWaiting();

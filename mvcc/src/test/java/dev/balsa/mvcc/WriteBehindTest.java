@@ -75,25 +75,10 @@ class WriteBehindTest {
   }
 
   @Test
-  void smallBatchesShareOneWriteAndAreReadWithoutOne() {
+  void aBatchIsWrittenBeforeTheNextOneBegins() {
     try (Store store = withPublishedPut(observed)) {
-      for (int i = 0; i < 20; i++) {
-        publishPut(store, i, 100);
-        assertArrayEquals(Scenario.bytes("1"), read(store));
-      }
-      assertEquals(0, written.size());
-      store.writeBatch();
-      assertEquals(1, written.size());
-      assertFalse(store.hasUnwritten());
-    }
-  }
-
-  @Test
-  void aLargeBatchIsWrittenBeforeTheNextOneBegins() {
-    try (Store store = withPublishedPut(observed)) {
-      assertFalse(store.isWriteDue());
-      publishPut(store, 1, 20_000);
-      assertTrue(store.isWriteDue());
+      publishPut(store, 1, 100);
+      assertTrue(store.hasUnwritten());
       store.beginBatch();
       assertFalse(store.hasUnwritten());
       store.commitBatch(3, 1);
@@ -119,9 +104,7 @@ class WriteBehindTest {
     WriteBehindBackend behind = new WriteBehindBackend(new MemoryBackend());
     Batch batch = new Batch();
     for (int step = 0; step < 200; step++) {
-      if (behind.isFull() || random.nextInt(30) == 0) {
-        behind.writeWaiting();
-      }
+      behind.writeWaiting();
       batch.clear();
       for (int records = random.nextInt(4); records > 0; records--) {
         Space space = random.nextInt(3) == 0 ? Space.META : Space.KEY;

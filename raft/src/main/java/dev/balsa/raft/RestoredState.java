@@ -60,7 +60,8 @@ public record RestoredState(
 
   /**
    * The first start of one of the first members, whose log begins behind an otherwise empty
-   * snapshot at term 1, index 1. The caller keeps this state as it would keep any other.
+   * snapshot at term 1, index 1. Pass it to {@code Wal.create} as well as to the core, so that the
+   * log begins with it.
    */
   public static RestoredState firstStart(Members members) {
     return new RestoredState(

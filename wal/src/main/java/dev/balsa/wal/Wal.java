@@ -2,6 +2,7 @@ package dev.balsa.wal;
 
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.HardState;
+import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
@@ -109,11 +110,33 @@ public final class Wal implements Closeable {
   }
 
   /**
+   * Creates a log that already contains a state, such as {@link RestoredState#firstStart}. A {@code
+   * RaftCore} that starts from the same state continues this log, and {@link #open} returns the
+   * state again. Atomic; otherwise as {@link #create(Disk, Path, WalConfig, byte[])}.
+   *
+   * @throws IllegalArgumentException if the state has entries; {@link #append} them afterwards
+   */
+  public static Wal create(
+      Disk disk, Path directory, WalConfig config, byte[] metadata, RestoredState first)
+      throws IOException {
+    if (!first.entries().isEmpty()) {
+      throw new IllegalArgumentException("a new log cannot have entries; append them afterwards");
+    }
+    return begin(disk, directory, config, metadata, first).wal();
+  }
+
+  /**
    * {@link #create Creates} a log and returns what {@link #open} would read from it.
    *
    * @throws FileAlreadyExistsException if there is a log
    */
   public static Recovered begin(Disk disk, Path directory, WalConfig config, byte[] metadata)
+      throws IOException {
+    return begin(disk, directory, config, metadata, RestoredState.NOTHING);
+  }
+
+  private static Recovered begin(
+      Disk disk, Path directory, WalConfig config, byte[] metadata, RestoredState first)
       throws IOException {
     if (exists(disk, directory)) {
       throw new FileAlreadyExistsException(directory.toString(), null, "there is a log in there");
@@ -127,6 +150,12 @@ public final class Wal implements Closeable {
       writer.crcMark();
       writer.metadata(metadata);
       writer.snapshot(SnapshotMetadata.EMPTY);
+      if (!first.snapshot().isEmpty()) {
+        writer.snapshot(first.snapshot());
+      }
+      if (!first.hardState().isEmpty()) {
+        writer.state(first.hardState());
+      }
       writer.crcMark(); // true as soon as the segment is renamed
       writer.flush();
       file.sync();

@@ -42,11 +42,6 @@ public final class Batch {
   private int historyRecords;
   private long contentBytes;
 
-  /** Where the lowest key of the history is in {@link #bytes}, if there is a record of it. */
-  private int lowestAt;
-
-  private int lowestEnd;
-
   /** Receives the records of a batch. */
   interface Handler {
     void put(Space space, byte[] key, byte[] value);
@@ -82,7 +77,7 @@ public final class Batch {
       putVarint(key.length + 1);
       bytes[length++] = (byte) space.number();
     }
-    putKey(space, key);
+    putRaw(key);
     putVarint(valueLength);
     length += valueLength;
     count++;
@@ -107,64 +102,9 @@ public final class Batch {
       putVarint(key.length + 1);
       bytes[length++] = (byte) space.number();
     }
-    putKey(space, key);
+    putRaw(key);
     count++;
     account(space, key.length);
-  }
-
-  /** Adds the records of another batch. */
-  void addAll(Batch other) {
-    int added = other.length - HEADER_BYTES;
-    reserve(added);
-    System.arraycopy(other.bytes, HEADER_BYTES, bytes, length, added);
-    if (other.historyRecords > 0) {
-      int shift = length - HEADER_BYTES;
-      noteHistoryKey(other.lowestAt + shift, other.lowestEnd + shift);
-    }
-    length += added;
-    count += other.count;
-    historyRecords += other.historyRecords;
-    contentBytes += other.contentBytes;
-  }
-
-  private void noteHistoryKey(int at, int end) {
-    if (historyRecords == 0
-        || Arrays.compareUnsigned(bytes, at, end, bytes, lowestAt, lowestEnd) < 0) {
-      lowestAt = at;
-      lowestEnd = end;
-    }
-  }
-
-  /** The lowest key of the history that is put or deleted; null if there is none. */
-  byte[] lowestHistoryKey() {
-    return historyRecords == 0 ? null : Arrays.copyOfRange(bytes, lowestAt, lowestEnd);
-  }
-
-  /** The value that this batch leaves under a key of the history; null if it leaves none. */
-  byte[] historyValue(byte[] wanted) {
-    byte[][] found = {null};
-    forEach(
-        new Handler() {
-          @Override
-          public void put(Space space, byte[] key, byte[] value) {
-            put(space, key, value, 0, value.length);
-          }
-
-          @Override
-          public void put(Space space, byte[] key, byte[] source, int from, int length) {
-            if (space == Space.KEY && Arrays.equals(key, wanted)) {
-              found[0] = Arrays.copyOfRange(source, from, from + length);
-            }
-          }
-
-          @Override
-          public void delete(Space space, byte[] key) {
-            if (space == Space.KEY && Arrays.equals(key, wanted)) {
-              found[0] = null;
-            }
-          }
-        });
-    return found[0];
   }
 
   /** Records of {@link Space#META} overwrite those of the previous batch, so they do not count. */
@@ -275,12 +215,9 @@ public final class Batch {
     bytes[length++] = (byte) rest;
   }
 
-  private void putKey(Space space, byte[] key) {
-    System.arraycopy(key, 0, bytes, length, key.length);
-    if (space == Space.KEY) {
-      noteHistoryKey(length, length + key.length);
-    }
-    length += key.length;
+  private void putRaw(byte[] source) {
+    System.arraycopy(source, 0, bytes, length, source.length);
+    length += source.length;
   }
 
   /** Decodes the records. */

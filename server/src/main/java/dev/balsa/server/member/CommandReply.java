@@ -1,16 +1,17 @@
 package dev.balsa.server.member;
 
+import dev.balsa.raft.node.Failure;
+import dev.balsa.raft.node.ProposalCallback;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.function.Consumer;
 
 /** Receives the outcome of a proposed command. Called exactly once; must not block. */
 @FunctionalInterface
-public interface CommandReply extends QueuedRequest {
-  void done(CommandOutcome outcome);
+public interface CommandReply extends ProposalCallback<CommandOutcome> {
 
-  /** Where the command comes from, for fair queueing. */
-  default RequestSource source() {
-    return RequestSource.MEMBER;
+  @Override
+  default void onFailure(Failure failure) {
+    done(new CommandOutcome.Failed(NodeFailures.toError(failure)));
   }
 
   /**
@@ -20,23 +21,6 @@ public interface CommandReply extends QueuedRequest {
    * @param entry the data of its log entry, which contains the request
    */
   default void encoded(byte[] entry) {}
-
-  /** Called when the command is passed to Raft, possibly more than once. Node agent. */
-  default void proposed() {}
-
-  /**
-   * Reports when the command was committed.
-   *
-   * @param nanos the time; reported later, just before {@link #done}
-   */
-  default void committed(long nanos) {}
-
-  /**
-   * Reports how long it took to apply the command.
-   *
-   * @param tookNanos reported just before {@link #done}
-   */
-  default void applied(long tookNanos) {}
 
   /** A reply that reports the same stages here but passes the outcome to another consumer. */
   default CommandReply instead(Consumer<CommandOutcome> whenDone) {
@@ -48,7 +32,7 @@ public interface CommandReply extends QueuedRequest {
       }
 
       @Override
-      public RequestSource source() {
+      public dev.balsa.raft.node.RequestSource source() {
         return stages.source();
       }
 

@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
+import dev.balsa.raft.node.StateMachine;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -31,11 +32,10 @@ final class CompactionFlow {
 
   private static final long SPACE_NANOS = 5_000_000_000L;
 
-  private record Held(long requestId, CommandOutcome.Compacted outcome) {}
+  private record Held(Consumer<CommandOutcome> reply, CommandOutcome.Compacted outcome) {}
 
   private final Store store;
   private final StoreLocation home;
-  private final PendingRequests pending;
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final CompactionPace pace;
   private final CompactionMeter meter;
@@ -65,14 +65,12 @@ final class CompactionFlow {
   CompactionFlow(
       Store store,
       StoreLocation home,
-      PendingRequests pending,
       CompactionPace pace,
       CompactionMeter meter,
       Environment environment,
       Consumer<Throwable> onFailure) {
     this.store = store;
     this.home = home;
-    this.pending = pending;
     this.pace = pace;
     this.meter = meter;
     this.environment = environment;
@@ -83,10 +81,9 @@ final class CompactionFlow {
   }
 
   /** Whether an answer has to wait until the removal is finished; if so, it is kept here. */
-  boolean holdsBack(AppliedEntry applied) {
+  boolean holdsBack(AppliedEntry applied, StateMachine.Results<CommandOutcome> results) {
     if (applied.outcome() instanceof CommandOutcome.Compacted compacted && compacted.physical()) {
-      pending.markSettled(applied.requestId());
-      held.add(new Held(applied.requestId(), compacted));
+      held.add(new Held(results.defer(applied.requestId()), compacted));
       return true;
     }
     return false;
@@ -182,7 +179,7 @@ final class CompactionFlow {
     while (!held.isEmpty()
         && held.peek().outcome().compactRevision() <= store.finishedCompactRevision()) {
       Held done = held.poll();
-      pending.complete(done.requestId(), done.outcome());
+      done.reply().accept(done.outcome());
     }
   }
 
@@ -192,7 +189,7 @@ final class CompactionFlow {
    */
   void close() {
     for (Held each : held) {
-      pending.complete(each.requestId(), new CommandOutcome.Failed(EtcdError.STOPPED));
+      each.reply().accept(new CommandOutcome.Failed(EtcdError.STOPPED));
     }
     held.clear();
   }

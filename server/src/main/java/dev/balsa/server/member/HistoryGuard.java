@@ -7,6 +7,7 @@ import dev.balsa.raft.MessageType;
 import dev.balsa.raft.RaftCore;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.raft.node.MessageGuard;
 import dev.balsa.server.platform.logging.Log;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
  * members report in one term that it is missing, as after an upgrade, the leader draws one. No
  * second one can be drawn, because every later leader has to ask this one, too.
  */
-final class HistoryGuard {
+final class HistoryGuard implements MessageGuard {
 
   private static final Log LOG = Log.of(HistoryGuard.class);
 
@@ -78,8 +79,15 @@ final class HistoryGuard {
     return message.type() == MessageType.APPEND_REPLY ? HistoryId.UNKNOWN : message.rejectHint();
   }
 
+  /** Leaders of older releases and of etcd do not; their messages carry no ID. */
+  @Override
+  public boolean checksProposalTerm(Message fromLeader) {
+    return idIn(fromLeader) != HistoryId.UNKNOWN;
+  }
+
   /** Returns outgoing messages with this member's ID. */
-  List<Message> stamp(List<Message> messages) {
+  @Override
+  public List<Message> stamp(List<Message> messages) {
     if (messages.isEmpty()) {
       return messages;
     }
@@ -116,7 +124,8 @@ final class HistoryGuard {
    *
    * @throws HistoryMismatchException if this member has to stop
    */
-  boolean admits(Message message) {
+  @Override
+  public boolean admits(Message message) {
     long theirs = idIn(message);
     boolean notification = message.type() == MessageType.HEARTBEAT_REPLY && message.reject();
     if (HistoryId.differ(id.value(), theirs)) {
@@ -257,7 +266,8 @@ final class HistoryGuard {
    *
    * @throws HistoryMismatchException if they are left from another history than the leader's
    */
-  void committed(List<Entry> entries) {
+  @Override
+  public void committed(List<Entry> entries) {
     Entry first = id.value() == HistoryId.UNKNOWN ? HistoryId.firstCommand(entries) : null;
     if (first != null) {
       id.set(HistoryId.of(first));
@@ -270,7 +280,8 @@ final class HistoryGuard {
   }
 
   /** Notes that Raft has accepted the snapshot of this message in place of the log. */
-  void replacedBy(Message message) {
+  @Override
+  public void replacedBy(Message message) {
     if (!HistoryId.isKnown(id.value())) {
       if (HistoryId.isKnown(idIn(message))) {
         id.set(idIn(message));
@@ -290,7 +301,8 @@ final class HistoryGuard {
   }
 
   /** Draws an ID if this member leads and all members lack one. Called at each tick. */
-  void tick() {
+  @Override
+  public void tick() {
     if (id.value() != HistoryId.MISSING || !core.isLeader() || core.isChangingMembers()) {
       return;
     }

@@ -5,6 +5,7 @@ import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
+import dev.balsa.raft.node.Inbound;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -23,9 +24,8 @@ final class LocalHost implements PeerHost {
   private final long clusterId;
   private final HistoryId history;
   private final ClusterState cluster;
-  private final NodeInbox inbox;
+  private final Inbound inbound;
   private final SnapshotReceiver snapshots;
-  private final MemberAgents.Waker nodeWaker;
   private final String version;
   private final EtcdMode etcdMode;
   private final Consumer<Throwable> stop;
@@ -36,8 +36,6 @@ final class LocalHost implements PeerHost {
   /** Null until the member is about to run. */
   private volatile LocalReplica replica;
 
-  private volatile SnapshotProvider provider;
-
   /**
    * @param version the version that this member is configured with
    * @param stop stops the member for the given reason; must not block
@@ -47,9 +45,8 @@ final class LocalHost implements PeerHost {
       long clusterId,
       HistoryId history,
       ClusterState cluster,
-      NodeInbox inbox,
+      Inbound inbound,
       SnapshotReceiver snapshots,
-      MemberAgents.Waker nodeWaker,
       String version,
       EtcdMode etcdMode,
       Consumer<Throwable> stop) {
@@ -61,16 +58,14 @@ final class LocalHost implements PeerHost {
     this.clusterId = clusterId;
     this.history = history;
     this.cluster = cluster;
-    this.inbox = inbox;
-    this.nodeWaker = nodeWaker;
+    this.inbound = inbound;
   }
 
   /**
    * Sets what answers other members' requests. Called once, before the agents start: the replica
    * needs the connections to the other members, and these need this object.
    */
-  void serve(LocalReplica self, SnapshotProvider snapshotProvider) {
-    this.provider = snapshotProvider;
+  void serve(LocalReplica self) {
     this.replica = self;
   }
 
@@ -106,35 +101,22 @@ final class LocalHost implements PeerHost {
 
   @Override
   public boolean receive(Message message) {
-    // Snapshots arrive through receiveSnapshot only.
-    return message.to() == memberId
-        && message.type() != MessageType.SNAPSHOT
-        && offer(new NodeInbox.Event.FromPeer(message));
-  }
-
-  private boolean offer(NodeInbox.Event event) {
-    boolean taken = inbox.offer(event);
-    nodeWaker.wake();
-    return taken;
+    return inbound.receive(message);
   }
 
   @Override
   public void unreachable(long id) {
-    // If the queue is full, the answers that prove the contrary are dropped as well.
-    boolean unused = offer(new NodeInbox.Event.PeerUnreachable(id));
+    inbound.unreachable(id);
   }
 
   @Override
   public void gone(long id) {
-    // If the queue is full, the loss of the leader is noticed after an election timeout, as
-    // usual.
-    boolean unused = offer(new NodeInbox.Event.PeerGone(id));
+    inbound.gone(id);
   }
 
   @Override
   public void undelivered(Message message) {
-    // If the queue is full, the clients get a timeout.
-    boolean unused = offer(new NodeInbox.Event.Undelivered(message));
+    inbound.undelivered(message);
   }
 
   @Override
@@ -159,18 +141,12 @@ final class LocalHost implements PeerHost {
 
   @Override
   public void snapshotEnded(long id, boolean ok) {
-    if (!provider.over(id, ok)) {
-      inbox.tell(new NodeInbox.Event.SnapshotEnded(id, ok));
-    }
+    inbound.snapshotEnded(id, ok);
   }
 
   @Override
   public void sendSnapshot(Message request, Consumer<Message> whenOver) {
-    if (replica == null) {
-      whenOver.accept(null);
-    } else {
-      provider.send(request, whenOver);
-    }
+    inbound.provideSnapshot(request, whenOver);
   }
 
   @Override

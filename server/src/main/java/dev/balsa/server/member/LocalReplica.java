@@ -5,6 +5,9 @@ import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.raft.EntryType;
+import dev.balsa.raft.node.NodeStatus;
+import dev.balsa.raft.node.Proposal;
+import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -23,8 +26,8 @@ import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchSink;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The running member's {@link MemberApi}: turns calls of the member's own services into work for
@@ -49,10 +52,7 @@ final class LocalReplica
       RevisionTimes times,
       ClusterState cluster,
       Authority authority,
-      NodeInbox inbox,
-      PendingRequests pending,
-      AtomicReference<Node.Status> consensus,
-      ApplyAgent apply,
+      RaftNode<CommandOutcome, View> node,
       WatchHub hub,
       LeaseExpiryTracker leases,
       EtcdMode etcdMode,
@@ -62,20 +62,14 @@ final class LocalReplica
 
   private final Parts parts;
   private final MemberApi api;
-  private final RequestIds requestIds;
   private final MembershipRequests membership;
   private final QuotaGuard quota;
-  private final Runnable wakeNode;
-  private final MemberAgents.Waker applyHandle;
-  private volatile boolean stopped;
+  private final RaftNode<CommandOutcome, View> node;
 
-  LocalReplica(Parts parts, MemberAgents.Waker nodeHandle, MemberAgents.Waker applyHandle) {
+  LocalReplica(Parts parts) {
     this.parts = parts;
-    this.wakeNode = nodeHandle::wake;
-    this.applyHandle = applyHandle;
-    this.requestIds =
-        new RequestIds(parts.memberId(), parts.environment().random("request-ids").nextLong());
-    this.membership = new MembershipRequests(parts, requestIds, this::submit);
+    this.node = parts.node();
+    this.membership = new MembershipRequests(parts, this::submit);
     this.quota =
         new QuotaGuard(
             parts.store(),
@@ -85,11 +79,6 @@ final class LocalReplica
     this.api =
         new MemberApi(
             this, this, this, this, this, this, this, parts.authority(), parts.environment());
-  }
-
-  /** Refuses all further calls. */
-  void stop() {
-    stopped = true;
   }
 
   @Override
@@ -109,7 +98,7 @@ final class LocalReplica
 
   @Override
   public long nextRequestId() {
-    return requestIds.next();
+    return node.nextRequestId();
   }
 
   @Override
@@ -121,8 +110,8 @@ final class LocalReplica
   public ConsensusStatus status() {
     // Applied is read before committed: committed never falls, so the pair keeps applied <=
     // committed.
-    long applied = parts.apply().appliedIndex();
-    Node.Status status = parts.consensus().get();
+    long applied = node.appliedIndex();
+    NodeStatus status = node.status();
     return new ConsensusStatus(
         status.term(),
         status.leaderId(),
@@ -150,7 +139,7 @@ final class LocalReplica
 
   @Override
   public void propose(CommandKind kind, byte[] body, Caller caller, CommandReply reply) {
-    propose(kind, body, caller, NodeInbox.Proposal.ANY_TERM, reply);
+    propose(kind, body, caller, Proposal.ANY_TERM, reply);
   }
 
   /** The interfaces for the services. */
@@ -161,7 +150,7 @@ final class LocalReplica
   /**
    * Puts a command into the log if this member leads in the given term, without forwarding it.
    *
-   * @param leaderTerm {@link NodeInbox.Proposal#ANY_TERM} if any leader may do it
+   * @param leaderTerm {@link Proposal#ANY_TERM} if any leader may do it
    */
   void propose(CommandKind kind, byte[] body, Caller caller, long leaderTerm, CommandReply answer) {
     CommandReply reply =
@@ -175,43 +164,31 @@ final class LocalReplica
       reply.done(new CommandOutcome.Failed(fault));
       return;
     }
-    long requestId = requestIds.next();
+    long requestId = node.nextRequestId();
     byte[] data = etcdMode().rules().encode(requestId, kind, body, caller);
     if (data.length > parts.config().maxRequestBytes()) {
       reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
       return;
     }
     reply.encoded(data);
-    submit(new NodeInbox.Proposal(requestId, EntryType.NORMAL, data, leaderTerm), reply);
+    submit(new Proposal(requestId, EntryType.NORMAL, data, leaderTerm), reply);
   }
 
   private long applyLag() {
-    return parts.consensus().get().committedIndex() - parts.apply().appliedIndex();
+    return node.status().committedIndex() - node.appliedIndex();
   }
 
-  /** Registers the reply, then hands the proposal over; answers it here if the member stops. */
-  private void submit(NodeInbox.Proposal proposal, CommandReply reply) {
+  /** Proposes an entry that all members can apply. */
+  private void submit(Proposal proposal, CommandReply reply) {
     if (!etcdMode().rules().permits(proposal.type(), proposal.data())) {
       throw new IllegalStateException("other members would not survive such an entry");
     }
-    long deadline = parts.environment().clock().nanoTime() + parts.config().requestTimeoutNanos();
-    long id = proposal.requestId();
-    if (!parts.pending().register(id, reply, deadline, proposal.data().length)) {
-      reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS));
-    } else if (!parts.inbox().offer(proposal)) {
-      parts.pending().complete(id, new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS));
-    } else if (stopped) {
-      parts.pending().complete(id, new CommandOutcome.Failed(EtcdError.STOPPED));
-    } else if (parts.consensus().get().readsAlone()) {
-      wakeNode.run(); // without peers, there are no messages to share
-    } else {
-      reply.wake(wakeNode);
-    }
+    node.propose(proposal, reply);
   }
 
   @Override
   public void changeMembers(MemberChange change, CommandReply reply) {
-    if (stopped) {
+    if (node.isStopped()) {
       reply.done(new CommandOutcome.Failed(EtcdError.STOPPED));
     } else {
       membership.change(change, reply);
@@ -225,7 +202,7 @@ final class LocalReplica
 
   /** Promotes a learner to voter on this member, without asking another one. */
   void promoteHere(long learnerId, CommandReply reply) {
-    if (stopped) {
+    if (node.isStopped()) {
       reply.done(new CommandOutcome.Failed(EtcdError.STOPPED));
     } else {
       membership.promoteHere(new MemberChange.Promote(learnerId), reply);
@@ -234,22 +211,16 @@ final class LocalReplica
 
   @Override
   public void linearize(ReadReply reply) {
-    Node.Status status = parts.consensus().get();
-    if (stopped) {
-      reply.failed(EtcdError.STOPPED);
-    } else if (status.readsAlone()) {
-      // Every acknowledged write is already in this member's view.
-      reply.ready(view());
-    } else if (status.learner() && !parts.membership().observer()) {
+    if (node.status().learner() && !parts.membership().observer() && !node.isStopped()) {
       reply.failed(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
-    } else if (!parts.inbox().offer(reply)) {
-      reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    } else {
+      node.read(reply);
     }
   }
 
   @Override
   public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
-    return new LocalWatchSession(parts.hub(), sink, overloaded, parts.apply(), applyHandle);
+    return new LocalWatchSession(parts.hub(), sink, overloaded, node);
   }
 
   @Override
@@ -274,8 +245,8 @@ final class LocalReplica
 
   /** The id of another member that leads; 0 if there is none, or if this member has stopped. */
   private long leaderToAsk() {
-    Node.Status status = parts.consensus().get();
-    return stopped || status.leader() ? 0 : status.leaderId();
+    NodeStatus status = node.status();
+    return node.isStopped() || status.leader() ? 0 : status.leaderId();
   }
 
   /** Renews a lease on this member, without asking another one. */
@@ -318,7 +289,7 @@ final class LocalReplica
    * told whether a lease exists, and which keys it has: another member may have applied and
    * acknowledged a change of these earlier than this one, which may no longer be the leader.
    */
-  private void afterAllAcknowledged(LeaseReply reply, ApplyAgent.Task task) {
+  private void afterAllAcknowledged(LeaseReply reply, LongConsumer task) {
     linearize(ReadReply.of(view -> onApply(reply::failed, task), reply::failed));
   }
 
@@ -348,10 +319,10 @@ final class LocalReplica
 
   /** Only the leader knows the remaining time of a lease. */
   private EtcdError refusalOfLeaseCall() {
-    if (stopped) {
+    if (node.isStopped()) {
       return EtcdError.STOPPED;
     }
-    return parts.consensus().get().leader() ? null : EtcdError.NO_LEADER;
+    return node.status().leader() ? null : EtcdError.NO_LEADER;
   }
 
   @Override
@@ -383,25 +354,23 @@ final class LocalReplica
   }
 
   private void inBackground(Consumer<EtcdError> refuse, Runnable task) {
-    if (stopped) {
+    if (node.isStopped()) {
       refuse.accept(EtcdError.STOPPED);
     } else if (!parts.environment().execute(task)) {
       refuse.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
 
-  private void onApply(Consumer<EtcdError> refuse, ApplyAgent.Task task) {
-    ApplyAgent.Task unlessStopped =
+  private void onApply(Consumer<EtcdError> refuse, LongConsumer task) {
+    LongConsumer unlessStopped =
         now -> {
-          if (stopped) {
+          if (node.isStopped()) {
             refuse.accept(EtcdError.STOPPED);
           } else {
-            task.run(now);
+            task.accept(now);
           }
         };
-    if (parts.apply().offer(unlessStopped)) {
-      applyHandle.wake();
-    } else {
+    if (!node.tryExecute(unlessStopped)) {
       refuse.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
@@ -453,7 +422,7 @@ final class LocalReplica
 
   @Override
   public void defragment(Consumer<Throwable> whenDone) {
-    if (stopped) {
+    if (node.isStopped()) {
       whenDone.accept(EtcdError.STOPPED.asException());
     } else if (!parts
         .environment()
@@ -480,10 +449,7 @@ final class LocalReplica
 
   @Override
   public void moveLeader(long target, Consumer<EtcdError> whenDone) {
-    if (stopped) {
-      whenDone.accept(EtcdError.STOPPED);
-    } else {
-      parts.inbox().tell(new NodeInbox.Event.HandOver(target, whenDone));
-    }
+    node.transferLeadership(
+        target, failure -> whenDone.accept(failure == null ? null : NodeFailures.toError(failure)));
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.raft.node.RaftNode;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchRequest;
 import dev.balsa.watch.WatchSink;
@@ -16,29 +17,22 @@ final class LocalWatchSession implements WatchSession {
   private final WatchHub hub;
   private final WatchSink sink;
   private final Runnable overloaded;
-  private final ApplyAgent apply;
-  private final MemberAgents.Waker handle;
+  private final RaftNode<?, ?> node;
 
   /** Whether the apply agent has a pending task for a drained transport. */
-  private final AtomicBoolean drainTold = new AtomicBoolean();
+  private final AtomicBoolean drainQueued = new AtomicBoolean();
 
   /** Apply thread only; null until the stream is open, and after it is closed. */
   private WatchStream stream;
 
   private boolean closed;
 
-  LocalWatchSession(
-      WatchHub hub,
-      WatchSink sink,
-      Runnable overloaded,
-      ApplyAgent apply,
-      MemberAgents.Waker handle) {
+  LocalWatchSession(WatchHub hub, WatchSink sink, Runnable overloaded, RaftNode<?, ?> node) {
     this.hub = hub;
     this.sink = sink;
     this.overloaded = overloaded;
-    this.apply = apply;
-    this.handle = handle;
-    apply.tell(now -> open());
+    this.node = node;
+    node.execute(now -> open());
   }
 
   private void open() {
@@ -48,15 +42,12 @@ final class LocalWatchSession implements WatchSession {
   }
 
   private boolean offer(BooleanSupplier onStream) {
-    boolean taken =
-        apply.offer(
-            now -> {
-              if (stream != null && !onStream.getAsBoolean()) {
-                overloaded.run();
-              }
-            });
-    handle.wake();
-    return taken;
+    return node.tryExecute(
+        now -> {
+          if (stream != null && !onStream.getAsBoolean()) {
+            overloaded.run();
+          }
+        });
   }
 
   @Override
@@ -80,21 +71,20 @@ final class LocalWatchSession implements WatchSession {
 
   @Override
   public void drained() {
-    if (drainTold.compareAndSet(false, true)) {
-      apply.tell(
+    if (drainQueued.compareAndSet(false, true)) {
+      node.execute(
           now -> {
-            drainTold.set(false);
+            drainQueued.set(false);
             if (stream != null) {
               stream.onReady();
             }
           });
-      handle.wake();
     }
   }
 
   @Override
   public void close() {
-    apply.tell(
+    node.execute(
         now -> {
           closed = true;
           if (stream != null) {
@@ -102,6 +92,5 @@ final class LocalWatchSession implements WatchSession {
             stream = null;
           }
         });
-    handle.wake();
   }
 }

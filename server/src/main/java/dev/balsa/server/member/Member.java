@@ -1,55 +1,36 @@
 package dev.balsa.server.member;
 
 import dev.balsa.api.LeaseRevokeRequest;
-import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
-import dev.balsa.mvcc.backend.BackendSnapshot;
+import dev.balsa.mvcc.View;
 import dev.balsa.raft.RaftConfig;
-import dev.balsa.raft.RaftCore;
-import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.platform.env.Environment;
-import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
-import dev.balsa.server.state.apply.Applier;
 import dev.balsa.server.state.apply.ApplyRules;
-import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
-import dev.balsa.server.state.apply.EtcdRelease;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
-import dev.balsa.server.state.apply.MembershipApplier;
-import dev.balsa.server.state.auth.AuthState;
-import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Caller;
-import dev.balsa.server.state.auth.TokenProvider;
 import dev.balsa.server.state.history.EntryClock;
-import dev.balsa.server.state.history.RevisionTimeRecorder;
-import dev.balsa.server.storage.store.EtcdSnapshot;
 import dev.balsa.server.storage.store.StoreLocation;
-import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchStats;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
- * A running member: puts the agents together, starts them, and stops them in the right order.
- *
- * <pre>
- *            proposals, reads                committed entries
- *   edge ----------------------> node agent ------------------> apply agent ---> store, watchers, replies
- *                                  |    ^ durable                   |
- *                                  v    |                           v
- *                                wal agent                    lease and watch requests from the services
- * </pre>
+ * A running member: a {@link RaftNode} with the {@link KvStateMachine}, its connections to the
+ * other members, and the interfaces for its services.
  *
  * <p>The caller owns the store's location: it creates it before the start and closes it after the
  * member.
@@ -60,18 +41,16 @@ public final class Member implements AutoCloseable {
    * Extra election timeouts that a member waits in a cluster with etcd members, so that these stand
    * for election first: etcd draws its timeout from one to two.
    */
-  private static final int PATIENCE = 2;
+  private static final int ETCD_HEAD_START = 2;
 
   private static final Log LOG = Log.of(Member.class);
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
-  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Bootstrap.Start start;
   private final LocalReplica replica;
-  private final AgentHandle handle;
-  private final PendingRequests pending;
-  private final ApplyAgent apply;
+  private final KvStateMachine machine;
+  private final RaftNode<CommandOutcome, View> node;
   private final PeerLink peers;
   private final SnapshotReceiver snapshotReceiver;
 
@@ -79,12 +58,13 @@ public final class Member implements AutoCloseable {
   public static Member start(
       MemberConfig config,
       Environment environment,
-      StoreLocation home,
+      StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
       PeriodicTask.Plan duties)
       throws IOException {
-    return start(config, environment, home, metrics, network, duties, (kind, body, outcome) -> {});
+    return start(
+        config, environment, location, metrics, network, duties, (kind, body, outcome) -> {});
   }
 
   /**
@@ -99,7 +79,7 @@ public final class Member implements AutoCloseable {
   public static Member start(
       MemberConfig config,
       Environment environment,
-      StoreLocation home,
+      StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
       PeriodicTask.Plan duties,
@@ -111,200 +91,88 @@ public final class Member implements AutoCloseable {
                 config.walDirectory(),
                 config.wal(),
                 config.membership())
-            .open(home, config.memberId(), config.firstMembers());
+            .open(location, config.memberId(), config.firstMembers());
     if (start.facts().removed().contains(start.memberId())) {
       start.wal().close();
       throw new MemberRemovedException();
     }
-    return new Member(config, environment, home, metrics, network, duties, ownCommands, start);
+    return new Member(config, environment, location, metrics, network, duties, ownCommands, start);
   }
 
   /**
-   * Builds the parts in the order in which they need each other: the state that the store holds,
-   * the agent that changes it, the connections to the other members, the replica for the services,
-   * and the agent of consensus, which tells the connections whom to connect.
+   * Builds the parts in the order in which they need each other: the state, the node that changes
+   * it, the connections to the other members, and the interfaces for the services. Then starts the
+   * node.
    */
   private Member(
       MemberConfig config,
       Environment environment,
-      StoreLocation home,
+      StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
       PeriodicTask.Plan duties,
       OwnCommandListener ownCommands,
       Bootstrap.Start start) {
     this.start = start;
-    Store store = start.store();
-    NodeConfig node = config.node();
+    KvState state = KvState.load(start, location, config, environment);
+    EtcdMode etcdMode = state.etcdMode();
     String version = config.clusterVersion();
-    Consumer<Throwable> onFailure = this::fail;
-    MemberAgents.Waker nodeWaker = new MemberAgents.Waker();
-    MemberAgents.Waker walWaker = new MemberAgents.Waker();
-    MemberAgents.Waker applyWaker = new MemberAgents.Waker();
-    NodeInbox inbox = new NodeInbox(node.maxPendingRequests(), nodeWaker::wake);
-    pending = new PendingRequests(node.maxPendingRequests(), node.maxPendingBytes());
-    ClusterState cluster = ClusterState.load(store);
-    EtcdMode etcdMode =
-        EtcdMode.of(
-            start.etcdRelease(),
-            config.membership().maxLearners(),
-            node.minLeaseTtlSeconds(),
-            cluster::snapshot);
-    TokenProvider tokens =
-        config.auth().tokens().create(environment.clock(), environment.secrets("tokens"));
-    AuthState auth = AuthState.load(store, tokens);
-    WatchHub hub = new WatchHub(store::view, config.watch());
-    RevisionTimeRecorder times =
-        new RevisionTimeRecorder(store, environment.clock(), etcdMode.beganWithEtcd());
-    LeaseExpiryTracker leases = new LeaseExpiryTracker(node.requestTimeoutNanos());
-    long nowNanos = environment.clock().nanoTime();
-    for (Lease lease : store.leases().all()) {
-      leases.granted(lease.id(), lease.ttlSeconds(), nowNanos);
-    }
-    CheckpointFlow checkpoints =
-        new CheckpointFlow(
-            store,
-            home,
-            environment,
-            inbox,
-            node.snapshotCount(),
-            LogRetention.MARK_BYTES,
-            CheckpointFlow.Replayed.of(start.restored()),
-            onFailure);
-    snapshotReceiver = new SnapshotReceiver(home, environment, inbox, metrics.disk);
-    apply =
-        new ApplyAgent(
-            new ApplyAgent.Parts(
-                store,
-                cluster,
-                auth,
-                new Applier(store, cluster, auth, etcdMode.rules()),
-                times,
-                hub,
-                leases,
-                pending,
-                new MembershipApplier(cluster, etcdMode.rules()),
-                new CompactionFlow(
-                    store,
-                    home,
-                    pending,
-                    new CompactionPace(
-                        node.upkeep().compactionBatch(), node.upkeep().compactionSleepNanos()),
-                    new CompactionMeter(metrics.mvcc, environment.clock()),
-                    environment,
-                    onFailure),
-                checkpoints,
-                snapshotReceiver,
-                inbox,
-                new ApplyMeter(
-                    metrics,
-                    environment.clock(),
-                    node.upkeep().slowApplyNanos(),
-                    environment::execute),
-                environment.clock(),
-                this::revoke,
-                onFailure),
-            nowNanos);
+    machine =
+        new KvStateMachine(state, config.node(), environment, metrics, this::revoke, this::fail);
+    node = buildNode(config.node(), etcdMode, environment);
+    metrics.disk.walWriteBytes.from(node::walBytesWritten);
+    snapshotReceiver = new SnapshotReceiver(location, environment, node.inbound(), metrics.disk);
     LocalHost host =
         new LocalHost(
             start.memberId(),
             start.clusterId(),
             start.history(),
-            cluster,
-            inbox,
+            state.cluster(),
+            node.inbound(),
             snapshotReceiver,
-            nodeWaker,
             version,
             etcdMode,
-            onFailure);
+            this::fail);
     peers = network.join(host);
-    AtomicReference<Node.Status> consensus = new AtomicReference<>(Node.Status.UNKNOWN);
     replica =
         new LocalReplica(
             new LocalReplica.Parts(
                 start.memberId(),
                 start.clusterId(),
-                node,
+                config.node(),
                 config.membership(),
                 environment,
-                store,
-                times.times(),
-                cluster,
-                new Authority(
-                    auth, tokens, config.auth().bcryptCost(), environment.secrets("salts")),
-                inbox,
-                pending,
-                consensus,
-                apply,
-                hub,
-                leases,
+                state.store(),
+                state.times().times(),
+                state.cluster(),
+                state.authority(),
+                node,
+                state.watchers(),
+                state.leases(),
                 etcdMode,
                 peers,
                 metrics,
-                ownCommands),
-            nodeWaker,
-            applyWaker);
-    SnapshotSender.Copier copier = copier(home, etcdMode);
-    host.serve(replica, new SnapshotProvider(replica, copier, environment, peers));
-    RaftCore core = core(node, etcdMode, environment);
+                ownCommands));
+    host.serve(replica);
     List<PeriodicTask> tasks =
-        new ArrayList<>(duties.of(replica.api(), peers, version, node, environment.clock()));
-    tasks.add(new EtcdLogCutoff(core, etcdMode));
-    SnapshotSender delivery = new SnapshotSender(core, copier, environment, peers, inbox);
-    WalAgent walAgent = new WalAgent(start.wal(), metrics, environment, nodeWaker::wake, onFailure);
-    LogWriter log = new LogWriter(walAgent, walWaker);
-    HistoryGuard history =
-        new HistoryGuard(
-            start.history(),
-            core,
-            start.restored(),
-            peers,
-            () -> environment.secrets("history").nextLong());
-    Node nodeAgent =
-        new Node(
-            core,
-            node,
-            environment,
-            inbox,
-            pending,
-            log,
-            apply,
-            new LeadershipTransitions(
-                start.memberId(), apply, leases, store, node.electionNanos(), metrics),
-            peers,
-            new MemberAttributesPublisher(
-                start.memberId(),
-                config.name(),
-                config.clientUrls(),
-                version,
-                cluster,
-                replica,
-                replica,
-                () -> becomeReady(etcdMode.isOn() && !config.membership().observer())),
-            new Snapshots(
-                core,
-                log,
-                checkpoints,
-                delivery,
-                snapshotReceiver,
-                new LogRetention(
-                    core,
-                    delivery,
-                    peers,
-                    node.snapshotCatchupEntries(),
-                    LogRetention.MAX_KEPT_BYTES),
-                history),
-            history,
-            new EntryClock(
-                environment.clock(), data -> !etcdMode.isOn() || ApplyRules.finishesMove(data)),
-            applyWaker,
-            consensus,
-            tasks,
-            onFailure);
-    handle =
-        new MemberAgents(
-                environment, peers, nodeAgent, nodeWaker, walAgent, walWaker, apply, applyWaker)
-            .start();
+        new ArrayList<>(
+            duties.of(replica.api(), peers, version, config.node(), environment.clock()));
+    tasks.add((nowNanos, leads) -> snapshotReceiver.tick());
+    MemberAttributesPublisher publisher =
+        new MemberAttributesPublisher(
+            start.memberId(),
+            config.name(),
+            config.clientUrls(),
+            version,
+            state.cluster(),
+            replica,
+            replica,
+            () -> becomeReady(etcdMode.isOn() && !config.membership().observer()));
+    LongSupplier random = () -> environment.secrets("history").nextLong();
+    node.start(
+        peers,
+        new MemberListener(start.memberId(), metrics, publisher, tasks, this::fail),
+        core -> new HistoryGuard(start.history(), core, start.restored(), peers, random));
   }
 
   /** The reminder waits until now, because the log that was replayed may have finished the move. */
@@ -317,30 +185,28 @@ public final class Member implements AutoCloseable {
     ready.complete(null);
   }
 
-  /** Makes snapshots for members that lag: in a cluster with etcd members, in etcd's format. */
-  private SnapshotSender.Copier copier(StoreLocation home, EtcdMode etcdMode) {
-    return asRecords -> {
-      if (etcdMode.isOn()) {
-        BackendSnapshot state = start.store().snapshot();
-        if (etcdMode.isOn()) { // in etcd's format, a state would lose the finish of the move
-          return EtcdSnapshot.of(state, EtcdRelease.minorOf(etcdMode.release()));
-        }
-        state.close();
-      }
-      return asRecords ? home.copyRecords() : home.copy();
-    };
-  }
-
-  private RaftCore core(NodeConfig node, EtcdMode etcdMode, Environment environment) {
+  private RaftNode<CommandOutcome, View> buildNode(
+      NodeConfig config, EtcdMode etcdMode, Environment environment) {
     RaftConfig raft =
         RaftConfig.builder(start.memberId())
-            .electionTicks(node.electionTicks())
-            .electionSpreadTicks(node.electionSpreadTicks())
-            .heartbeatTicks(node.heartbeatTicks())
+            .electionTicks(config.electionTicks())
+            .electionSpreadTicks(config.electionSpreadTicks())
+            .heartbeatTicks(config.heartbeatTicks())
             .batchedLearners(MemberIds::isObserver)
-            .patienceTicks(etcdMode.isOn() ? PATIENCE * node.electionTicks() : 0)
+            .patienceTicks(etcdMode.isOn() ? ETCD_HEAD_START * config.electionTicks() : 0)
             .build();
-    return new RaftCore(raft, environment.random("election"), start.restored());
+    EntryClock clock =
+        new EntryClock(
+            environment.clock(), data -> !etcdMode.isOn() || ApplyRules.finishesMove(data));
+    return RaftNode.builder(raft, machine)
+        .environment(new MemberEnvironment(environment))
+        .codec(new KvEntryCodec(clock))
+        .tick(Duration.ofNanos(config.tickNanos()))
+        .requestTimeout(Duration.ofNanos(config.requestTimeoutNanos()))
+        .checkpoints(config.snapshotCount(), config.snapshotCatchupEntries())
+        .maxPending(config.maxPendingRequests(), config.maxPendingBytes())
+        .shortFirstElection(config.shortFirstElection())
+        .build(start.wal(), start.restored());
   }
 
   /**
@@ -356,7 +222,7 @@ public final class Member implements AutoCloseable {
    * longer be trusted.
    */
   public CompletableFuture<Throwable> failure() {
-    return failure;
+    return node.failure();
   }
 
   /** The connections to the other members. */
@@ -411,12 +277,12 @@ public final class Member implements AutoCloseable {
 
   /** The number of requests that wait for their outcome. */
   public int pendingRequests() {
-    return pending.size();
+    return node.pendingRequests();
   }
 
   /** Watcher statistics for metrics; at most one tick old. */
   public WatchStats watchStats() {
-    return apply.watchStats();
+    return machine.watchStats();
   }
 
   /**
@@ -437,9 +303,7 @@ public final class Member implements AutoCloseable {
   }
 
   private void fail(Throwable cause) {
-    replica.stop();
-    failure.complete(cause);
-    pending.failAll(EtcdError.STOPPED);
+    node.fail(cause);
   }
 
   /** Stops the agents; pending requests are answered with "server stopped". */
@@ -448,10 +312,8 @@ public final class Member implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    replica.stop();
     start.store().stopMerging(); // merging takes time in proportion to the store's size
-    handle.close();
+    node.close();
     peers.close();
-    pending.failAll(EtcdError.STOPPED);
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.CommandKind;
@@ -66,13 +67,13 @@ final class MemberAttributesPublisher {
   }
 
   /** Called at each tick. */
-  void tick(Node.Status status) {
+  void tick(NodeStatus status) {
     waitedTicks++;
     step(status);
   }
 
   /** Proposes what has not been published yet. */
-  void step(Node.Status status) {
+  void step(NodeStatus status) {
     if (status.leaderId() == 0) {
       return;
     }

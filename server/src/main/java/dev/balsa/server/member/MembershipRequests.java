@@ -4,6 +4,7 @@ import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
+import dev.balsa.raft.node.Proposal;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -38,18 +39,13 @@ final class MembershipRequests {
   private static final Log LOG = Log.of(MembershipRequests.class);
 
   private final LocalReplica.Parts parts;
-  private final RequestIds requestIds;
-  private final BiConsumer<NodeInbox.Proposal, CommandReply> submit;
+  private final BiConsumer<Proposal, CommandReply> submit;
 
   /**
    * @param submit proposes, and replies once the proposal is applied
    */
-  MembershipRequests(
-      LocalReplica.Parts parts,
-      RequestIds requestIds,
-      BiConsumer<NodeInbox.Proposal, CommandReply> submit) {
+  MembershipRequests(LocalReplica.Parts parts, BiConsumer<Proposal, CommandReply> submit) {
     this.parts = parts;
-    this.requestIds = requestIds;
     this.submit = submit;
   }
 
@@ -118,7 +114,7 @@ final class MembershipRequests {
                             && peer.matchIndex() == 0
                             && peer.state() == RaftStatus.PeerState.PROBE
                             && parts.peers().isConnected(peer.memberId()));
-    parts.inbox().tell(new NodeInbox.Event.StatusAsked(suffices.and(isProbed), next));
+    parts.node().awaitRaftStatus(suffices.and(isProbed), next);
   }
 
   private void decide(MemberChange.Promote promote, RaftStatus status, CommandReply caller) {
@@ -204,7 +200,7 @@ final class MembershipRequests {
       reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
       return;
     }
-    submit.accept(new NodeInbox.Proposal(entry.requestId(), EntryType.CONF_CHANGE, data), reply);
+    submit.accept(new Proposal(entry.requestId(), EntryType.CONF_CHANGE, data), reply);
   }
 
   private ConfChangeCodec.Decoded entryFor(MemberChange change) {
@@ -228,7 +224,7 @@ final class MembershipRequests {
     }
     long id = ((MemberChange.Remove) change).memberId();
     return new ConfChangeCodec.Decoded(
-        requestIds.next(), ConfChangeType.REMOVE_NODE, id, new byte[0]);
+        parts.node().nextRequestId(), ConfChangeType.REMOVE_NODE, id, new byte[0]);
   }
 
   /**
@@ -252,6 +248,6 @@ final class MembershipRequests {
   private ConfChangeCodec.Decoded entry(
       ConfChangeType type, MemberInfo member, boolean promote, int maxLearners) {
     byte[] context = MemberJson.encode(new MemberJson.Context(member, promote, maxLearners));
-    return new ConfChangeCodec.Decoded(requestIds.next(), type, member.id(), context);
+    return new ConfChangeCodec.Decoded(parts.node().nextRequestId(), type, member.id(), context);
   }
 }

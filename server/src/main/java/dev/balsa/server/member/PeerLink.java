@@ -2,6 +2,8 @@ package dev.balsa.server.member;
 
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
+import dev.balsa.raft.node.Snapshot;
+import dev.balsa.raft.node.Transport;
 import dev.balsa.server.platform.env.Agent;
 import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.storage.store.StoreLocation;
@@ -9,12 +11,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The connections to the other members. No call blocks, and any message may be lost.
- *
- * <p>{@link #send}, {@link #setMembers} and {@link #tick} are for the node agent; the rest may be
- * called from any thread.
+ * The connections to the other members: the Raft node's transport, and the queries between members.
+ * No call blocks; the methods added here may be called from any thread.
  */
-public interface PeerLink extends AutoCloseable {
+public interface PeerLink extends Transport, AutoCloseable {
 
   /**
    * Runs the node agent on the thread that sends and receives its messages, if there is one, so
@@ -26,14 +26,10 @@ public interface PeerLink extends AutoCloseable {
     return null;
   }
 
-  /**
-   * Sends messages, each to the member it names. Messages to one member arrive in order or not at
-   * all, except that small ones may overtake large ones. None arrives twice: retrying proposals is
-   * safe only because of that (see {@link ProposalFlow}). Proposals that were certainly not sent
-   * are returned through {@link PeerHost#undelivered}. Never a SNAPSHOT message: see {@link
-   * #sendSnapshot}.
-   */
-  void send(List<Message> messages);
+  @Override
+  default AgentHandle start(dev.balsa.raft.node.Agent consensus) {
+    return start(new AgentBridge(consensus));
+  }
 
   /**
    * Sends a snapshot of this member's store to the receiver of a SNAPSHOT message, together with
@@ -42,13 +38,16 @@ public interface PeerLink extends AutoCloseable {
    */
   void sendSnapshot(Message message, StoreLocation.Outgoing snapshot);
 
-  /** Calls {@link PeerQueryService#sendSnapshot} on a member. Any thread. */
+  /** The snapshots of {@link KvStateMachine} are always of that type. */
+  @Override
+  default void sendSnapshot(Message message, Snapshot snapshot) {
+    sendSnapshot(message, (StoreLocation.Outgoing) snapshot);
+  }
+
+  @Override
   default void sendSnapshotFrom(long memberId, Message request, Consumer<Message> whenOver) {
     queriesTo(memberId).sendSnapshot(request, whenOver);
   }
-
-  /** Sets the current members. */
-  void setMembers(Members members);
 
   /**
    * Makes sure that other members can reach this one, before one is added. Any thread.
@@ -59,16 +58,10 @@ public interface PeerLink extends AutoCloseable {
     whenDone.accept(true);
   }
 
-  /** Called at each tick of consensus, to repair broken connections. */
-  void tick();
-
-  /** Whether {@link #tick} may come a heartbeat interval late, because no connection is broken. */
-  default boolean isSettled() {
-    return false;
+  @Override
+  default boolean defersCampaign() {
+    return reachesEtcd();
   }
-
-  /** Whether there is a connection to that member, as far as this one knows. Any thread. */
-  boolean isConnected(long memberId);
 
   /** Whether a connected member may be an etcd, which this one lets campaign first. Any thread. */
   default boolean reachesEtcd() {
@@ -170,11 +163,6 @@ public interface PeerLink extends AutoCloseable {
         if (members.voters().size() + members.learners().size() > 1) {
           throw new IllegalStateException("this member knows no way to others: " + members);
         }
-      }
-
-      @Override
-      public void tick() {
-        // there are no connections
       }
 
       @Override

@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
 import dev.balsa.mvcc.View;
+import dev.balsa.raft.node.Failure;
+import dev.balsa.raft.node.ReadCallback;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.function.Consumer;
 
@@ -8,7 +10,7 @@ import java.util.function.Consumer;
  * Receives the answer to {@link ReadApi#linearize}. Exactly one method is called, once; neither may
  * block.
  */
-public interface ReadReply extends QueuedRequest {
+public interface ReadReply extends ReadCallback<View> {
 
   /** A reply made of two functions. */
   static ReadReply of(Consumer<View> ready, Consumer<EtcdError> failed) {
@@ -40,24 +42,10 @@ public interface ReadReply extends QueuedRequest {
     };
   }
 
-  /**
-   * Whether a health check asks. It goes before the reads of clients, and is not refused because of
-   * their number: a supervisor would restart a member that is only busy.
-   */
-  default boolean isHealthCheck() {
-    return false;
+  @Override
+  default void onFailure(Failure failure) {
+    failed(NodeFailures.toError(failure));
   }
-
-  /**
-   * Whether {@link #ready} only passes the view on to another thread. If the member has applied
-   * enough already, it is then called by the thread that runs consensus, which saves a wake-up.
-   */
-  default boolean passesViewOn() {
-    return false;
-  }
-
-  /** The view to read from; it contains everything that was acknowledged before the call. */
-  void ready(View view);
 
   /** No linearizable read is possible now. */
   void failed(EtcdError error);

@@ -1,8 +1,11 @@
 package dev.balsa.server.member;
 
 import dev.balsa.mvcc.PreparedStore;
+import dev.balsa.mvcc.Store;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.raft.node.Inbound;
+import dev.balsa.raft.node.Snapshot;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.DiskMetrics;
@@ -18,11 +21,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *   transport     LocalHost.receiveSnapshot     refuses what is not ahead of this member
  *                 receive(message)              StoreLocation prepares a file
  *                 write(bytes) ...              to disk (StoreLocation.Incoming)
- *                 finish()                      durable and checked: SnapshotArrived
- *   node agent    Snapshots.handle              Raft accepts it, or discard()
- *   log agent     LogWriter, WalAgent           the log gets its mark [COMMIT POINT]
- *   node agent    Snapshots.replaced            it is queued after the committed entries
- *   apply agent   ApplyAgent.install            it replaces the store; installed()
+ *                 finish()                      durable and checked: Inbound.receiveSnapshot
+ *   Raft node                                   Raft accepts it; the log gets its mark [COMMIT POINT]
+ *   apply thread  KvStateMachine.install        it replaces the store
+ *   Raft node     Received.close                also if it was not needed
  *   background    clean()                       removes what was replaced; the next one may come
  * </pre>
  */
@@ -36,9 +38,9 @@ final class SnapshotReceiver {
     void run() throws IOException;
   }
 
-  private final StoreLocation home;
+  private final StoreLocation location;
   private final Environment environment;
-  private final NodeInbox inbox;
+  private final Inbound inbound;
   private final DiskMetrics metrics;
 
   /** True from the start of a transfer until its cleanup is done. */
@@ -48,11 +50,11 @@ final class SnapshotReceiver {
   private volatile Cleanup waiting;
 
   SnapshotReceiver(
-      StoreLocation home, Environment environment, NodeInbox inbox, DiskMetrics metrics) {
+      StoreLocation location, Environment environment, Inbound inbound, DiskMetrics metrics) {
     this.metrics = metrics;
-    this.home = home;
+    this.location = location;
     this.environment = environment;
-    this.inbox = inbox;
+    this.inbound = inbound;
   }
 
   /** Whether a snapshot is being received or installed. Any thread. */
@@ -70,9 +72,9 @@ final class SnapshotReceiver {
     try {
       StoreLocation.Incoming incoming =
           sizeBytes == StoreLocation.Incoming.ETCD_FILE
-              ? home.receiveEtcdFile(message.snapshot())
-              : home.receive(message.snapshot(), sizeBytes);
-      inbox.tell(new NodeInbox.Event.SnapshotArriving());
+              ? location.receiveEtcdFile(message.snapshot())
+              : location.receive(message.snapshot(), sizeBytes);
+      inbound.snapshotArriving();
       return new Receiver(message, incoming);
     } catch (IOException | RuntimeException e) {
       busy.set(false);
@@ -115,14 +117,14 @@ final class SnapshotReceiver {
                 + "/"
                 + snapshot.appliedIndex());
       }
-      inbox.tell(new NodeInbox.Event.SnapshotArrived(message, snapshot));
+      inbound.receiveSnapshot(message, new Received(mark, snapshot));
       return snapshot;
     }
 
     @Override
     public void abort(String reason) {
       if (!over) {
-        LOG.warn("a snapshot of the leader's store did not arrive: " + reason);
+        LOG.warn("failed to receive snapshot from leader: " + reason);
         close();
       }
     }
@@ -137,14 +139,41 @@ final class SnapshotReceiver {
     }
   }
 
-  /** Removes a snapshot that is not needed. Any thread. */
-  void discard(PreparedStore snapshot) {
-    later(() -> home.discard(snapshot));
+  /** A complete snapshot on this member's disk. */
+  final class Received implements Snapshot {
+    private final SnapshotMetadata mark;
+    private final PreparedStore prepared;
+    private boolean installed;
+
+    private Received(SnapshotMetadata mark, PreparedStore prepared) {
+      this.mark = mark;
+      this.prepared = prepared;
+    }
+
+    @Override
+    public SnapshotMetadata mark() {
+      return mark;
+    }
+
+    /** Replaces the contents of the store. Apply thread. */
+    void installIn(Store store) {
+      store.install(prepared);
+      installed = true;
+    }
+
+    /** Removes the store that was replaced, or else this snapshot. */
+    @Override
+    public void close() {
+      if (installed) {
+        later(location::installed);
+      } else {
+        discard(prepared);
+      }
+    }
   }
 
-  /** Cleans up after the snapshot was installed. Apply thread. */
-  void installed() {
-    later(home::installed);
+  private void discard(PreparedStore snapshot) {
+    later(() -> location.discard(snapshot));
   }
 
   private void later(Cleanup cleanup) {
@@ -166,7 +195,7 @@ final class SnapshotReceiver {
     try {
       cleanup.run();
     } catch (IOException e) {
-      LOG.warn("what a snapshot of the leader's store replaced goes at the next start only", e);
+      LOG.warn("failed to delete old store; will retry at next start", e);
     } finally {
       busy.set(false);
     }

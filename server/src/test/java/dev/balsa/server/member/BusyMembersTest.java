@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.pages.HttpQuery;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class BusyMembersTest {
 
   private static final long LEASE = 77;
+  private static final int MAX_READS = 65_536;
   private static final int WRITES = 5_000;
 
   private final List<String> answers = new ArrayList<>();
@@ -49,7 +51,7 @@ class BusyMembersTest {
     term = cluster.replica(leader).cluster().status().term();
     for (int i = 0; i < cluster.size(); i++) {
       MemberApi replica = cluster.replica(i);
-      for (int read = 0; read <= NodeInbox.MAX_READS; read++) {
+      for (int read = 0; read <= MAX_READS; read++) {
         replica.reads().linearize(ReadReply.of(view -> {}, error -> refusedReads++));
       }
       for (int put = 0; put < WRITES; put++) {

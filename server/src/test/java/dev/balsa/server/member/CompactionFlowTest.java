@@ -35,7 +35,6 @@ class CompactionFlowTest {
           new CompactionFlow(
               store,
               location,
-              new PendingRequests(1, 1),
               new CompactionPace(4, 0),
               new CompactionMeter(new Metrics().mvcc, environment.clock()),
               environment,

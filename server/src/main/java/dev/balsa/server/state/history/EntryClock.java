@@ -1,11 +1,6 @@
 package dev.balsa.server.state.history;
 
-import dev.balsa.raft.Entry;
-import dev.balsa.raft.EntryType;
-import dev.balsa.raft.Message;
 import dev.balsa.server.platform.env.Clock;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -52,21 +47,6 @@ public final class EntryClock {
     second = now;
     term = inTerm;
     return EntryTime.with(data, now);
-  }
-
-  /** Returns forwarded requests as they go into the log, with the time if it is due. */
-  public Message timed(Message proposals, long inTerm) {
-    List<Entry> entries = proposals.entries();
-    List<Entry> changed = null;
-    for (int i = 0; i < entries.size(); i++) {
-      Entry entry = entries.get(i);
-      byte[] data = entry.type() == EntryType.NORMAL ? timed(entry.data(), inTerm) : entry.data();
-      if (data != entry.data()) {
-        changed = changed == null ? new ArrayList<>(entries) : changed;
-        changed.set(i, new Entry(entry.term(), entry.index(), entry.type(), data));
-      }
-    }
-    return changed == null ? proposals : proposals.withEntries(changed);
   }
 
   /** Notes that the last data did not get into the log, so the next entry gets the time again. */

@@ -3,6 +3,7 @@ package dev.balsa.server.storage.store;
 import dev.balsa.mvcc.PreparedStore;
 import dev.balsa.mvcc.Store;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.raft.node.Snapshot;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import java.io.IOException;
 
@@ -108,12 +109,13 @@ public interface StoreLocation extends AutoCloseable {
    * A consistent snapshot of this member's store, to be sent to another member. Used by one thread
    * at a time; reading blocks.
    */
-  interface Outgoing extends AutoCloseable {
+  interface Outgoing extends Snapshot {
 
     /**
      * The snapshot's position in the log and the members at that point, both read from the snapshot
      * itself.
      */
+    @Override
     SnapshotMetadata mark();
 
     /**

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.balsa.api.KVGrpc;
+import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.member.CommandReply;
-import dev.balsa.server.member.RequestSource;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.CommandKind;

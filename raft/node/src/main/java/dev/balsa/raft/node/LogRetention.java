@@ -1,0 +1,113 @@
+package dev.balsa.raft.node;
+
+import dev.balsa.raft.Members;
+import dev.balsa.raft.RaftCore;
+import dev.balsa.raft.RaftStatus;
+import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Decides how much of the log stays in memory. Node agent only.
+ *
+ * <p>It keeps a number of catch-up entries before the newest mark, and the entries that a live but
+ * lagging member needs. A snapshot takes time to send and to load; under heavy writes the log would
+ * otherwise be cut beyond it before it arrives, and the same would happen to the next snapshot,
+ * forever. Both are subject to one limit in bytes, because five thousand large entries could fill
+ * the heap; a member that needs more gets another snapshot.
+ *
+ * <p>A member without peers keeps only what is not applied yet. Entries that live for even a tenth
+ * of a second would move to the old generation of the heap, and cause full collections there.
+ */
+final class LogRetention {
+
+  /** The most bytes of entries in memory; beyond that, entries before a mark are dropped. */
+  static final long MAX_KEPT_BYTES = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  /**
+   * The most bytes of log between two marks. The store writes as much to its files at a time
+   * anyway.
+   */
+  static final long MARK_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  /**
+   * Ticks between two checks whether entries that were kept for a lagging member are still needed.
+   */
+  private static final int CHECK_TICKS = 10;
+
+  private final RaftCore core;
+  private final LongUnaryOperator snapshotIndex;
+  private final LongPredicate isConnected;
+  private final long catchUpEntries;
+  private final long maxKeptBytes;
+
+  /** The newest mark: the store has everything up to it on disk. */
+  private long marked;
+
+  private boolean keepsMore;
+  private long ticks;
+
+  /**
+   * @param snapshotIndex see {@link SnapshotSender#indexOnTheWayTo}
+   */
+  LogRetention(
+      RaftCore core,
+      LongUnaryOperator snapshotIndex,
+      LongPredicate isConnected,
+      long catchUpEntries,
+      long maxKeptBytes) {
+    this.core = core;
+    this.snapshotIndex = snapshotIndex;
+    this.isConnected = isConnected;
+    this.catchUpEntries = catchUpEntries;
+    this.maxKeptBytes = maxKeptBytes;
+  }
+
+  /** Called when the store has everything up to this index on disk. */
+  void marked(long index) {
+    marked = Math.max(marked, index);
+    cut();
+  }
+
+  /** Called when this member has applied more of the log. */
+  void applied() {
+    if (isAlone()) {
+      core.compactLog(core.appliedIndex());
+    }
+  }
+
+  /** Called at each tick. */
+  void tick() {
+    applied(); // after a start without writes, or once the last peer has left
+    if (keepsMore && ++ticks % CHECK_TICKS == 0) {
+      cut();
+    }
+  }
+
+  private void cut() {
+    long limit = Math.min(marked, core.appliedIndex());
+    long spare = isAlone() ? limit : limit - catchUpEntries;
+    core.compactLog(Math.min(spare, leastNeeded()), limit, maxKeptBytes);
+    keepsMore = core.firstIndex() <= spare;
+  }
+
+  /** Whether there are no peers that could lag; a new member gets a snapshot. */
+  private boolean isAlone() {
+    Members members = core.members();
+    return members.voters().size() == 1 && members.learners().isEmpty() && !members.isJoint();
+  }
+
+  /** The lowest index after which a live member needs the log. */
+  private long leastNeeded() {
+    long least = Long.MAX_VALUE;
+    for (RaftStatus.Peer peer : core.status().peers()) {
+      long has = Math.max(peer.matchIndex(), snapshotIndex.applyAsLong(peer.memberId()));
+      boolean lives = peer.recentlyActive() || isConnected.test(peer.memberId());
+      // A member that the log can no longer serve gets a snapshot, and later entries from
+      // there.
+      if (lives && has >= core.firstIndex() - 1) {
+        least = Math.min(least, has);
+      }
+    }
+    return least;
+  }
+}

@@ -1,0 +1,401 @@
+package dev.balsa.raft.node;
+
+import dev.balsa.raft.Members;
+import dev.balsa.raft.Message;
+import dev.balsa.raft.MessageType;
+import dev.balsa.raft.RaftCore;
+import dev.balsa.raft.RaftRole;
+import dev.balsa.raft.Ready;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * Runs {@link RaftCore} and orders the steps of each turn: passes incoming messages and requests to
+ * Raft, and Raft's output to the log agent, the peers and the apply agent.
+ *
+ * <p>Owns the only reference to the core. Nothing in a turn blocks: writing the log and applying
+ * have agents of their own, so neither can delay a heartbeat.
+ */
+final class NodeAgent<V> implements Agent {
+
+  private static final int MAX_EVENTS_PER_TURN = 1_024;
+  private static final long EXPIRY_INTERVAL_TICKS = 8;
+
+  /** All ticks are made up for if they are late by up to this part of an election timeout. */
+  private static final int MAX_LATE_PART = 4;
+
+  private final RaftCore core;
+  private final NodeSettings settings;
+  private final NodeInbox<V> inbox;
+  private final PendingRequests<?> pending;
+  private final LogWriter log;
+  private final ApplyAgent<?, V> apply;
+  private final Transport peers;
+  private final MessageGuard guard;
+  private final NodeListener listener;
+  private final RemovedMemberExit removedMemberExit;
+  private final Consumer<Throwable> onFailure;
+
+  private final ProposalFlow proposals;
+  private final ProposalFence fence;
+  private final ReadFlow<V> reads;
+  private final LostRequestDetector lost;
+  private final FirstElection firstElection;
+  private final LeaderTransfer transfers;
+  private final StatusRequests statusRequests;
+  private final StallDetector stalls;
+  private final Snapshots snapshots;
+  private final Consumer<List<Message>> sender;
+
+  /**
+   * Committed entries that did not fit into the apply agent's queue. They are in the log's memory
+   * anyway; their number stays small because new requests are refused while applying lags.
+   */
+  private final ArrayDeque<ApplyAgent.Work> heldBack = new ArrayDeque<>();
+
+  private final SingleVoterReads singleVoterReads;
+  private final LeaderSchedule schedule;
+  private boolean hasPeers;
+  private long nextTickNanos;
+  private long ticks;
+  private final AtomicReference<NodeStatus> status;
+
+  /** The term in which this member leads; 0 while it does not. */
+  private long leadingTerm;
+
+  NodeAgent(NodeContext<?, V> node, LogWriter log, ApplyAgent<?, V> apply, NodePorts ports) {
+    this.core = node.core();
+    this.settings = node.settings();
+    this.inbox = node.inbox();
+    this.pending = node.pending();
+    this.status = node.status();
+    this.onFailure = node.onFailure();
+    this.log = log;
+    this.apply = apply;
+    this.peers = ports.transport();
+    this.guard = ports.guard();
+    this.listener = ports.listener();
+    long nowNanos = node.environment().nanoTime();
+    int electionTicks = settings.raft().electionTicks();
+    long timeoutNanos = settings.requestTimeoutNanos();
+    singleVoterReads = new SingleVoterReads(core);
+    schedule = new LeaderSchedule(core, nowNanos);
+    fence = new ProposalFence(core, guard);
+    proposals = new ProposalFlow(node, fence, apply::appliedIndex, listener);
+    removedMemberExit =
+        new RemovedMemberExit(core.memberId(), settings.tickNanos(), listener::onRemoved);
+    long firstRound = node.environment().random("reads").nextLong();
+    reads = new ReadFlow<>(core, inbox, timeoutNanos, firstRound, apply::release);
+    nextTickNanos = nowNanos + settings.tickNanos();
+    lost = new LostRequestDetector(pending, electionTicks, apply::whenApplied, proposals::lost);
+    firstElection = new FirstElection(core, peers, settings);
+    transfers = new LeaderTransfer(core, peers, electionTicks);
+    // Half of the time leaves the other half to the change that follows.
+    statusRequests = new StatusRequests(core, timeoutNanos / 2 / settings.tickNanos());
+    stalls = new StallDetector(core, log, transfers, electionTicks, listener);
+    snapshots = new Snapshots(node, log, apply.checkpoints(), ports);
+    sender = messages -> peers.send(guard.stamp(messages));
+    updatePeers(core.members());
+  }
+
+  private void updatePeers(Members members) {
+    peers.setMembers(members);
+    hasPeers =
+        members.voters().size() + members.learners().size() + members.votersOutgoing().size() > 1;
+  }
+
+  /** Whether there are other members. Node agent. */
+  boolean hasPeers() {
+    return hasPeers;
+  }
+
+  @Override
+  public String name() {
+    return "balsa-node";
+  }
+
+  @Override
+  public int doWork(long nowNanos) {
+    int work = takeDurable();
+    work += handleNotices();
+    work += inbox.drainEvents(this::handleEvent, MAX_EVENTS_PER_TURN);
+    boolean ticked = tick(nowNanos);
+    if (core.leaderId() != 0) {
+      lost.leaderOf(core.term());
+    }
+    work += proposals.run();
+    work += reads.start(nowNanos);
+    work += processReady(nowNanos);
+    if (singleVoterReads.isDue(apply.appliedIndex())) {
+      publishStatus();
+    }
+    // What a tick leads to was done above, and needs no further turn.
+    return log.endTurn(ticked || work > 0) ? work + 1 : work;
+  }
+
+  private int takeDurable() {
+    WalAgent.Batch durable = log.takeDurable(sender);
+    if (durable == null) {
+      return 0;
+    }
+    stalls.logProgressed();
+    if (durable.fromRaft() != null) {
+      core.persisted(durable.fromRaft().persistTerm(), durable.fromRaft().persistIndex());
+    }
+    if (durable.replacement() != null) {
+      toApply(
+          snapshots.replaced(
+              durable.replacement())); // queued after the entries that are already there
+      lost.installsSnapshotAt(durable.replacement().index());
+    }
+    if (durable.mark() != null) {
+      snapshots.marked(durable.mark());
+    }
+    return 1;
+  }
+
+  private void toApply(ApplyAgent.Work next) {
+    if (!heldBack.isEmpty() || !apply.offer(next)) {
+      heldBack.add(next);
+    }
+    apply.wake();
+  }
+
+  /**
+   * The applied index is read before the notices, because the notice of a membership change is sent
+   * before its index counts as applied.
+   */
+  private int handleNotices() {
+    long applied = apply.appliedIndex();
+    int work = 0;
+    for (NodeInbox.Event notice = inbox.pollNotice(); notice != null; notice = inbox.pollNotice()) {
+      handleNotice(notice);
+      work++;
+    }
+    if (applied > core.appliedIndex()) {
+      core.applied(applied);
+      snapshots.applied();
+      work++; // one more turn instead of sleeping: under load, the next requests are already there
+    }
+    campaignAlone();
+    return work;
+  }
+
+  /**
+   * Campaigns at once if this member is the only voter: there is no reason to wait for an election
+   * timeout. Checked every turn, because Raft refuses to campaign while a membership change waits
+   * to be applied.
+   */
+  private void campaignAlone() {
+    if (core.leaderId() != 0 || core.role() != RaftRole.FOLLOWER || leadingTerm != 0) {
+      return;
+    }
+    Members members = core.members();
+    if (!members.isJoint()
+        && members.voters().size() == 1
+        && members.voters().get(0) == core.memberId()) {
+      core.campaign();
+    }
+  }
+
+  private void handleNotice(NodeInbox.Event notice) {
+    if (notice instanceof NodeInbox.Event.ConfApplied conf) {
+      confApplied(conf);
+    } else if (notice instanceof NodeInbox.Event.StatusRequest asked) {
+      statusRequests.add(asked);
+    } else if (notice instanceof NodeInbox.Event.TransferRequest request) {
+      transfers.start(request.target(), request.whenDone());
+    } else if (notice instanceof NodeInbox.Event.SnapshotArriving) {
+      lost.snapshotBegins();
+    } else if (notice instanceof NodeInbox.Event.SnapshotInstalled) {
+      updatePeers(core.members());
+    } else {
+      snapshots.handle(notice);
+    }
+  }
+
+  /** Answers the client after both Raft and the store have the change. */
+  private void confApplied(NodeInbox.Event.ConfApplied conf) {
+    if (!snapshots.covers(conf.index())) {
+      follow(conf);
+      removedMemberExit.changed(conf.result().change());
+    }
+    apply.post(now -> conf.reply().run());
+  }
+
+  /**
+   * Applies a membership change to Raft. Raft and the state machine must have the same members at
+   * every applied index. A member that counted the wrong votes could elect a second leader, or
+   * never elect one, so it stops instead.
+   */
+  private void follow(NodeInbox.Event.ConfApplied conf) {
+    singleVoterReads.membersChanged();
+    Members members = core.applyConfChange(conf.result().change());
+    if (!members.equals(conf.result().members())) {
+      throw new IllegalStateException(
+          "membership mismatch at index "
+              + conf.index()
+              + ": Raft has "
+              + members
+              + ", but the state machine has "
+              + conf.result().members());
+    }
+    updatePeers(members);
+  }
+
+  private void handleEvent(NodeInbox.Event event) {
+    if (event instanceof NodeInbox.Event.FromPeer fromPeer) {
+      if (!guard.admits(fromPeer.message())) {
+        return;
+      }
+      if (fromPeer.message().type() == MessageType.PROPOSE_REFUSED) {
+        proposals.refused(fromPeer.message());
+      } else if (fromPeer.message().type() == MessageType.PROPOSE) {
+        proposals.onForwarded(fromPeer.message());
+      } else {
+        fence.received(fromPeer.message());
+        core.step(fromPeer.message());
+      }
+    } else if (event instanceof NodeInbox.Event.Undelivered undelivered) {
+      proposals.undelivered(undelivered.message());
+    } else if (event instanceof NodeInbox.Event.PeerUnreachable peer) {
+      core.reportUnreachable(peer.memberId());
+      if (!core.isLeader() && peer.memberId() == core.leaderId()) {
+        lost.connectionBroke();
+      }
+    } else if (event instanceof NodeInbox.Event.PeerGone peer) {
+      core.reportGone(peer.memberId());
+    } else {
+      throw new IllegalStateException("not an event of the network: " + event);
+    }
+  }
+
+  private boolean tick(long nowNanos) {
+    boolean ticked = false;
+    if (hasPeers
+        && leadingTerm != 0
+        && nowNanos - tickNanos() >= settings.raft().heartbeatTicks() * settings.tickNanos()) {
+      listener.onHeartbeatsLate();
+    }
+    if (nowNanos - nextTickNanos > settings.electionNanos() / MAX_LATE_PART) {
+      // This member did not run, because the process was paused or the machine is overloaded. All
+      // the missed ticks would look like silence of the other members, although their messages may
+      // only wait to be received. So only those for a heartbeat are made up for: a leader that runs
+      // now and then must not fall silent itself.
+      nextTickNanos = nowNanos - (settings.raft().heartbeatTicks() - 1) * settings.tickNanos();
+    }
+    while (nowNanos - nextTickNanos >= 0) {
+      nextTickNanos += settings.tickNanos();
+      core.tick();
+      peers.tick();
+      core.setPatient(peers.defersCampaign());
+      firstElection.tick();
+      transfers.tick();
+      statusRequests.tick();
+      stalls.tick();
+      removedMemberExit.tick();
+      snapshots.tick();
+      reads.tick(nowNanos);
+      proposals.tick();
+      lost.tick();
+      guard.tick();
+      ticked = true;
+      listener.onTick(nowNanos, status.get());
+      if (++ticks % EXPIRY_INTERVAL_TICKS == 0 && pending.expire(nowNanos) > 0) {
+        proposals.expired();
+      }
+    }
+    return ticked;
+  }
+
+  private int processReady(long nowNanos) {
+    int work = 0;
+    schedule.decide(nowNanos);
+    while (core.hasReady()) {
+      Ready ready = core.ready();
+      handle(ready, nowNanos);
+      work++;
+    }
+    while (!heldBack.isEmpty() && apply.offer(heldBack.peek())) {
+      heldBack.poll();
+      apply.wake();
+      work++;
+    }
+    work += log.writeNext(core);
+    return work;
+  }
+
+  private void handle(Ready ready, long nowNanos) {
+    long term = core.isLeader() ? core.term() : 0;
+    if (term != leadingTerm) {
+      leadingTerm = term;
+      apply.leadershipChanged(term);
+    }
+    if (ready.soft() != null) {
+      listener.onRoleChange(ready.soft(), core.term());
+      if (ready.soft().leaderId() != 0) {
+        reads.leaderIsKnown(nowNanos);
+        proposals.leaderIsKnown();
+        transfers.leaderIs(ready.soft().leaderId());
+      }
+    }
+    // Published before any message is sent: by the time other members react, this member's own
+    // services must not believe that it has no peers or still leads.
+    publishStatus();
+    if (!ready.committed().isEmpty()) {
+      guard.committed(ready.committed());
+      toApply(apply.stamped(ready.committed())); // first, because clients wait for it
+      lost.committed(ready.committed());
+    }
+    peers.send(snapshots.deliver(guard.stamp(fence.apply(ready.sendNow()))));
+    log.accept(ready, core, sender);
+    ready.readStates().forEach(reads::answered);
+  }
+
+  private void publishStatus() {
+    Members members = core.members();
+    boolean leader = core.role() == RaftRole.LEADER;
+    NodeStatus next =
+        new NodeStatus(
+            core.term(),
+            core.leaderId(),
+            core.commitIndex(),
+            leader,
+            members.learners().contains(core.memberId()),
+            singleVoterReads.check(apply.appliedIndex()));
+    if (!next.equals(status.get())) {
+      status.set(next);
+      listener.onStatusChange(next);
+    }
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Math.min(tickNanos(), Math.min(schedule.deadlineNanos(), reads.deadlineNanos()));
+  }
+
+  /**
+   * When ticks are due. While no request is in progress, those before the next heartbeat are made
+   * up for with it, so that an idle member wakes up less often.
+   */
+  private long tickNanos() {
+    boolean isIdle = pending.size() == 0 && peers.isSettled();
+    int late = isIdle ? Math.min(core.idleTicks(), settings.raft().heartbeatTicks() - 1) : 0;
+    return nextTickNanos + late * settings.tickNanos();
+  }
+
+  @Override
+  public void onFailure(Throwable cause) {
+    onFailure.accept(cause);
+  }
+
+  @Override
+  public void onClose() {
+    reads.close();
+    transfers.close();
+    statusRequests.close();
+    pending.failAll(Failure.STOPPED);
+  }
+}

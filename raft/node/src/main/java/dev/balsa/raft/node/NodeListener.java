@@ -1,0 +1,40 @@
+package dev.balsa.raft.node;
+
+import dev.balsa.raft.SoftState;
+import java.lang.System.Logger.Level;
+import java.util.List;
+
+/**
+ * Observes a node, for logs, metrics and periodic work. Methods are called by the thread that runs
+ * consensus unless they say otherwise, and must not block.
+ */
+public interface NodeListener {
+
+  /** Called when the leader or this member's role has changed. */
+  default void onRoleChange(SoftState state, long term) {}
+
+  /** Called when {@link RaftNode#status} has changed. */
+  default void onStatusChange(NodeStatus status) {}
+
+  /** Called at each tick. */
+  default void onTick(long nowNanos, NodeStatus status) {}
+
+  /** Called when this member leads and was too late for a heartbeat. */
+  default void onHeartbeatsLate() {}
+
+  /**
+   * Called a second after this member was removed from its cluster; the others know of the removal
+   * by then, and the node may be stopped.
+   */
+  default void onRemoved() {}
+
+  /**
+   * Logs an event, by default with {@link System#getLogger}. Any thread.
+   *
+   * @param cause null if there is none
+   * @param fields names and values, alternating
+   */
+  default void log(Level level, String message, Throwable cause, Object... fields) {
+    System.getLogger(RaftNode.class.getName()).log(level, message + " " + List.of(fields), cause);
+  }
+}

@@ -1,0 +1,136 @@
+package dev.balsa.raft.node;
+
+import dev.balsa.raft.Message;
+import dev.balsa.raft.MessageType;
+import dev.balsa.raft.RaftCore;
+import dev.balsa.raft.SnapshotMetadata;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Coordinates everything that replaces a part of the log with a store: checkpoints of this member's
+ * own store ({@link CheckpointFlow}), snapshots for members that lag ({@link SnapshotSender}) and
+ * snapshots received from the leader. Also how much of the log is kept nevertheless ({@link
+ * LogRetention}). Node agent only.
+ */
+final class Snapshots {
+
+  private final RaftCore core;
+  private final LogWriter log;
+  private final CheckpointFlow checkpoints;
+  private final SnapshotSender sender;
+  private final StateMachine<?, ?> machine;
+  private final LogRetention retention;
+  private final MessageGuard guard;
+
+  /**
+   * A received snapshot that Raft has accepted and whose mark is not in the log yet; null if none.
+   */
+  private Snapshot taken;
+
+  /** The index of the last snapshot that replaced the log. */
+  private long replacedUpTo;
+
+  Snapshots(NodeContext<?, ?> node, LogWriter log, CheckpointFlow checkpoints, NodePorts ports) {
+    this.core = node.core();
+    this.machine = node.machine();
+    this.log = log;
+    this.checkpoints = checkpoints;
+    this.guard = ports.guard();
+    this.sender = new SnapshotSender(node, ports.transport(), ports.listener());
+    this.retention =
+        new LogRetention(
+            core,
+            sender::indexOnTheWayTo,
+            ports.transport()::isConnected,
+            node.settings().catchUpEntries(),
+            LogRetention.MAX_KEPT_BYTES);
+  }
+
+  /** Called at each tick. */
+  void tick() {
+    sender.tick();
+    retention.tick();
+    if (core.firstIndex() == 1 && core.appliedIndex() > 0 && machine.requiresSnapshot()) {
+      core.compactLog(1); // without the first entry, a new member gets a snapshot
+    }
+  }
+
+  /** Called when this member has applied more of the log. */
+  void applied() {
+    retention.applied();
+  }
+
+  /** Handles a notice about a checkpoint or a snapshot. */
+  void handle(NodeInbox.Event notice) {
+    if (notice instanceof NodeInbox.Event.CheckpointDue due) {
+      if (covers(due.index())) {
+        checkpoints.finished(due.index());
+      } else {
+        checkpoints.start(due, core.members());
+      }
+    } else if (notice instanceof NodeInbox.Event.StoreFlushed flushed) {
+      if (!log.save(flushed.mark())) {
+        checkpoints.finished(flushed.mark().index());
+      }
+    } else if (notice instanceof NodeInbox.Event.SnapshotMade made) {
+      sender.made(made.memberId(), made.index());
+    } else if (notice instanceof NodeInbox.Event.SnapshotEnded ended) {
+      sender.ended(ended.memberId(), ended.ok());
+    } else if (notice instanceof NodeInbox.Event.SnapshotArrived arrived) {
+      take(arrived);
+    } else {
+      throw new IllegalStateException("not a notice: " + notice);
+    }
+  }
+
+  /** Starts the transfers for SNAPSHOT messages, and returns the other messages. */
+  List<Message> deliver(List<Message> messages) {
+    List<Message> rest = messages;
+    for (Message message : messages) {
+      if (message.type() == MessageType.SNAPSHOT) {
+        rest = rest == messages ? new ArrayList<>(messages) : rest;
+        rest.remove(message);
+        sender.send(message);
+      }
+    }
+    return rest;
+  }
+
+  /**
+   * Raft decides whether the snapshot is needed: the missing entries may have arrived in the
+   * meantime.
+   */
+  private void take(NodeInbox.Event.SnapshotArrived arrived) {
+    if (taken == null && !core.awaitsSnapshot() && guard.admits(arrived.message())) {
+      core.step(arrived.message());
+      if (core.awaitsSnapshot()) {
+        taken = arrived.snapshot();
+        guard.replacedBy(arrived.message());
+        return;
+      }
+    }
+    arrived.snapshot().close();
+  }
+
+  /** Called when the log has the mark of the accepted snapshot; returns the work to install it. */
+  ApplyAgent.Work.Installation replaced(SnapshotMetadata mark) {
+    replacedUpTo = mark.index();
+    ApplyAgent.Work.Installation next = new ApplyAgent.Work.Installation(mark, taken);
+    taken = null;
+    checkpoints.overtaken(mark.index());
+    return next;
+  }
+
+  /** Called when the log has a mark of this member's own store. */
+  void marked(SnapshotMetadata mark) {
+    core.snapshotted(mark);
+    retention.marked(mark.index());
+    checkpoints.finished(mark.index());
+  }
+
+  /** Whether an index is covered by a snapshot that has replaced the log. */
+  boolean covers(long index) {
+    return index <= replacedUpTo;
+  }
+}

@@ -1,0 +1,214 @@
+package dev.balsa.raft.node;
+
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.HardState;
+import dev.balsa.raft.Message;
+import dev.balsa.raft.Ready;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.wal.Wal;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * Writes the log. One batch is in flight at a time. While the disk syncs, the node agent gathers
+ * the next batch, which gives group commit without a timer.
+ */
+final class WalAgent implements Agent {
+
+  /**
+   * What the log agent makes durable in one write.
+   *
+   * @param hardState null if unchanged
+   * @param sync whether it must be on disk before {@code sendAfter} leaves and the batch counts as
+   *     persisted
+   * @param sendAfter messages that may leave only when this batch is durable
+   * @param fromRaft the persist part that Raft waits for; null if none
+   * @param mark a snapshot mark to write after the batch, and up to which the log is then released;
+   *     null for none
+   */
+  record Batch(
+      HardState hardState,
+      List<Entry> entries,
+      boolean sync,
+      List<Message> sendAfter,
+      Ready fromRaft,
+      SnapshotMetadata mark) {
+
+    /** The mark of a snapshot that replaces the log, to be written first; null for none. */
+    SnapshotMetadata replacement() {
+      return fromRaft == null ? null : fromRaft.snapshot();
+    }
+
+    /** A batch with Raft's persist part. */
+    static Batch of(Ready ready, HardState hardState) {
+      return new Batch(
+          hardState, ready.entries(), ready.mustSync(), ready.sendAfterPersist(), ready, null);
+    }
+
+    /**
+     * A batch with a mark. The hard state is written before it, because a mark counts only up to
+     * the commit index in the log.
+     */
+    static Batch of(SnapshotMetadata mark, HardState hardState) {
+      return new Batch(hardState, List.of(), false, List.of(), null, mark);
+    }
+  }
+
+  private final Wal wal;
+  private final Consumer<Throwable> onFailure;
+
+  /** The batch to write; filled by the node agent when empty, emptied by this agent when taken. */
+  private final AtomicReference<Batch> next = new AtomicReference<>();
+
+  /** The batch that is durable but that the node agent has not taken yet. */
+  private final AtomicReference<Batch> finished = new AtomicReference<>();
+
+  /**
+   * Whether to wake the node agent when the batch is durable; otherwise it checks in its next turn.
+   */
+  private volatile boolean isAwaited = true;
+
+  /** Sampled for metrics. */
+  private volatile long writtenBytes;
+
+  /** The store has everything up to this index on disk. */
+  private long markedIndex;
+
+  /** The length of the log when a segment was last deleted. */
+  private long bytesAtDeletion;
+
+  private final NodeEnvironment environment;
+  private final Runnable wakeNode;
+
+  /**
+   * @param wakeNode wakes the node agent when a batch is durable
+   */
+  WalAgent(Wal wal, NodeEnvironment environment, Runnable wakeNode, Consumer<Throwable> onFailure) {
+    this.environment = environment;
+    this.wakeNode = wakeNode;
+    this.wal = wal;
+    this.onFailure = onFailure;
+  }
+
+  /**
+   * Hands over a batch. Node agent only, and only when none is in flight.
+   *
+   * @param awaited whether the node agent is to be woken when it is durable; if not, {@link #await}
+   *     can still ask for that
+   */
+  void write(Batch batch, boolean awaited) {
+    isAwaited = awaited;
+    if (!next.compareAndSet(null, batch)) {
+      throw new IllegalStateException("a second log batch while one is in flight");
+    }
+  }
+
+  /**
+   * Asks to be woken for the batch in flight. It may have become durable just before, without a
+   * wake-up, so the caller must check again afterwards. Node agent only.
+   */
+  void await() {
+    isAwaited = true;
+  }
+
+  /** The batch that has become durable since the last call, or null. Node agent only. */
+  Batch takeFinished() {
+    return finished.get() == null ? null : finished.getAndSet(null);
+  }
+
+  /** Bytes written since the log was opened. Any thread. */
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  @Override
+  public String name() {
+    return "balsa-wal";
+  }
+
+  @Override
+  public int doWork(long nowNanos) throws IOException {
+    return write() + prepare();
+  }
+
+  /** Writes the waiting batch, if any. Returns the number of batches. */
+  int write() throws IOException {
+    Batch batch = next.get();
+    if (batch == null) {
+      return 0;
+    }
+    if (batch.replacement() != null) {
+      wal.saveSnapshot(batch.replacement());
+    }
+    wal.append(batch.hardState(), batch.entries(), batch.sync());
+    if (batch.mark() != null) {
+      wal.saveSnapshot(batch.mark());
+      markedIndex = batch.mark().index();
+    } else if (batch.replacement() != null) {
+      markedIndex = batch.replacement().index();
+    }
+    writtenBytes = wal.writtenBytes();
+    if (writtenBytes - bytesAtDeletion >= wal.segmentBytes() / 2) {
+      deleteOldest();
+    }
+    next.set(null);
+    // Set before isAwaited is read, just as await() sets isAwaited before the node agent checks
+    // again: one of the two sees the other's write.
+    finished.set(batch);
+    if (isAwaited) {
+      wakeNode.run();
+    }
+    return 1;
+  }
+
+  /**
+   * Deletes a segment that is no longer needed and frees its space in the background, because the
+   * next batch must not wait. Even so, syncs wait while the disk discards the blocks. A mark makes
+   * several segments unnecessary, so their deletion is spread over the writes that follow.
+   */
+  private void deleteOldest() throws IOException {
+    Closeable deleted = wal.release(markedIndex);
+    if (deleted == null) {
+      return;
+    }
+    bytesAtDeletion = writtenBytes;
+    if (!environment.execute(NodeEnvironment.Job.CLEANUP, () -> close(deleted))) {
+      close(deleted);
+    }
+  }
+
+  private void close(Closeable file) {
+    try {
+      file.close();
+    } catch (IOException e) {
+      onFailure.accept(e);
+    }
+  }
+
+  /** Prepares space for later entries, between batches. Returns how much was done. */
+  int prepare() throws IOException {
+    return wal.doWork();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public void onFailure(Throwable cause) {
+    onFailure.accept(cause);
+  }
+
+  @Override
+  public void onClose() {
+    try {
+      wal.close();
+    } catch (IOException e) {
+      onFailure.accept(e);
+    }
+  }
+}

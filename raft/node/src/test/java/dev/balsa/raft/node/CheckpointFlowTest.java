@@ -1,0 +1,73 @@
+package dev.balsa.raft.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.balsa.raft.Members;
+import org.junit.jupiter.api.Test;
+
+class CheckpointFlowTest {
+
+  private static final long EVERY_ENTRIES = 100;
+  private static final Members SELF = Members.ofVoters(7L);
+
+  private final TestEnvironment environment = new TestEnvironment();
+  private int checkpoints;
+
+  private final NodeInbox<Void> inbox = new NodeInbox<>(8, () -> {});
+  private final CheckpointFlow flow =
+      new CheckpointFlow(
+          () -> checkpoints++,
+          environment,
+          inbox,
+          EVERY_ENTRIES,
+          Long.MAX_VALUE,
+          new CheckpointFlow.Replayed(0, 0),
+          failure -> {
+            throw new AssertionError(failure);
+          });
+
+  @Test
+  void aCheckpointThatTheBackgroundHadNoRoomForIsAskedForWithTheNextBatch() {
+    environment.tasksToRefuse = 1;
+    flow.applied(EVERY_ENTRIES, 1, 10);
+    flow.start(assertInstanceOf(NodeInbox.Event.CheckpointDue.class, inbox.pollNotice()), SELF);
+    environment.runBackground();
+    assertNull(inbox.pollNotice(), "it was refused");
+
+    flow.applied(EVERY_ENTRIES + 1, 1, 10);
+    NodeInbox.Event.CheckpointDue again =
+        assertInstanceOf(NodeInbox.Event.CheckpointDue.class, inbox.pollNotice());
+    assertEquals(EVERY_ENTRIES + 1, again.index());
+    flow.start(again, SELF);
+    environment.runBackground();
+    NodeInbox.Event.StoreFlushed flushed =
+        assertInstanceOf(NodeInbox.Event.StoreFlushed.class, inbox.pollNotice());
+    assertEquals(EVERY_ENTRIES + 1, flushed.mark().index());
+    assertEquals(1, checkpoints);
+    flow.finished(EVERY_ENTRIES + 1);
+    flow.applied(EVERY_ENTRIES + 2, 1, 10);
+    assertNull(inbox.pollNotice(), "the next one is a hundred entries away");
+  }
+
+  @Test
+  void theEndOfAnOvertakenCheckpointIsNotTheEndOfTheNextOne() {
+    flow.applied(100, 1, 10);
+    assertEquals(100, due());
+    flow.overtaken(150); // a snapshot arrived during the flush
+    flow.installed(150);
+    flow.applied(250, 1, 10);
+    assertEquals(250, due());
+    flow.finished(100); // the flush has ended, and its result is not needed
+    flow.applied(350, 1, 10);
+    assertNull(inbox.pollNotice(), "one is under way");
+    flow.finished(250);
+    flow.applied(351, 1, 10);
+    assertEquals(351, due());
+  }
+
+  private long due() {
+    return assertInstanceOf(NodeInbox.Event.CheckpointDue.class, inbox.pollNotice()).index();
+  }
+}

@@ -1,0 +1,75 @@
+package dev.balsa.raft.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
+import dev.balsa.raft.HardState;
+import dev.balsa.raft.Members;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.wal.Wal;
+import dev.balsa.wal.WalConfig;
+import dev.balsa.wal.disk.MemoryDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WalAgentTest {
+
+  private static final Path WAL = Path.of("/wal");
+  private static final int KEPT = 3;
+  private static final WalConfig SMALL =
+      WalConfig.DEFAULT.withSegmentBytes(10_000).withAllocateAheadBytes(0).withMaxSegments(KEPT);
+
+  private final MemoryDisk disk = new MemoryDisk();
+  private final TestEnvironment environment = new TestEnvironment();
+  private long index;
+
+  private WalAgent.Batch entryOf(int bytes) {
+    Entry entry = new Entry(1, ++index, EntryType.NORMAL, new byte[bytes]);
+    return new WalAgent.Batch(
+        new HardState(1, 1, index), List.of(entry), true, List.of(), null, null);
+  }
+
+  private int writeAndCountSegments(WalAgent agent, WalAgent.Batch batch) throws IOException {
+    agent.write(batch, false);
+    agent.write();
+    agent.takeFinished();
+    return disk.list(WAL).size();
+  }
+
+  @Test
+  void segmentsThatAMarkMakesUnnecessaryAreDeletedOneByOneAsTheLogGrows() throws IOException {
+    Wal wal = Wal.create(disk, WAL, SMALL, new byte[0]);
+    WalAgent agent =
+        new WalAgent(
+            wal,
+            environment,
+            () -> {},
+            failure -> {
+              throw new AssertionError(failure);
+            });
+    int segments = 0;
+    while (segments < 20) {
+      segments = writeAndCountSegments(agent, entryOf(4_000));
+    }
+    SnapshotMetadata mark = new SnapshotMetadata(index, 1, Members.ofVoters(1L));
+    int now = writeAndCountSegments(agent, WalAgent.Batch.of(mark, null));
+    assertTrue(now >= segments - 1, "a burst of deletions makes syncs wait");
+    int steps = 0;
+    while (now > KEPT + 1) {
+      int before = now;
+      now = writeAndCountSegments(agent, entryOf(4_000));
+      assertTrue(now >= before - 1, "a burst of deletions makes syncs wait");
+      assertTrue(++steps < 200, "the log keeps too much");
+      if (steps % 10 == 0) {
+        mark = new SnapshotMetadata(index, 1, Members.ofVoters(1L));
+        now = writeAndCountSegments(agent, WalAgent.Batch.of(mark, null));
+      }
+    }
+    assertEquals(KEPT + 1, now);
+    agent.onClose();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.balsa.server.member;
+
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
+import dev.balsa.raft.node.EntryCodec;
+import dev.balsa.server.state.apply.CommandCodec;
+import dev.balsa.server.state.apply.ConfChangeCodec;
+import dev.balsa.server.state.history.EntryClock;
+import java.io.IOException;
+
+/** Entries in etcd's format; the leader adds the time to some of them. */
+record KvEntryCodec(EntryClock clock) implements EntryCodec {
+
+  @Override
+  public long requestIdOf(Entry entry) throws IOException {
+    return entry.type() == EntryType.NORMAL
+        ? CommandCodec.requestIdOf(entry.data())
+        : ConfChangeCodec.decode(entry.data()).requestId();
+  }
+
+  @Override
+  public byte[] stamp(byte[] data, long term) {
+    return clock.timed(data, term);
+  }
+
+  @Override
+  public void onRefused() {
+    clock.wasRefused();
+  }
+}

@@ -1,0 +1,71 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.Lease;
+import dev.balsa.mvcc.Store;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.auth.AuthState;
+import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.TokenProvider;
+import dev.balsa.server.state.history.RevisionTimeRecorder;
+import dev.balsa.server.storage.store.StoreLocation;
+import dev.balsa.watch.WatchHub;
+
+/**
+ * The store, and what a member derives from it and keeps in memory. Changed by {@link
+ * KvStateMachine}.
+ *
+ * @param location where the store's files are
+ */
+record KvState(
+    Store store,
+    StoreLocation location,
+    ClusterState cluster,
+    EtcdMode etcdMode,
+    AuthState auth,
+    Authority authority,
+    RevisionTimeRecorder times,
+    WatchHub watchers,
+    LeaseExpiryTracker leases) {
+
+  /** Loads the state at the start of a member. */
+  static KvState load(
+      Bootstrap.Start start, StoreLocation location, MemberConfig config, Environment environment) {
+    Store store = start.store();
+    ClusterState cluster = ClusterState.load(store);
+    EtcdMode etcdMode =
+        EtcdMode.of(
+            start.etcdRelease(),
+            config.membership().maxLearners(),
+            config.node().minLeaseTtlSeconds(),
+            cluster::snapshot);
+    TokenProvider tokens =
+        config.auth().tokens().create(environment.clock(), environment.secrets("tokens"));
+    AuthState auth = AuthState.load(store, tokens);
+    LeaseExpiryTracker leases = new LeaseExpiryTracker(config.node().requestTimeoutNanos());
+    long nowNanos = environment.clock().nanoTime();
+    for (Lease lease : store.leases().all()) {
+      leases.granted(lease.id(), lease.ttlSeconds(), nowNanos);
+    }
+    return new KvState(
+        store,
+        location,
+        cluster,
+        etcdMode,
+        auth,
+        new Authority(auth, tokens, config.auth().bcryptCost(), environment.secrets("salts")),
+        new RevisionTimeRecorder(store, environment.clock(), etcdMode.beganWithEtcd()),
+        new WatchHub(store::view, config.watch()),
+        leases);
+  }
+
+  /** Loads everything again, after a snapshot has replaced the contents of the store. */
+  void reload(long nowNanos) {
+    cluster.reload();
+    auth.reload();
+    times.reload();
+    leases.replaced(store.leases().all(), nowNanos);
+    watchers.restored();
+  }
+}

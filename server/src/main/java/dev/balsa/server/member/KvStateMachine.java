@@ -1,0 +1,310 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.View;
+import dev.balsa.mvcc.backend.BackendSnapshot;
+import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
+import dev.balsa.raft.node.Reconfiguration;
+import dev.balsa.raft.node.Snapshot;
+import dev.balsa.raft.node.StateMachine;
+import dev.balsa.server.platform.env.BackgroundTask;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.state.apply.AppliedEntry;
+import dev.balsa.server.state.apply.Applier;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.apply.EtcdRelease;
+import dev.balsa.server.state.apply.MembershipApplier;
+import dev.balsa.server.storage.store.EtcdSnapshot;
+import dev.balsa.server.storage.store.StoreLocation;
+import dev.balsa.watch.WatchHub;
+import dev.balsa.watch.WatchStats;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The key-value store as the state machine of a Raft node: applies commands and membership changes,
+ * notifies watchers, expires leases and removes compacted revisions.
+ */
+final class KvStateMachine implements StateMachine<CommandOutcome, View> {
+
+  private static final Log LOG = Log.of(KvStateMachine.class);
+  private static final long TICK_NANOS = 100_000_000L;
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  private final KvState state;
+  private final Store store;
+  private final WatchHub watchers;
+  private final LeaseExpiryTracker leases;
+  private final Applier applier;
+  private final MembershipApplier membership;
+  private final CompactionFlow compactions;
+  private final ApplyMeter meter;
+  private final Environment environment;
+  private final Clock clock;
+  private final LeaseExpiryTracker.Revocation revoke;
+  private final Consumer<Throwable> onFailure;
+
+  /** Added to every lease's time after a change of leader. */
+  private final long leaseGraceNanos;
+
+  /** The commands of the open batch. */
+  private final List<AppliedEntry> commands = new ArrayList<>();
+
+  private long nextTickNanos;
+  private volatile WatchStats watchStats;
+
+  /**
+   * @param revoke proposes the revocation of a lease
+   * @param onFailure receives errors of background work, which must stop the member
+   */
+  KvStateMachine(
+      KvState state,
+      NodeConfig config,
+      Environment environment,
+      Metrics metrics,
+      LeaseExpiryTracker.Revocation revoke,
+      Consumer<Throwable> onFailure) {
+    this.state = state;
+    this.environment = environment;
+    this.revoke = revoke;
+    this.onFailure = onFailure;
+    store = state.store();
+    watchers = state.watchers();
+    leases = state.leases();
+    clock = environment.clock();
+    applier = new Applier(store, state.cluster(), state.auth(), state.etcdMode().rules());
+    membership = new MembershipApplier(state.cluster(), state.etcdMode().rules());
+    MaintenanceConfig upkeep = config.upkeep();
+    compactions =
+        new CompactionFlow(
+            store,
+            state.location(),
+            new CompactionPace(upkeep.compactionBatch(), upkeep.compactionSleepNanos()),
+            new CompactionMeter(metrics.mvcc, clock),
+            environment,
+            onFailure);
+    meter = new ApplyMeter(metrics, clock, upkeep.slowApplyNanos(), environment::execute);
+    leaseGraceNanos = config.electionNanos();
+    nextTickNanos = clock.nanoTime();
+    watchStats = watchers.stats();
+  }
+
+  @Override
+  public void apply(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
+    long nowNanos = clock.nanoTime();
+    store.beginBatch();
+    for (int i = 0; i < batch.size(); i++) {
+      Entry entry = batch.get(i);
+      if (entry.type() != EntryType.NORMAL) {
+        MembershipApplier.Result result = membership.apply(entry);
+        results.reconfigure(new Reconfiguration(result.change(), result.members()));
+        results.add(entry, result.applied().requestId(), result.applied().outcome(), 0);
+      } else if (entry.sizeBytes() > 0) {
+        applyCommand(entry, results);
+      }
+    }
+    for (int i = 0; i < commands.size(); i++) {
+      updateLeaseExpiry(commands.get(i), nowNanos);
+    }
+    Entry last = batch.get(batch.size() - 1);
+    store.publishBatch(last.index(), last.term());
+    publishEvents();
+    for (int i = 0; i < commands.size(); i++) {
+      AppliedEntry applied = commands.get(i);
+      meter.applied(applied);
+      if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
+        leases.answerRevoked(applied.leaseId());
+      }
+    }
+    commands.clear();
+  }
+
+  private void applyCommand(Entry entry, Results<CommandOutcome> results) throws IOException {
+    state.times().entry(entry.term(), entry.data());
+    long began = clock.nanoTime();
+    AppliedEntry applied = applier.apply(entry.index(), entry.data());
+    long took = clock.nanoTime() - began;
+    meter.took(entry, applied, took);
+    if (!applied.events().isEmpty()) {
+      boolean named = state.auth().snapshot().isEnabled();
+      state.times().wrote(applied.eventRevision(), named ? entry.data() : null);
+    } else if (applied.kind() == CommandKind.FINISH_MOVE
+        && applied.outcome() instanceof CommandOutcome.Done done) {
+      state.times().moveFinished(done.revision());
+    }
+    commands.add(applied);
+    if (!compactions.holdsBack(applied, results)) {
+      results.add(entry, applied.requestId(), applied.outcome(), took);
+    }
+  }
+
+  /**
+   * Runs before the batch is visible, because other threads renew leases meanwhile: a client that
+   * sees a lease revoked must not be able to renew it.
+   */
+  private void updateLeaseExpiry(AppliedEntry applied, long nowNanos) {
+    if (applied.leaseId() == 0) {
+      return;
+    } else if (applied.kind() == CommandKind.LEASE_GRANT) {
+      CommandOutcome.LeaseGranted granted = (CommandOutcome.LeaseGranted) applied.outcome();
+      leases.granted(granted.id(), granted.ttlSeconds(), nowNanos);
+    } else if (applied.kind() == CommandKind.LEASE_REVOKE) {
+      leases.removeRevoked(applied.leaseId());
+    }
+  }
+
+  /**
+   * Sends events before the answers to their writes: both wake other threads, and the thread woken
+   * first gets a core first.
+   */
+  private void publishEvents() {
+    for (AppliedEntry applied : commands) {
+      if (!applied.events().isEmpty()) {
+        watchers.publish(applied.events(), applied.eventRevision());
+      }
+    }
+    watchers.flush();
+  }
+
+  /**
+   * The engine gets the batch after the answers: it is durable in the log, readers see it, and a
+   * tenth of a millisecond is much for a put on an idle server.
+   */
+  @Override
+  public void afterBatch() {
+    long startNanos = clock.nanoTime();
+    store.writeBatch();
+    meter.committed(clock.nanoTime() - startNanos);
+  }
+
+  /** Confirms new watches before the next batch is written. */
+  @Override
+  public void afterTasks() {
+    watchers.flush();
+  }
+
+  @Override
+  public View view() {
+    return store.view();
+  }
+
+  @Override
+  public void checkpoint() {
+    store.flush();
+    // The next flush must not wait for this. If too many saves are queued, one of those does it.
+    var unused = environment.maintain(BackgroundTask.SAVING, this::saveForNextStart);
+  }
+
+  private void saveForNextStart() {
+    try {
+      state.location().flushed();
+    } catch (RuntimeException e) {
+      onFailure.accept(e); // a store that cannot write must not continue
+    }
+  }
+
+  @Override
+  public Snapshot snapshot() throws IOException {
+    return snapshot(false);
+  }
+
+  /** Records instead of files: a member that encrypts its store accepts only these. */
+  @Override
+  public Snapshot fallbackSnapshot() throws IOException {
+    return snapshot(true);
+  }
+
+  /** In a cluster with etcd members, snapshots have etcd's format. */
+  private StoreLocation.Outgoing snapshot(boolean asRecords) throws IOException {
+    EtcdMode etcdMode = state.etcdMode();
+    try {
+      if (etcdMode.isOn()) {
+        BackendSnapshot contents = store.snapshot();
+        if (etcdMode.isOn()) { // in etcd's format, a state would lose the finish of the move
+          return EtcdSnapshot.of(contents, EtcdRelease.minorOf(etcdMode.release()));
+        }
+        contents.close();
+      }
+      return asRecords ? state.location().copyRecords() : state.location().copy();
+    } catch (MvccException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Once a move from etcd is finished, new members know nothing of it, and would apply etcd's
+   * entries by Balsa's rules.
+   */
+  @Override
+  public boolean requiresSnapshot() {
+    return state.etcdMode().beganWithEtcd() && !state.etcdMode().isOn();
+  }
+
+  @Override
+  public void install(Snapshot snapshot) {
+    ((SnapshotReceiver.Received) snapshot).installIn(store);
+    state.reload(clock.nanoTime());
+    LOG.info(
+        "installed snapshot from leader",
+        "index",
+        snapshot.mark().index(),
+        "revision",
+        view().revision());
+  }
+
+  /** Only the leader expires leases. */
+  @Override
+  public void onLeadershipChange(long term, long nowNanos) {
+    if (term != 0) {
+      leases.promote(store.leases().all(), nowNanos, leaseGraceNanos, term);
+    } else {
+      leases.demote();
+    }
+  }
+
+  @Override
+  public int doWork(long nowNanos, boolean idle) {
+    int work = watchers.doWork() + expireLeases(nowNanos);
+    if (nowNanos - nextTickNanos >= 0) {
+      nextTickNanos = nowNanos + TICK_NANOS;
+      watchers.tick(nowNanos / NANOS_PER_MILLI); // progress notifications for idle watchers
+      watchStats = watchers.stats();
+    }
+    return work + compactions.step(nowNanos, idle && work == 0);
+  }
+
+  private int expireLeases(long nowNanos) {
+    List<Long> expired = leases.expired(nowNanos);
+    for (long id : expired) {
+      revoke.revoke(id, leases.term());
+    }
+    if (!expired.isEmpty()) {
+      meter.expired(expired.size());
+    }
+    return expired.size();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return Math.min(compactions.deadlineNanos(), Math.min(leases.deadlineNanos(), nextTickNanos));
+  }
+
+  @Override
+  public void onStop() {
+    compactions.close();
+  }
+
+  /** Watcher statistics, at most one tick old. Any thread. */
+  WatchStats watchStats() {
+    return watchStats;
+  }
+}

@@ -1,0 +1,96 @@
+package dev.balsa.server.member;
+
+import dev.balsa.raft.RaftRole;
+import dev.balsa.raft.SoftState;
+import dev.balsa.raft.node.NodeListener;
+import dev.balsa.raft.node.NodeStatus;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.Metrics;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Turns the events of a member's Raft node into log lines and metrics, and runs its periodic tasks.
+ */
+final class MemberListener implements NodeListener {
+
+  private static final Log LOG = Log.of(MemberListener.class);
+
+  private final long memberId;
+  private final Metrics metrics;
+  private final MemberAttributesPublisher publisher;
+  private final List<PeriodicTask> tasks;
+  private final Consumer<Throwable> stop;
+  private long lastLeaderId;
+
+  /**
+   * @param tasks called at each tick, in this order
+   * @param stop stops the member for the given reason
+   */
+  MemberListener(
+      long memberId,
+      Metrics metrics,
+      MemberAttributesPublisher publisher,
+      List<PeriodicTask> tasks,
+      Consumer<Throwable> stop) {
+    this.memberId = memberId;
+    this.metrics = metrics;
+    this.publisher = publisher;
+    this.tasks = List.copyOf(tasks);
+    this.stop = stop;
+  }
+
+  /** These log lines tell the operator who led when, and how long an election took. */
+  @Override
+  public void onRoleChange(SoftState state, long term) {
+    long leaderId = state.leaderId();
+    if (leaderId != 0) {
+      String what = leaderId == memberId ? "leads the cluster" : "follows a leader";
+      LOG.info(what, "leader-id", Long.toHexString(leaderId), "term", term);
+      if (lastLeaderId != 0 && leaderId != lastLeaderId) {
+        metrics.server.leaderChangesSeen.inc();
+      }
+      lastLeaderId = leaderId;
+    } else if (state.role() == RaftRole.FOLLOWER) {
+      LOG.info("no leader", "term", term);
+    } else {
+      LOG.info(
+          state.role() == RaftRole.CANDIDATE ? "starting election" : "starting pre-vote",
+          "term",
+          term);
+    }
+  }
+
+  @Override
+  public void onStatusChange(NodeStatus status) {
+    publisher.step(status);
+  }
+
+  @Override
+  public void onTick(long nowNanos, NodeStatus status) {
+    publisher.tick(status);
+    for (PeriodicTask task : tasks) {
+      task.tick(nowNanos, status.leader());
+    }
+  }
+
+  @Override
+  public void onHeartbeatsLate() {
+    metrics.server.heartbeatSendFailures.inc();
+  }
+
+  @Override
+  public void onRemoved() {
+    stop.accept(new MemberRemovedException());
+  }
+
+  @Override
+  public void log(Level level, String message, Throwable cause, Object... fields) {
+    switch (level) {
+      case ERROR -> LOG.error(message, cause, fields);
+      case WARNING -> LOG.warn(message, cause, fields);
+      default -> LOG.info(message, fields);
+    }
+  }
+}
