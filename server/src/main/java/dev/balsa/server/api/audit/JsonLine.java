@@ -85,21 +85,6 @@ public final class JsonLine {
     bytes[length++] = (byte) one;
   }
 
-  /** Adds a copy of a part of the line. */
-  void repeat(int from, int count) {
-    room(count);
-    System.arraycopy(bytes, from, bytes, length, count);
-    length += count;
-  }
-
-  /** Overwrites the digits that start at a position. */
-  void replaceDecimals(int at, int value, int count) {
-    int rest = value;
-    for (int i = at + count - 1; i >= at; i--, rest /= 10) {
-      bytes[i] = (byte) ('0' + rest % 10);
-    }
-  }
-
   /** Adds an integer. */
   public void number(Name name, long value) {
     raw(name.text());
@@ -149,7 +134,10 @@ public final class JsonLine {
   /** Adds a number with leading zeros. */
   void decimals(int value, int count) {
     room(count);
-    replaceDecimals(length, value, count);
+    int rest = value;
+    for (int i = length + count - 1; i >= length; i--, rest /= 10) {
+      bytes[i] = (byte) ('0' + rest % 10);
+    }
     length += count;
   }
 

@@ -56,11 +56,6 @@ final class LineWriter {
   /** The number of complete lines in {@link #line}. */
   private int lines;
 
-  /** The method of the last complete line in {@link #line} about a request; null if none. */
-  private MethodAudit last;
-
-  private int lastStart;
-
   private final RequestDescriber describer;
 
   /** The requests that have ended in this turn. */
@@ -124,7 +119,6 @@ final class LineWriter {
 
   /** Writes a line about one that is missing. */
   private void failed(long nanos, Throwable cause) {
-    last = null; // it may have been the one that was removed
     if (failures.admits(nanos)) {
       LOG.error("failed to write a line of the audit log", cause);
     }
@@ -139,38 +133,18 @@ final class LineWriter {
     if (!filter.logsUser(user, request.client().commonName())) {
       return;
     }
-    int start = line.length();
-    begin(method, timeOf(ended.endedNanos()));
+    begin(ended.endedNanos());
+    line.raw(method.name());
     if (!user.isEmpty()) {
       line.text(USER, user);
     }
     line.raw(request.client().fields());
     line.raw(request.fields());
-    last = method;
-    lastStart = start;
     if (ended.answer() != null) {
       line.keyChange(method.changesKeys());
       ended.answer().describe(line);
     }
     end(ended);
-  }
-
-  /**
-   * Starts a line with time and method. In a turn, most lines are about requests of one method that
-   * ended in the same second, so these fields are copied from the line before.
-   */
-  private void begin(MethodAudit method, long time) {
-    long fraction = time - second * MICROS_PER_SECOND;
-    if (last == method && fraction >= 0 && fraction < MICROS_PER_SECOND) {
-      int fractionAt = line.length() + secondText.length;
-      line.repeat(
-          lastStart,
-          secondText.length + FRACTION_DIGITS + END_OF_TIME.length + method.name().length);
-      line.replaceDecimals(fractionAt, (int) fraction, FRACTION_DIGITS);
-    } else {
-      beginAt(time);
-      line.raw(method.name());
-    }
   }
 
   private void end(Ended ended) {
@@ -251,7 +225,6 @@ final class LineWriter {
     long now = Math.floorDiv(micros, MICROS_PER_SECOND);
     if (now != second) {
       second = now;
-      last = null;
       secondText = text(LocalDateTime.ofEpochSecond(now, 0, ZoneOffset.UTC));
     }
     line.raw(secondText);
@@ -303,7 +276,6 @@ final class LineWriter {
       queue.add(line.array(), line.length(), lines, reserved);
     }
     lines = 0;
-    last = null;
     line.clear();
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.server.api.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.balsa.server.platform.logging.JsonText;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ final class JsonMessages {
     String text = status.getDescription();
     return "{\"code\":"
         + status.getCode().value()
-        + (text == null || text.isEmpty() ? "" : ",\"message\":" + JsonWriter.quoted(text))
+        + (text == null || text.isEmpty() ? "" : ",\"message\":" + JsonText.quoted(text))
         + "}";
   }
 

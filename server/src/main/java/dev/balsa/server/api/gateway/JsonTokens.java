@@ -1,5 +1,6 @@
 package dev.balsa.server.api.gateway;
 
+import dev.balsa.server.platform.logging.JsonText;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -125,7 +126,7 @@ final class JsonTokens {
           "syntax error "
               + position(begin)
               + ": invalid escape code "
-              + JsonWriter.quoted(found)
+              + JsonText.quoted(found)
               + " in string");
     }
   }

@@ -26,11 +26,6 @@ final class JsonWriter {
     return writer.out.toString();
   }
 
-  /** A quoted JSON string. */
-  static String quoted(String text) {
-    return JsonText.quoted(text);
-  }
-
   private void message(Message message) {
     out.append('{');
     boolean first = true;
