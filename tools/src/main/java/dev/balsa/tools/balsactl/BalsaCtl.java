@@ -64,6 +64,8 @@ final class BalsaCtl implements AutoCloseable {
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
     LibraryMessages.configure();
+    // Commands that keep running must find a restarted pod at its new address.
+    System.getProperties().putIfAbsent("balsa.dns.bypassCache", "true");
     // The launcher passes this on: before version 22 the JVM cannot tell a terminal from a file.
     boolean screen = Boolean.getBoolean("balsa.terminal.out");
     boolean typed = Boolean.getBoolean("balsa.terminal.in");
