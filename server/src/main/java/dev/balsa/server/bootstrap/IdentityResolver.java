@@ -5,6 +5,7 @@ import dev.balsa.server.cluster.peer.PeerTransport;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.InitialCluster;
+import dev.balsa.server.etcdcompat.peer.EtcdCluster;
 import dev.balsa.server.etcdcompat.peer.EtcdLink;
 import dev.balsa.server.etcdcompat.peer.EtcdLookup;
 import dev.balsa.server.member.JoinedCluster;

@@ -22,6 +22,7 @@ import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.TracingSettings;
+import dev.balsa.server.etcdcompat.peer.EtcdCluster;
 import dev.balsa.server.etcdcompat.takeover.EtcdTakeover;
 import dev.balsa.server.member.JoinedCluster;
 import dev.balsa.server.member.Member;

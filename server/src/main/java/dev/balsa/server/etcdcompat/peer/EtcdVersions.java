@@ -5,6 +5,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import dev.balsa.server.member.MoveReadiness;
+import dev.balsa.server.state.apply.EtcdRelease;
 
 /**
  * The content of the page {@code /version}.
@@ -59,13 +60,7 @@ record EtcdVersions(String server, String cluster, String rules) {
   /** The server's version in a response, without the patch version; null if there is none. */
   static String server(PeerHttpClient.Response response) {
     EtcdVersions versions = response != null && response.isOk() ? read(response.text()) : null;
-    return versions == null ? null : minor(versions.server());
-  }
-
-  /** The first release of the same minor version: 3.4.0 for 3.4.23. */
-  static String minor(String version) {
-    String[] parts = version.split("\\.", -1);
-    return parts.length < 2 ? version : parts[0] + "." + parts[1] + ".0";
+    return versions == null ? null : EtcdRelease.minorOf(versions.server());
   }
 
   /** Writes the page of a member as JSON. */

@@ -4,7 +4,6 @@ import dev.balsa.raft.Entry;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterSnapshot;
-import dev.balsa.server.state.apply.EtcdMembers;
 import dev.balsa.wal.LogContents;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import dev.balsa.mvcc.bolt.BoltCursor;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.EtcdRelease;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
 import dev.balsa.wal.disk.Disk;
@@ -21,7 +22,6 @@ import java.util.function.LongConsumer;
 final class EtcdStore implements Closeable {
 
   private static final int OLDEST_MINOR = 4;
-  private static final int NEWEST_MINOR = 7;
 
   /** Progress is reported in steps of this many pages. */
   private static final long PAGES_PER_STEP = 1 << 14;
@@ -79,20 +79,18 @@ final class EtcdStore implements Closeable {
     if (version == null) {
       return get("meta", "confState") == null ? OLDEST_MINOR : OLDEST_MINOR + 1;
     }
-    String[] parts = version.split("\\.", -1);
-    int minor = version.matches("3\\.\\d{1,4}\\..*") ? Integer.parseInt(parts[1]) : 0;
-    if (minor < OLDEST_MINOR || minor > NEWEST_MINOR) {
+    if (!EtcdRelease.isSupported(version)) {
       boolean isOlder = version.matches("[0-2]\\..*|3\\.[0-3]\\..*");
       throw new StartException(
           path
               + " belongs to a cluster of etcd "
               + version
-              + "; 3.4 to 3.7 are known: "
+              + "; only 3.4 to 3.7 are supported: "
               + (isOlder
                   ? "upgrade that etcd first"
                   : "use a newer release of Balsa, or downgrade that etcd first"));
     }
-    return minor;
+    return Integer.parseInt(version.split("\\.", -1)[1]);
   }
 
   private String text(String bucket, String name) throws IOException {

@@ -10,7 +10,6 @@ import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterSnapshot;
-import dev.balsa.server.state.apply.EtcdMembers;
 import dev.balsa.server.state.apply.EtcdRelease;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberRegistry;

@@ -76,6 +76,11 @@ public record EtcdRelease(
         isSince(READS_SINCE, minor, patch));
   }
 
+  /** Whether Balsa can share a cluster or a data directory with this version of etcd. */
+  public static boolean isSupported(String version) {
+    return version.matches("3\\.[4-7](\\..*)?");
+  }
+
   /**
    * The newest patch release of a minor version that applies entries differently from the one
    * before; the assumption if no member can be asked.

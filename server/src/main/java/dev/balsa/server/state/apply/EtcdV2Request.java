@@ -30,7 +30,7 @@ import java.util.Set;
  * request. The two cannot be confused, because a message begins with a tag and not with the name of
  * a method.
  */
-record EtcdV2Request(long requestId, String method, String path, String value) {
+public record EtcdV2Request(long requestId, String method, String path, String value) {
 
   private static final byte ID_TAG = Request.ID_FIELD_NUMBER << 3;
   private static final byte METHOD_TAG =
@@ -46,7 +46,7 @@ record EtcdV2Request(long requestId, String method, String path, String value) {
    *
    * @return null if it is not a v2 request
    */
-  static EtcdV2Request read(byte[] data) {
+  public static EtcdV2Request read(byte[] data) {
     if (data.length == 0 || (data[0] != ID_TAG && data[0] != METHOD_TAG)) {
       return null; // true for most entries, which are not parsed
     }
@@ -99,12 +99,12 @@ record EtcdV2Request(long requestId, String method, String path, String value) {
   }
 
   /** Whether this request stores a user's key. */
-  boolean storesUserKey() {
+  public boolean storesUserKey() {
     return path.startsWith(USERS_KEYS) && (method.equals("PUT") || method.equals("POST"));
   }
 
   /** The new cluster version; null if the request does not set it. */
-  String version() {
+  public String version() {
     return method.equals("PUT") && path.equals(VERSION) ? value : null;
   }
 
@@ -113,7 +113,7 @@ record EtcdV2Request(long requestId, String method, String path, String value) {
    *
    * @throws IllegalArgumentException if it cannot be read
    */
-  MemberInfo member() {
+  public MemberInfo member() {
     if (!method.equals("PUT") || !path.startsWith(MEMBERS) || !path.endsWith(ATTRIBUTES)) {
       return null;
     }

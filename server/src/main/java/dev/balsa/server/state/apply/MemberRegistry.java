@@ -36,7 +36,7 @@ public final class MemberRegistry {
   }
 
   /** Ids of removed members, sorted, unsigned. */
-  List<Long> removed() {
+  public List<Long> removed() {
     return List.copyOf(removed);
   }
 
@@ -77,6 +77,12 @@ public final class MemberRegistry {
     members.put(member.id(), member);
   }
 
+  /** Sets the name and client URLs of a member, unless it has been removed. */
+  public void setAttributes(long id, String name, List<String> clientUrls) {
+    members.computeIfPresent(
+        id, (key, old) -> new MemberInfo(id, name, old.peerUrls(), clientUrls, old.learner()));
+  }
+
   void putRemoved(long id) {
     removed.add(id);
   }
@@ -87,9 +93,15 @@ public final class MemberRegistry {
    * @return the reason if it was refused and has no effect; null if it was applied
    */
   public EtcdError take(ConfChangeCodec.Decoded change) {
-    EtcdError refused = check(change, change.subject());
+    return take(change, ApplyRules.OWN);
+  }
+
+  /** The same by the rules of a log, which may limit the number of learners. */
+  public EtcdError take(ConfChangeCodec.Decoded change, ApplyRules rules) {
+    MemberJson.Context context = rules.withLearnerLimit(change.subject());
+    EtcdError refused = check(change, context);
     if (refused == null) {
-      apply(change, change.subject());
+      apply(change, context);
     }
     return refused;
   }

@@ -1,10 +1,18 @@
-package dev.balsa.server.state.apply;
+package dev.balsa.server.etcdcompat.takeover;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
+import dev.balsa.server.state.apply.ApplyRules;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.CommandCodec;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.ConfChangeCodec;
+import dev.balsa.server.state.apply.EtcdV2Request;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.MemberRegistry;
 import dev.balsa.server.state.command.ClusterMemberAttrSetRequest;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import java.io.IOException;
@@ -15,7 +23,7 @@ import java.util.List;
  * members from their store but from the last snapshot and the log after it; this class does the
  * same.
  */
-public final class EtcdMembers {
+final class EtcdMembers {
 
   private static final int FIRST_CLUSTER_FIELD = CommandKind.CLUSTER_VERSION_SET.fieldNumber();
 
@@ -27,14 +35,14 @@ public final class EtcdMembers {
    * @param facts the cluster's state at the snapshot; without members at the start of the log
    * @param rules the log's rules
    */
-  public EtcdMembers(ClusterSnapshot facts, ApplyRules rules) {
+  EtcdMembers(ClusterSnapshot facts, ApplyRules rules) {
     this.registry = MemberRegistry.of(facts);
     this.version = facts.version();
     this.rules = rules;
   }
 
   /** Whether an entry may change the members, the cluster version or a key of the v2 API. */
-  public static boolean concerns(Entry entry) {
+  static boolean concerns(Entry entry) {
     if (entry.type() != EntryType.NORMAL || EtcdV2Request.read(entry.data()) != null) {
       return true;
     }
@@ -53,9 +61,9 @@ public final class EtcdMembers {
   }
 
   /** Whether an entry stores a user's key through the v2 API. */
-  public static boolean storesV2Key(Entry entry) {
-    EtcdV2Request old = entry.type() == EntryType.NORMAL ? EtcdV2Request.read(entry.data()) : null;
-    return old != null && old.storesUserKey();
+  static boolean storesV2Key(Entry entry) {
+    EtcdV2Request v2 = entry.type() == EntryType.NORMAL ? EtcdV2Request.read(entry.data()) : null;
+    return v2 != null && v2.storesUserKey();
   }
 
   /**
@@ -63,29 +71,25 @@ public final class EtcdMembers {
    *
    * @throws IOException if it changes the members in a way that this version does not know
    */
-  public void take(Entry entry) throws IOException {
+  void take(Entry entry) throws IOException {
     if (entry.type() == EntryType.CONF_CHANGE) {
-      ConfChangeCodec.Decoded change = ConfChangeCodec.decode(entry.data());
-      MemberJson.Context context = rules.withLearnerLimit(change.subject());
-      if (registry.check(change, context) == null) {
-        registry.apply(change, context);
-      }
+      registry.take(ConfChangeCodec.decode(entry.data()), rules);
     } else if (entry.type() == EntryType.NORMAL) {
-      EtcdV2Request old = EtcdV2Request.read(entry.data());
-      if (old != null) {
-        take(old);
+      EtcdV2Request v2 = EtcdV2Request.read(entry.data());
+      if (v2 != null) {
+        take(v2);
       } else {
         takeRequest(entry);
       }
     }
   }
 
-  private void take(EtcdV2Request old) {
-    MemberInfo member = old.member();
+  private void take(EtcdV2Request v2) {
+    MemberInfo member = v2.member();
     if (member != null) {
-      setAttributes(member.id(), member.name(), member.clientUrls());
-    } else if (old.version() != null) {
-      version = old.version();
+      registry.setAttributes(member.id(), member.name(), member.clientUrls());
+    } else if (v2.version() != null) {
+      version = v2.version();
     }
   }
 
@@ -98,7 +102,7 @@ public final class EtcdMembers {
     }
     if (request.hasClusterMemberAttrSet()) {
       ClusterMemberAttrSetRequest set = request.getClusterMemberAttrSet();
-      setAttributes(
+      registry.setAttributes(
           set.getMemberID(),
           set.getMemberAttributes().getName(),
           set.getMemberAttributes().getClientUrlsList());
@@ -107,15 +111,8 @@ public final class EtcdMembers {
     }
   }
 
-  private void setAttributes(long id, String name, List<String> clientUrls) {
-    MemberInfo old = registry.get(id);
-    if (old != null) {
-      registry.put(new MemberInfo(id, name, old.peerUrls(), clientUrls, old.learner()));
-    }
-  }
-
   /** The resulting state; without alarms. */
-  public ClusterSnapshot facts() {
+  ClusterSnapshot facts() {
     return new ClusterSnapshot(registry.members(), registry.removed(), List.of(), version);
   }
 }

@@ -1,12 +1,10 @@
-package dev.balsa.server.bootstrap;
+package dev.balsa.server.etcdcompat.peer;
 
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.etcdcompat.peer.EtcdLink;
-import dev.balsa.server.etcdcompat.peer.EtcdLookup;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.EtcdRelease;
@@ -18,11 +16,9 @@ import java.util.List;
  * Checks whether this member can join a cluster of etcd members, and logs what the operator should
  * know.
  */
-final class EtcdCluster {
+public final class EtcdCluster {
 
   private static final Log LOG = Log.of(EtcdCluster.class);
-  private static final int OLDEST_MINOR = 4;
-  private static final int NEWEST_MINOR = 7;
 
   /** How long each member may take to report its release. */
   private static final long TIMEOUT_MILLIS = 10_000;
@@ -34,9 +30,9 @@ final class EtcdCluster {
    * applied.
    *
    * @param self id of the member that asks
-   * @return empty if none of them answers
+   * @return empty if none of them responds
    */
-  static String oldestRelease(EtcdLink link, List<MemberInfo> others, long self) {
+  public static String oldestRelease(EtcdLink link, List<MemberInfo> others, long self) {
     List<URI> urls =
         others.stream().flatMap(member -> member.peerUrls().stream()).map(URI::create).toList();
     EtcdLookup.Found found = EtcdLookup.ask(link, urls, TIMEOUT_MILLIS, self);
@@ -48,7 +44,7 @@ final class EtcdCluster {
    *
    * @throws StartException if this member would harm the cluster
    */
-  static void check(EtcdLookup.Found found, BalsaConfig config) throws StartException {
+  public static void check(EtcdLookup.Found found, BalsaConfig config) throws StartException {
     LOG.info(
         "found a cluster of etcd members",
         "cluster-id",
@@ -60,9 +56,7 @@ final class EtcdCluster {
         "releases",
         String.join(",", found.releases()));
     for (String release : found.releases()) {
-      String[] parts = release.split("\\.", -1);
-      int minor = parts.length > 1 && parts[1].matches("\\d{1,4}") ? Integer.parseInt(parts[1]) : 0;
-      if (!parts[0].equals("3") || minor < OLDEST_MINOR || minor > NEWEST_MINOR) {
+      if (!EtcdRelease.isSupported(release)) {
         throw new StartException(
             "cannot join: a member runs etcd " + release + "; only 3.4 to 3.7 are supported");
       }
