@@ -27,7 +27,7 @@ final class PeerProbe {
             tls,
             "");
     try {
-      return ClusterLookup.ask(transport, URI.create(url), TIMEOUT_MILLIS).join();
+      return ClusterLookup.query(transport, URI.create(url), TIMEOUT_MILLIS).join();
     } finally {
       transport.close();
       environment.close();

@@ -87,7 +87,7 @@ record PeerSurvey(PeerTransport transport, EtcdLink etcd) {
     CompletableFuture<ClusterLookup.Found> reply =
         etcdProtocol
             ? EtcdLookup.members(etcd, url, timeoutMillis)
-            : ClusterLookup.ask(transport, url, timeoutMillis);
+            : ClusterLookup.query(transport, url, timeoutMillis);
     result.thenRun(() -> reply.cancel(false));
     reply.thenAccept(
         found -> {

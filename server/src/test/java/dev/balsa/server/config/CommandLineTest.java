@@ -122,8 +122,8 @@ class CommandLineTest {
         "--pre-vote=maybe | invalid value \"maybe\" for --pre-vote: expected true or false",
         "--snapshot-count=-1 | invalid value \"-1\" for --snapshot-count: expected an integer"
             + " from 0 to 9223372036854775807",
-        "--snapshot-count=many | invalid value \"many\" for --snapshot-count: expected a whole"
-            + " number from 0 to 9223372036854775807",
+        "--snapshot-count=many | invalid value \"many\" for --snapshot-count: expected an"
+            + " integer from 0 to 9223372036854775807",
         "--log-level=loud | invalid value \"loud\" for --log-level: expected one of debug, info,"
             + " warn, error, dpanic, panic, fatal",
         "--initial-cluster-state=old | invalid value \"old\" for --initial-cluster-state: expected"
@@ -162,8 +162,8 @@ class CommandLineTest {
             + " empty endpoints",
         "--discovery-fallback=proxy | v2 proxy is deprecated, and --discovery-fallback can't be"
             + " configured as \"proxy\"",
-        "--discovery=https://discovery.etcd.io/x | unknown flag --discovery; --help lists the flags"
-            + " there are",
+        "--discovery=https://discovery.etcd.io/x | unknown flag --discovery; --help lists"
+            + " all flags",
         "--discovery-proxy=x | unknown flag --discovery-proxy; --help lists all flags",
         "--cert-file=x | KeyFile and CertFile must both be present[key: , cert: x]",
         "--peer-client-key-file=x | ClientKeyFile and ClientCertFile must both be present or both"

@@ -53,7 +53,8 @@ final class ArchiveRestore {
     this.identities = identities;
     this.directory = new ArchiveDirectory(new FileDisk(), path, identities);
     this.err = err;
-    this.restorePaths = new ArrayList<>(ClusterChoice.in(path, directory).choose(cluster).ways());
+    this.restorePaths =
+        new ArrayList<>(ClusterChoice.in(path, directory).choose(cluster).restorePaths());
     Collections.reverse(restorePaths);
   }
 
@@ -208,14 +209,14 @@ final class ArchiveRestore {
     if (store.revision() > goal.lastRevision()) {
       throw new TooNewException();
     }
-    if (!restorePath.pieces().isEmpty()) {
+    if (!restorePath.segments().isEmpty()) {
       ArchiveReplay replay =
           new ArchiveReplay(
               store, restorePath.origin(), restorePath.firstIndex(), goal.lastRevision(), listener);
       try (ProgressReporter progress =
           new ProgressReporter(
               err, "applying", "entries", goal.lastIndex() - restorePath.firstIndex())) {
-        for (Archive.LogSegment piece : restorePath.pieces()) {
+        for (Archive.LogSegment piece : restorePath.segments()) {
           if (replay.index() < goal.lastIndex() && !replay.isDone()) {
             apply(piece, goal, replay, progress);
           }
@@ -267,10 +268,10 @@ final class ArchiveRestore {
 
   /** The time of the last change before a piece of the log, or of the backup. */
   private static long beginMillis(Archive.LogSegment piece, Goal goal) {
-    int at = goal.restorePath().pieces().indexOf(piece);
+    int at = goal.restorePath().segments().indexOf(piece);
     return at == 0
         ? goal.restorePath().backup().at().toEpochMilli()
-        : goal.restorePath().pieces().get(at - 1).lastMillis();
+        : goal.restorePath().segments().get(at - 1).lastMillis();
   }
 
   /** The backup contains more than the requested point in time. */

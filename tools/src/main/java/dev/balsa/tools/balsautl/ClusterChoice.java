@@ -37,7 +37,7 @@ final class ClusterChoice {
         Archive.of(directory)
             .clusters(backup -> membersIn(directory.file(backup), backup), Instant.now())
             .stream()
-            .filter(cluster -> !cluster.ways().isEmpty())
+            .filter(cluster -> !cluster.restorePaths().isEmpty())
             .toList());
   }
 
@@ -92,13 +92,13 @@ final class ClusterChoice {
     return "%n  --cluster %s   revision %d and later, until %s; members %s"
         .formatted(
             nameOf(cluster),
-            cluster.ways().get(0).backup().revision(),
+            cluster.restorePaths().get(0).backup().revision(),
             Instant.ofEpochMilli(last.lastMillis()).truncatedTo(ChronoUnit.SECONDS),
             cluster.memberIds().stream().map(Long::toHexString).collect(Collectors.joining(", ")));
   }
 
   private static Archive.RestorePath last(ArchivedCluster cluster) {
-    return cluster.ways().get(cluster.ways().size() - 1);
+    return cluster.restorePaths().get(cluster.restorePaths().size() - 1);
   }
 
   /** The shortest name that is unique here: a cluster ID, or a backup's name. */

@@ -39,7 +39,7 @@ final class FlightRecording {
    *
    * @param reply receives the file, or an error, on any thread
    */
-  void make(int seconds, Consumer<HttpAnswer> reply) {
+  void beginRecording(int seconds, Consumer<HttpAnswer> reply) {
     if (seconds < 1 || seconds > MAX_SECONDS) {
       reply.accept(HttpAnswer.error(400, "seconds must be from 1 to " + MAX_SECONDS));
     } else if (!FlightRecorder.isAvailable()) {

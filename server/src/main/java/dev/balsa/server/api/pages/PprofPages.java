@@ -86,7 +86,7 @@ final class PprofPages {
   private void record(HttpRequestIn request, int seconds, Consumer<HttpAnswer> reply) {
     String requested = request.query().all("seconds").stream().findFirst().orElse("" + seconds);
     try {
-      recording.make(Integer.parseInt(requested), reply);
+      recording.beginRecording(Integer.parseInt(requested), reply);
     } catch (NumberFormatException e) {
       reply.accept(HttpAnswer.error(400, "seconds must be an integer, not " + requested));
     }

@@ -217,8 +217,8 @@ final class MaintenanceService {
     reads.run(true, false, call, CallAuthorizer.ROOT, read);
   }
 
-  private double secondsSince(long beganNanos) {
-    return (context.clock().nanoTime() - beganNanos) / NANOS_PER_SECOND;
+  private double secondsSince(long startNanos) {
+    return (context.clock().nanoTime() - startNanos) / NANOS_PER_SECOND;
   }
 
   private void moveLeader(byte[] bytes, UnaryCall call) throws IOException {

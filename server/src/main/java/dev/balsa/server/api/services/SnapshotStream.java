@@ -41,7 +41,7 @@ final class SnapshotStream {
   /** Calls of {@link #proceed} not yet handled; the call that raises it from 0 starts the work. */
   private final AtomicInteger wanted = new AtomicInteger();
 
-  private final long beganNanos;
+  private final long streamStartNanos;
 
   /** Whether the connection's event loop is going to call {@link #resume}. */
   private volatile boolean paused;
@@ -62,7 +62,7 @@ final class SnapshotStream {
   private SnapshotStream(ApiContext context, StreamCall call) {
     this.context = context;
     this.call = call;
-    this.beganNanos = context.clock().nanoTime();
+    this.streamStartNanos = context.clock().nanoTime();
     this.file = new StateFile(context.maintenance().pin(), context.settings().serverVersion());
     try {
       this.sha256 = MessageDigest.getInstance("SHA-256");
@@ -181,7 +181,7 @@ final class SnapshotStream {
     } else {
       send(ByteString.copyFrom(sha256.digest()));
       LOG.info("sent database snapshot to client", "total-bytes", file.sizeBytes());
-      double nanos = context.clock().nanoTime() - beganNanos;
+      double nanos = context.clock().nanoTime() - streamStartNanos;
       context.metrics().disk.backendSnapshotSeconds.observe(nanos / NANOS_PER_SECOND);
       call.end(Status.OK);
     }

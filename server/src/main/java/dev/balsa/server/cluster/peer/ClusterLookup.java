@@ -42,13 +42,14 @@ public final class ClusterLookup {
    * @param transport provides the threads
    * @return completes with null if there is no answer; cancelling it closes the connection
    */
-  public static CompletableFuture<Found> ask(PeerTransport transport, URI url, long timeoutMillis) {
+  public static CompletableFuture<Found> query(
+      PeerTransport transport, URI url, long timeoutMillis) {
     CompletableFuture<Found> found = new CompletableFuture<>();
-    ask(transport.loops(), url, timeoutMillis, true, found);
+    query(transport.loops(), url, timeoutMillis, true, found);
     return found;
   }
 
-  private static void ask(
+  private static void query(
       PeerEventLoops loops,
       URI url,
       long timeoutMillis,
@@ -74,7 +75,7 @@ public final class ClusterLookup {
           public void onError(Throwable error) {
             LOG.debug("no member list", "url", url, "status", Status.fromThrowable(error));
             if (mayRetry && !found.isDone() && HandshakeErrors.isTlsFailure(error)) {
-              loops.messages().execute(() -> ask(loops, url, timeoutMillis, false, found));
+              loops.messages().execute(() -> query(loops, url, timeoutMillis, false, found));
             } else {
               found.complete(null);
             }

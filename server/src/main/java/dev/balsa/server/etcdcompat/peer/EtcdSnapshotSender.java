@@ -73,7 +73,7 @@ final class EtcdSnapshotSender extends SimpleChannelInboundHandler<HttpObject> {
     request.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_OCTET_STREAM);
     request.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
     link.self().writeTo(request.headers());
-    byte[] offer = RaftMessageCodec.write(message, EtcdMemberTree.write(snapshot.facts()));
+    byte[] offer = RaftMessageCodec.write(message, EtcdMemberTree.write(snapshot.cluster()));
     ByteBuf head = Unpooled.buffer(Long.BYTES + offer.length);
     head.writeLong(offer.length).writeBytes(offer);
     ctx.write(request);

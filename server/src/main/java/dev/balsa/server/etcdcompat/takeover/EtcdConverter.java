@@ -141,7 +141,7 @@ public final class EtcdConverter {
       }
       SnapshotMetadata mark = snapshot.mark();
       if (!mark.isEmpty()) {
-        byte[] members = EtcdMemberTree.write(snapshot.facts());
+        byte[] members = EtcdMemberTree.write(snapshot.cluster());
         try (DiskFile file = create(inSnap(EtcdSnapFile.name(mark)))) {
           file.write(ByteBuffer.wrap(EtcdSnapFile.write(mark, members)), 0);
           file.sync();

@@ -51,13 +51,13 @@ public final class Archive {
       long firstIndex,
       long lastIndex,
       long lastMillis,
-      List<LogSegment> pieces,
+      List<LogSegment> segments,
       String obstacle) {
 
     /** The last entry that had been applied at a time, as far as the members recorded it. */
     public long indexAt(long wallMillis) {
       long index = firstIndex;
-      for (LogSegment segment : pieces) {
+      for (LogSegment segment : segments) {
         for (ChunkHeader chunk : segment.chunks()) {
           for (ChunkHeader.Mark mark : chunk.marks()) {
             if (mark.wallMillis() <= wallMillis) {
@@ -71,21 +71,21 @@ public final class Archive {
 
     /** When the last entry of its last segment was applied; there must be a segment. */
     long lastSegmentMillis() {
-      return pieces.get(pieces.size() - 1).lastMillis();
+      return segments.get(segments.size() - 1).lastMillis();
     }
 
     RestorePath endingAt(long millis) {
-      return new RestorePath(backup, firstIndex, lastIndex, millis, pieces, obstacle);
+      return new RestorePath(backup, firstIndex, lastIndex, millis, segments, obstacle);
     }
 
     /** The lineage of its log; 0 if there is none. */
     public long line() {
-      return pieces.isEmpty() ? 0 : pieces.get(0).name().line();
+      return segments.isEmpty() ? 0 : segments.get(0).name().line();
     }
 
     /** The origin of its log; null if there is none. */
     public ChunkHeader.Origin origin() {
-      return pieces.isEmpty() ? null : pieces.get(0).chunks().get(0).origin();
+      return segments.isEmpty() ? null : segments.get(0).chunks().get(0).origin();
     }
   }
 
@@ -136,8 +136,8 @@ public final class Archive {
         .lines
         .values()
         .forEach(
-            pieces ->
-                pieces.sort(
+            segments ->
+                segments.sort(
                     Comparator.comparingLong((LogSegment segment) -> segment.name().firstIndex())));
     return archive;
   }
@@ -213,8 +213,9 @@ public final class Archive {
             .reduce(index, Math::min);
     List<LogSegmentName> unneeded = new ArrayList<>();
     for (long each : cluster.lines()) {
-      List<LogSegment> pieces = lines.get(each);
-      List<LogSegment> removable = each == line ? pieces.subList(0, pieces.size() - 1) : pieces;
+      List<LogSegment> segments = lines.get(each);
+      List<LogSegment> removable =
+          each == line ? segments.subList(0, segments.size() - 1) : segments;
       removable.stream()
           .filter(segment -> segment.name().lastIndex() <= oldest && !segment.mentions(backups))
           .forEach(segment -> unneeded.add(segment.name()));
@@ -226,8 +227,8 @@ public final class Archive {
     List<LogSegment> way = new ArrayList<>();
     long index = place.index();
     long millis = backup.at().toEpochMilli();
-    List<LogSegment> pieces = lines.get(place.line());
-    for (LogSegment segment : pieces) {
+    List<LogSegment> segments = lines.get(place.line());
+    for (LogSegment segment : segments) {
       if (segment.name().firstIndex() > index + 1) {
         break;
       }
@@ -238,15 +239,15 @@ public final class Archive {
       }
     }
     return new RestorePath(
-        backup, place.index(), index, millis, way, obstacle(place.line(), index, pieces));
+        backup, place.index(), index, millis, way, obstacle(place.line(), index, segments));
   }
 
-  private String obstacle(long line, long index, List<LogSegment> pieces) {
+  private String obstacle(long line, long index, List<LogSegment> segments) {
     String damaged = damage.get(new LogPosition(line, index + 1));
     if (damaged != null) {
       return damaged;
     }
-    return pieces.stream()
+    return segments.stream()
         .filter(segment -> segment.name().firstIndex() > index + 1)
         .findFirst()
         .map(

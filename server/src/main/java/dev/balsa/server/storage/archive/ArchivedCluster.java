@@ -11,16 +11,16 @@ import java.util.TreeSet;
  * @param id the cluster's ID; 0 if it has no archived log
  * @param memberIds its members, as far as they are named in the files
  * @param lines the IDs of its archived logs
- * @param ways its backups, each with the log that follows it, oldest first; may be empty if there
- *     is a log
+ * @param restorePaths its backups, each with the log that follows it, oldest first; may be empty if
+ *     there is a log
  */
 public record ArchivedCluster(
-    long id, Set<Long> memberIds, Set<Long> lines, List<Archive.RestorePath> ways) {
+    long id, Set<Long> memberIds, Set<Long> lines, List<Archive.RestorePath> restorePaths) {
 
   public ArchivedCluster {
     memberIds = Collections.unmodifiableSet(new TreeSet<>(memberIds));
     lines = Collections.unmodifiableSet(new TreeSet<>(lines));
-    ways = List.copyOf(ways);
+    restorePaths = List.copyOf(restorePaths);
   }
 
   /**
@@ -30,6 +30,6 @@ public record ArchivedCluster(
   public boolean isNamed(String text) {
     return (id != 0 && Long.toHexString(id).equalsIgnoreCase(text))
         || memberIds.stream().anyMatch(member -> Long.toHexString(member).equalsIgnoreCase(text))
-        || ways.stream().anyMatch(way -> way.backup().text().equalsIgnoreCase(text));
+        || restorePaths.stream().anyMatch(way -> way.backup().text().equalsIgnoreCase(text));
   }
 }

@@ -235,7 +235,7 @@ final class ClusterGrouping {
         ordered.set(
             i,
             restorePath.endingAt(
-                restorePath.pieces().isEmpty() ? next : restorePath.lastSegmentMillis()));
+                restorePath.segments().isEmpty() ? next : restorePath.lastSegmentMillis()));
       } else {
         next = restorePath.backup().at().toEpochMilli();
       }

@@ -28,7 +28,7 @@ public final class TimestampSearch {
   public long lastBefore(Instant moment) throws IOException {
     long from = restorePath.indexAt(moment.minus(MAX_CLOCK_SKEW).toEpochMilli());
     boolean hasTimestamp = false;
-    for (Archive.LogSegment segment : restorePath.pieces()) {
+    for (Archive.LogSegment segment : restorePath.segments()) {
       if (segment.name().lastIndex() <= from) {
         continue;
       }

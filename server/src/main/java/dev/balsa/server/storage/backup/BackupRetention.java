@@ -68,7 +68,7 @@ record BackupRetention(
       return new Result(List.of(), List.of());
     }
     List<BackupName> backups = new ArrayList<>();
-    cluster.ways().forEach(way -> backups.add(way.backup()));
+    cluster.restorePaths().forEach(way -> backups.add(way.backup()));
     backups.remove(taken.name());
     List<BackupName> old = count == 0 ? List.of() : old(backups, now);
     backups.removeAll(old);
@@ -105,7 +105,7 @@ record BackupRetention(
       if (member != memberId
           && groups.size() == 1
           && (groups.get(0).equals(own) || groups.get(0).id() == 0)) {
-        groups.get(0).ways().stream()
+        groups.get(0).restorePaths().stream()
             .map(Archive.RestorePath::backup)
             .filter(backup -> backup.memberId() == member)
             .filter(backup -> kept.stream().allMatch(each -> isOlder(backup, each)))
@@ -123,7 +123,7 @@ record BackupRetention(
   private void logWhyAllAreKept(List<ArchivedCluster> clusters) {
     long present =
         clusters.stream()
-            .flatMap(cluster -> cluster.ways().stream())
+            .flatMap(cluster -> cluster.restorePaths().stream())
             .filter(way -> way.backup().memberId() == memberId)
             .count();
     if (count > 0 && present > count) {

@@ -121,7 +121,7 @@ public interface StoreLocation extends AutoCloseable {
     /**
      * The cluster's state at that point; null if the receiver reads it from the snapshot itself.
      */
-    default ClusterSnapshot facts() {
+    default ClusterSnapshot cluster() {
       return null;
     }
 

@@ -257,7 +257,7 @@ class LongWaitTest {
   }
 
   @Test
-  void aCallThatWaitsIsToldThatTheServerStops() throws Exception {
+  void aWaitingCallFailsWhenTheServerStops() throws Exception {
     ListenableFuture<LockResponse> waits;
     try (ServerFixture stopping = new ServerFixture()) {
       lock(stopping.channel).get();
@@ -270,7 +270,7 @@ class LongWaitTest {
   }
 
   @Test
-  void aLeaderWhoDoesNotNameItsLeaseKeepsIt() throws Exception {
+  void aLeaderKeepsItsLeaseIfTheRequestOmitsIt() throws Exception {
     LeaderKey leader = campaign(server.channel).get().getLeader();
     var unused =
         ElectionGrpc.newBlockingStub(server.channel)

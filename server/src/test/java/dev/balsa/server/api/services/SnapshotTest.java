@@ -116,7 +116,7 @@ class SnapshotTest {
   }
 
   @Test
-  void writesThatFollowAreNotInIt() throws Exception {
+  void excludesLaterWrites() throws Exception {
     put("before", 1);
     // Much more than the transport buffers, so that the server has not read everything yet.
     for (int i = 0; i < 40; i++) {
@@ -139,7 +139,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aSnapshotIsWholeThoughItRestsBesideOtherCalls() throws Exception {
+  void aThrottledSnapshotIsComplete() throws Exception {
     for (int i = 0; i < 40; i++) {
       put("large" + i, 1_000_000);
     }
@@ -185,7 +185,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aLearnerGivesSnapshotsToo() {
+  void aLearnerServesSnapshots() {
     server.replica.learner = true;
     List<SnapshotResponse> all = new ArrayList<>();
     maintenance.snapshot(SnapshotRequest.getDefaultInstance()).forEachRemaining(all::add);
@@ -193,7 +193,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aMemberWithoutRoomInTheBackgroundSaysSoAndLetsGo() throws Exception {
+  void reportsAFullBackgroundPoolAndReleasesTheSnapshot() throws Exception {
     put("a", 1);
     server.replica.full = true;
     Calls.fails(

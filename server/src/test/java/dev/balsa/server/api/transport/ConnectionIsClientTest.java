@@ -70,7 +70,7 @@ class ConnectionIsClientTest {
 
   @Test
   @SuppressWarnings("try") // the port only has to be open
-  void soDoThoseOfClientsInTheSameJvm() throws IOException {
+  void writesOfInProcessClientsTakeTurnsToo() throws IOException {
     SocketAddress address = new InProcessSocketAddress("two clients");
     try (SystemEnvironment machine = new SystemEnvironment("m");
         InProcessPort port = InProcessPort.open(address, api, machine, false)) {

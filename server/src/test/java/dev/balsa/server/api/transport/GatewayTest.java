@@ -63,7 +63,7 @@ class GatewayTest {
   }
 
   @Test
-  void aClientSaysHowLongItWaits() throws Exception {
+  void honorsTheClientsTimeout() throws Exception {
     String lock = "{\"name\":\"bA==\"}";
     assertEquals(200, post("/v3/lock/lock", lock).statusCode());
     HttpResponse<String> late =
@@ -114,7 +114,7 @@ class GatewayTest {
   }
 
   @Test
-  void aHeaderThatGrpcDoesNotTakeIsPassedOver() throws Exception {
+  void ignoresHeadersThatAreInvalidInGrpc() throws Exception {
     try (HttpClientProbe probe = new HttpClientProbe(server.address())) {
       probe.send(
           String.join(
@@ -131,7 +131,7 @@ class GatewayTest {
   }
 
   @Test
-  void aCallUnderWayIsAnsweredWhenTheServerStops() throws Exception {
+  void anInFlightCallGetsAResponseAtShutdown() throws Exception {
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
     DirectReplica slow =
         new DirectReplica() {
@@ -154,7 +154,7 @@ class GatewayTest {
   }
 
   @Test
-  void deepNestingIsRefusedAndHarmsNobody() throws Exception {
+  void rejectsDeepNesting() throws Exception {
     assertEquals(400, post("/v3/kv/range", "[".repeat(100_000)).statusCode());
     String txn = "{\"success\":[{\"request_txn\":".repeat(2_000);
     assertEquals(400, post("/v3/kv/txn", txn).statusCode());
@@ -162,7 +162,7 @@ class GatewayTest {
   }
 
   @Test
-  void aWatchIsALineAMessageUntilTheClientGoes() throws Exception {
+  void aWatchSendsOneLinePerMessageUntilTheClientDisconnects() throws Exception {
     try (BufferedReader lines = watch()) {
       String created = lines.readLine();
       assertTrue(created.startsWith("{\"result\":{\"header\":{"), created);
@@ -203,7 +203,7 @@ class GatewayTest {
   }
 
   @Test
-  void largeMessagesAreMadeIntoJsonAndBackElsewhereOrRefused() throws Exception {
+  void convertsLargeMessagesOffTheEventLoopOrRejectsThem() throws Exception {
     String put = "{\"key\":\"YQ==\",\"value\":\"" + "QUJD".repeat(30_000) + "\"}";
     assertEquals(200, post("/v3/kv/put", put).statusCode());
     server.replica.full = true;
@@ -255,7 +255,7 @@ class GatewayTest {
   }
 
   @Test
-  void aClientOfTheFirstHttpIsSentNoChunksButTheLinesAndTheEnd() throws Exception {
+  void anHttp10ClientReceivesNoChunkedEncoding() throws Exception {
     String request = "POST /v3/lease/keepalive HTTP/1.0\r\nConnection: keep-alive\r\n";
     String answer = raw(request + "Content-Length: 8\r\n\r\n{\"ID\":1}");
     String body = answer.substring(answer.indexOf("\r\n\r\n") + 4);
@@ -280,8 +280,7 @@ class GatewayTest {
     "//evil.example/x, /evil.example/x",
     "/../.., /",
   })
-  void aPathWithStepsThatLeadNowhereIsSentToItsShortestForm(String path, String shortest)
-      throws Exception {
+  void redirectsToTheCanonicalPath(String path, String shortest) throws Exception {
     String answer = raw("GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
     assertTrue(answer.startsWith("HTTP/1.1 307 "), answer);
     assertTrue(answer.contains("\r\nLocation: " + shortest + "\r\n"), answer);

@@ -28,7 +28,7 @@ class SystemEnvironmentTest {
   }
 
   @Test
-  void neitherACrowdOfClientsNorOtherChoresKeepAMemberFromFlushing() throws Exception {
+  void clientLoadAndOtherMaintenanceDoNotBlockFlushing() throws Exception {
     CountDownLatch flushed = new CountDownLatch(1);
     try (SystemEnvironment environment = new SystemEnvironment("test")) {
       while (environment.execute(this::untilReleased)) {

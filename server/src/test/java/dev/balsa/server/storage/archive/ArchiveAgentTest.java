@@ -202,7 +202,7 @@ class ArchiveAgentTest {
     assertTrue(clusters <= 1, seed + ": one cluster is taken for " + clusters);
     for (Archive.RestorePath restorePath : archive.restorePaths()) {
       long index = restorePath.firstIndex();
-      for (Archive.LogSegment segment : restorePath.pieces()) {
+      for (Archive.LogSegment segment : restorePath.segments()) {
         for (Chunk chunk : directory.read(segment.name())) {
           for (Entry entry : directory.entries(chunk)) {
             assertEquals(committed.get((int) entry.index() - 1), entry, seed);

@@ -111,7 +111,7 @@ class ClusterGroupingTest {
     assertEquals(
         List.of(List.of(10L, 10L, 11L, 20L), List.of(5L), List.of(4L)),
         Archive.of(directory).clusters(lookup, NOW).stream()
-            .map(each -> each.ways().stream().map(way -> way.backup().revision()).toList())
+            .map(each -> each.restorePaths().stream().map(way -> way.backup().revision()).toList())
             .toList());
   }
 }
