@@ -373,8 +373,9 @@ public final class Wal implements Closeable {
     }
     long expected = entries.get(0).index();
     if (expected > lastIndex + 1 || expected <= newestMark.index()) {
+      String hint = lastIndex == 0 ? "; pass the core's RestoredState to Wal.create" : "";
       throw new IllegalArgumentException(
-          "entry " + expected + " does not fit a log that ends at " + lastIndex);
+          "entry " + expected + " does not fit a log that ends at " + lastIndex + hint);
     }
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);

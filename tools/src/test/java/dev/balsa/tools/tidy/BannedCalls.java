@@ -76,7 +76,11 @@ final class BannedCalls implements Rule {
   private static final Set<String> MODULES =
       Set.of("raft", "raft/node", "wal", "mvcc", "watch", "server");
 
-  private static final String THE_DOOR = "dev.balsa.server.platform.env";
+  /** The real environments: the server's, and the default of a Raft node. */
+  private static boolean isEnvironment(SourceFile file) {
+    return file.packageName().equals("dev.balsa.server.platform.env")
+        || file.path().endsWith("dev/balsa/raft/node/DefaultEnvironment.java");
+  }
 
   /** Classes of the process itself, which need a thread before or after the environment exists. */
   private static final Set<String> WITH_THREADS = Set.of("LineQueue", "Shutdown", "BalsaServer");
@@ -84,7 +88,7 @@ final class BannedCalls implements Rule {
   @Override
   public List<Violation> check(SourceFile file) {
     List<Violation> violations = new ArrayList<>();
-    if (file.isMain() && MODULES.contains(file.module()) && !file.packageName().equals(THE_DOOR)) {
+    if (file.isMain() && MODULES.contains(file.module()) && !isEnvironment(file)) {
       for (Ban ban : EVERYWHERE) {
         boolean excused =
             ban.pattern().pattern().contains("new\\s+Thread")

@@ -29,6 +29,7 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.raft.EntryType",
                   "dev.balsa.raft.HardState",
                   "dev.balsa.raft.Members",
+                  "dev.balsa.raft.RestoredState",
                   "dev.balsa.raft.SnapshotMetadata",
                   "org.agrona."),
           "raft/node", List.of("dev.balsa.raft", "dev.balsa.wal", "org.agrona.", "org.jctools."),
