@@ -56,7 +56,10 @@ class FirstStartTest {
     Ready ready = firstElection();
     try (Wal wal = Wal.create(disk, LOG, WalConfig.DEFAULT, new byte[0])) {
       String message =
-          assertThrows(IllegalArgumentException.class, () -> wal.append(ready.hardState(), ready.entries(), true)).getMessage();
+          assertThrows(
+                  IllegalArgumentException.class,
+                  () -> wal.append(ready.hardState(), ready.entries(), true))
+              .getMessage();
       assertTrue(message.contains("pass the core's RestoredState to Wal.create"), message);
     }
   }

@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.sim;
 
 import dev.balsa.raft.Entry;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.member.MemberApi;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.storage.archive.ArchiveAgent;

@@ -1,7 +1,7 @@
 package dev.balsa.jepsen.sim;
 
-import dev.balsa.server.platform.env.Agent;
-import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.Environment;

@@ -1,11 +1,11 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.member.MemberApi;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;

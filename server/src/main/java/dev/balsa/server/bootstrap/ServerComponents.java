@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.mvcc.backend.Reencryption.Progress;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.api.audit.AuditLog;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
@@ -30,7 +31,6 @@ import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.maintenance.Upkeep;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.NetworkLibraries;
 import dev.balsa.server.platform.logging.Log;

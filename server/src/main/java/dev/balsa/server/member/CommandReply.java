@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.raft.node.Failure;
 import dev.balsa.raft.node.ProposalCallback;
+import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.function.Consumer;
 
@@ -32,7 +33,7 @@ public interface CommandReply extends ProposalCallback<CommandOutcome> {
       }
 
       @Override
-      public dev.balsa.raft.node.RequestSource source() {
+      public RequestSource source() {
         return stages.source();
       }
 

@@ -22,7 +22,7 @@ record MemberEnvironment(Environment environment) implements NodeEnvironment {
 
   @Override
   public AgentHandle start(Agent agent) {
-    return environment.start(new AgentBridge(agent));
+    return environment.start(agent);
   }
 
   @Override

@@ -4,8 +4,6 @@ import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.node.Snapshot;
 import dev.balsa.raft.node.Transport;
-import dev.balsa.server.platform.env.Agent;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,21 +13,6 @@ import java.util.function.Consumer;
  * No call blocks; the methods added here may be called from any thread.
  */
 public interface PeerLink extends Transport, AutoCloseable {
-
-  /**
-   * Runs the node agent on the thread that sends and receives its messages, if there is one, so
-   * that no message waits for another thread to wake up.
-   *
-   * @return null if there is no such thread, and the agent may stay where it is
-   */
-  default AgentHandle start(Agent consensus) {
-    return null;
-  }
-
-  @Override
-  default AgentHandle start(dev.balsa.raft.node.Agent consensus) {
-    return start(new AgentBridge(consensus));
-  }
 
   /**
    * Sends a snapshot of this member's store to the receiver of a SNAPSHOT message, together with

@@ -3,7 +3,7 @@ package dev.balsa.raft.node;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A connection from which commands come, and the commands of it that are in progress. */
-public class RequestSource {
+public final class RequestSource {
 
   /** The commands that a member proposes by itself. They are never refused for a client's sake. */
   static final RequestSource MEMBER = new RequestSource("member", "member");

@@ -96,8 +96,8 @@
  * </pre>
  *
  * <p>{@link dev.balsa.raft.node.NodeThreads} assigns the three agents to threads. {@link
- * dev.balsa.raft.node.NodeAgent} only orders the steps of a turn; work that takes several turns has a
- * class of its own, such as {@link dev.balsa.raft.node.ProposalFlow}, {@link
+ * dev.balsa.raft.node.NodeAgent} only orders the steps of a turn; work that takes several turns has
+ * a class of its own, such as {@link dev.balsa.raft.node.ProposalFlow}, {@link
  * dev.balsa.raft.node.ReadFlow} and {@link dev.balsa.raft.node.Snapshots}. Time, randomness and
  * threads come from a {@link dev.balsa.raft.node.NodeEnvironment}.
  *

@@ -60,7 +60,8 @@ class CounterTest {
     cluster.node(1).changeMembers(ConfChangeType.ADD_NODE, 4).get();
     assertEquals(25, cluster.node(4).read().get());
     cluster.node(4).changeMembers(ConfChangeType.REMOVE_NODE, 1).get();
-    assertEquals(Members.ofVoters(2L, 3L, 4L), cluster.counters.get(4L).snapshot().mark().members());
+    assertEquals(
+        Members.ofVoters(2L, 3L, 4L), cluster.counters.get(4L).snapshot().mark().members());
     cluster.stop(1);
     countTo(25, 30, 4);
     assertEquals(30, cluster.restart(4).read().get());
@@ -99,7 +100,8 @@ class CounterTest {
     node.close();
     for (var request : List.of(waiting, node.propose(ONE), node.read())) {
       Throwable cause = assertThrows(ExecutionException.class, request::get).getCause();
-      assertEquals(Failure.STOPPED, assertInstanceOf(RequestFailedException.class, cause).failure());
+      assertEquals(
+          Failure.STOPPED, assertInstanceOf(RequestFailedException.class, cause).failure());
     }
   }
 
@@ -115,7 +117,9 @@ class CounterTest {
   private void assertRefused(long id, String directory, SnapshotMetadata position, String reason) {
     var builder = RaftNode.builder(RaftConfig.of(id), cluster.counters.get(1L));
     IOException refusal =
-        assertThrows(IOException.class, () -> builder.open(cluster.disk, Path.of(directory), index -> position));
+        assertThrows(
+            IOException.class,
+            () -> builder.open(cluster.disk, Path.of(directory), index -> position));
     assertTrue(refusal.getMessage().contains(reason), refusal::getMessage);
   }
 

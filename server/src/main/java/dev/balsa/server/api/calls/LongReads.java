@@ -1,6 +1,6 @@
 package dev.balsa.server.api.calls;
 
-import dev.balsa.server.member.RequestSource;
+import dev.balsa.raft.node.RequestSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

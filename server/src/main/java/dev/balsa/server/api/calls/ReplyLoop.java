@@ -1,7 +1,7 @@
 package dev.balsa.server.api.calls;
 
+import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.audit.AuditedClient;
-import dev.balsa.server.member.RequestSource;
 import dev.balsa.server.state.auth.PeerCertificate;
 import io.grpc.Attributes;
 import io.grpc.Grpc;

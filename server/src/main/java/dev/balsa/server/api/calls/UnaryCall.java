@@ -1,12 +1,12 @@
 package dev.balsa.server.api.calls;
 
 import com.google.protobuf.MessageLite;
+import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.audit.AuditedCaller;
 import dev.balsa.server.api.audit.AuditedRequest;
 import dev.balsa.server.api.audit.MethodAudit;
 import dev.balsa.server.api.audit.UsageSample;
 import dev.balsa.server.api.wire.WireMessage;
-import dev.balsa.server.member.RequestSource;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StatusNames;
 import dev.balsa.server.platform.tracing.CallTrace;

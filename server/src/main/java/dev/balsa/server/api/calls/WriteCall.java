@@ -1,10 +1,10 @@
 package dev.balsa.server.api.calls;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.AuthenticatedProposals;
 import dev.balsa.server.member.CommandReply;
-import dev.balsa.server.member.RequestSource;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandCodec;
 import dev.balsa.server.state.apply.CommandKind;

@@ -2,11 +2,11 @@ package dev.balsa.server.api.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.balsa.raft.node.Agent;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.MaintenanceApi;
 import dev.balsa.server.member.ReadApi;
-import dev.balsa.server.platform.env.Agent;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;

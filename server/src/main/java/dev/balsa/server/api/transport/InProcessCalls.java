@@ -1,8 +1,8 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.api.services.ApiServices;
-import dev.balsa.server.platform.env.Agent;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -2,8 +2,8 @@ package dev.balsa.server.cluster.peer;
 
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
-import dev.balsa.server.platform.env.Agent;
-import dev.balsa.server.platform.env.AgentHandle;
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.NettyEventLoops;

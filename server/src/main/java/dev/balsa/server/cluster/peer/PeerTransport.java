@@ -2,12 +2,12 @@ package dev.balsa.server.cluster.peer;
 
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.cluster.peer.PeerMethods.Pong;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeerQueryService;
-import dev.balsa.server.platform.env.Agent;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.NetworkMetrics;
 import dev.balsa.server.state.apply.MemberInfo;

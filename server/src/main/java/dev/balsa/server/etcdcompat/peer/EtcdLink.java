@@ -2,6 +2,8 @@ package dev.balsa.server.etcdcompat.peer;
 
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.cluster.peer.PeerEventLoops;
 import dev.balsa.server.cluster.peer.PeerTiming;
 import dev.balsa.server.cluster.peer.PeerTls;
@@ -9,8 +11,6 @@ import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeerQueryService;
-import dev.balsa.server.platform.env.Agent;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;

@@ -2,14 +2,14 @@ package dev.balsa.server.etcdcompat.peer;
 
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.cluster.peer.PeerTransport;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.LeaseReply;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeerQueryService;
-import dev.balsa.server.platform.env.Agent;
-import dev.balsa.server.platform.env.AgentHandle;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.storage.store.EtcdSnapshot;

@@ -1,5 +1,7 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.security.SecureRandom;
@@ -166,8 +168,8 @@ public final class SystemEnvironment implements Environment {
 
   @Override
   public AgentHandle start(Agent agent) {
-    return new AgentThread(agent, clock, task -> daemon(threads.newThread(task), agent.name()))
-        .start();
+    return AgentHandle.onThread(
+        agent, clock::nanoTime, task -> daemon(threads.newThread(task), agent.name()));
   }
 
   @Override

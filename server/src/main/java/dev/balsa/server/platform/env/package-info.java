@@ -7,7 +7,7 @@
  * disk and a daemon thread for each agent. A simulated one provides a virtual clock, a disk that
  * can lose what was not synced, and one loop that calls all agents of all members in turn.
  *
- * <p>An {@link dev.balsa.server.platform.env.Agent} is a unit of work without a thread of its own:
+ * <p>An {@link dev.balsa.raft.node.Agent} is a unit of work without a thread of its own:
  *
  * <pre>{@code
  * AgentHandle handle = environment.start(agent);   // calls agent.doWork(nowNanos) again and again

@@ -1,7 +1,7 @@
 package dev.balsa.server.storage.archive;
 
 import dev.balsa.raft.Entry;
-import dev.balsa.server.platform.env.Agent;
+import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.ArchiveMetrics;

@@ -1,6 +1,6 @@
 package dev.balsa.server.storage.archive;
 
-import dev.balsa.server.platform.env.Agent;
+import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.ArchiveMetrics;

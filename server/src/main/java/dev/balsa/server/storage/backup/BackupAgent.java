@@ -2,7 +2,7 @@ package dev.balsa.server.storage.backup;
 
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.server.platform.env.Agent;
+import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.BackupMetrics;

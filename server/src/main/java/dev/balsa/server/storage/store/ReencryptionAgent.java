@@ -3,7 +3,7 @@ package dev.balsa.server.storage.store;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.mvcc.backend.Reencryption.Progress;
-import dev.balsa.server.platform.env.Agent;
+import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.logging.Log;
 import java.util.function.BooleanSupplier;

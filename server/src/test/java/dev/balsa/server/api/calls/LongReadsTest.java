@@ -3,7 +3,7 @@ package dev.balsa.server.api.calls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.server.member.RequestSource;
+import dev.balsa.raft.node.RequestSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

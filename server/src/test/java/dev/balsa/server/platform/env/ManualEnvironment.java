@@ -1,5 +1,7 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.raft.node.Agent;
+import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.wal.disk.Disk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
