@@ -22,7 +22,7 @@ import java.util.function.Function;
 final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private static final Status TIMED_OUT =
-      Status.DEADLINE_EXCEEDED.withDescription("no answer in time");
+      Status.DEADLINE_EXCEEDED.withDescription("request timed out");
 
   private static final Backoff BACKOFF =
       new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000));
@@ -204,10 +204,10 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       ConnectionError reason = calls.endpoints().connectionError();
       fail(
           new UnavailableException(
-              "no answer in time; no server could be reached: " + reason.text(), reason.cause()));
+              "request timed out; no server could be reached: " + reason.text(), reason.cause()));
       return;
     }
-    String text = "no answer in time; the last attempt: " + failure.getMessage();
+    String text = "request timed out; the last attempt: " + failure.getMessage();
     if (outcomeUnknown && safety != RetrySafety.READ) {
       fail(new OutcomeUnknownException(text, failure.reason()));
     } else if (failure instanceof RetryLaterException) {
@@ -384,7 +384,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     @Override
     public void expire() {
       expired = true;
-      sent.cancel("no answer in time", null);
+      sent.cancel("request timed out", null);
     }
 
     private boolean mayHaveArrived() {

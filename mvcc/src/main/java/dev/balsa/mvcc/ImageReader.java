@@ -210,6 +210,6 @@ final class ImageReader {
   }
 
   private IOException damaged(String what) {
-    return new IOException(what + " is damaged, at or behind byte " + offset);
+    return new IOException(what + " is damaged, at or after byte " + offset);
   }
 }

@@ -80,11 +80,14 @@ public final class Store implements AutoCloseable {
   public void install(PreparedStore copy) {
     checkUsable();
     if (batchOpen) {
-      throw new IllegalStateException("a copy cannot be installed inside a batch");
+      throw new IllegalStateException("cannot install a snapshot inside a batch");
     }
     if (copy.appliedIndex() <= view.appliedIndex()) {
       throw new IllegalArgumentException(
-          "a copy of index " + copy.appliedIndex() + " cannot replace " + view.appliedIndex());
+          "a snapshot at index "
+              + copy.appliedIndex()
+              + " cannot replace the store at index "
+              + view.appliedIndex());
     }
     writeBatch();
     Backend replaced = contents.backend;
@@ -100,7 +103,7 @@ public final class Store implements AutoCloseable {
   public void beginBatch() {
     checkUsable();
     if (batchOpen) {
-      throw new IllegalStateException("a batch is open already");
+      throw new IllegalStateException("a batch is already open");
     }
     writeBatch();
     batchOpen = true;
@@ -118,8 +121,8 @@ public final class Store implements AutoCloseable {
     checkInBatch();
     try {
       return contents.writer.apply(op);
-    } catch (MissingVersionException vanished) {
-      throw failed(vanished.asCorruption());
+    } catch (MissingVersionException missing) {
+      throw failed(missing.asCorruption());
     } catch (RuntimeException | Error e) {
       if (contents.writer.isHalfway()) {
         failed(new MvccException(Kind.CORRUPT, "an operation failed halfway: " + e, e));
@@ -339,7 +342,7 @@ public final class Store implements AutoCloseable {
   private void checkAuxiliary(Space space) {
     checkInBatch();
     if (space == Space.KEY || space == Space.LEASE) {
-      throw new IllegalArgumentException(space + " is written by operations only");
+      throw new IllegalArgumentException(space + " can only be written through operations");
     }
   }
 

@@ -31,23 +31,23 @@ class StoreModelTest {
   private static final StoreConfig SMALL = new StoreConfig(8, 100, records -> {});
 
   @Property(tries = 100, shrinking = ShrinkingMode.OFF)
-  void theStoreOverMemoryAnswersAsTheNaiveOneDoes(@ForAll long seed) {
+  void theStoreOverMemoryMatchesTheModel(@ForAll long seed) {
     new Run(seed, new MemoryBackend(), old -> ((MemoryBackend) old).crashed()).go(250);
   }
 
   @Test
   void aKeyThatATransactionPutsDeletesAndPutsAgainIsHashedOnce() {
-    theStoreOverMemoryAnswersAsTheNaiveOneDoes(-7_028_908);
+    theStoreOverMemoryMatchesTheModel(-7_028_908);
   }
 
   @Property(tries = 40, shrinking = ShrinkingMode.OFF)
-  void theStoreAnswersSoWhateverBecomesOfItsScratch(@ForAll long seed) {
+  void theStoreMatchesTheModelWhenScratchSpaceFails(@ForAll long seed) {
     HeapScratch scratch = new HeapScratch(seed);
     new Run(seed, new MemoryBackend(scratch), old -> ((MemoryBackend) old).crashed()).go(250);
   }
 
   @Property(tries = 20, shrinking = ShrinkingMode.OFF)
-  void anEncryptedStoreAnswersAndHashesAsTheNaiveOneDoes(@ForAll long seed) {
+  void anEncryptedStoreMatchesTheModelAndItsHashes(@ForAll long seed) {
     MemoryBackend[] stored = {new MemoryBackend(new HeapScratch(seed))};
     UnaryOperator<Backend> reopen =
         closed -> {
@@ -58,7 +58,7 @@ class StoreModelTest {
   }
 
   @Property(tries = 10, shrinking = ShrinkingMode.OFF)
-  void theStoreOverRocksAnswersAsTheNaiveOneDoes(@ForAll long seed) throws IOException {
+  void theStoreOverRocksDbMatchesTheModel(@ForAll long seed) throws IOException {
     Path directory = Files.createTempDirectory("balsa-model");
     RocksConfig config = new RocksConfig(64 << 10, 2, 1 << 20, 32);
     try {

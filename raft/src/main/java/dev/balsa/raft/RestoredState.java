@@ -53,7 +53,7 @@ public record RestoredState(
                 + entry
                 + " changes the configuration before the applied index "
                 + appliedIndex
-                + ": the configuration as of that index must be given");
+                + ": pass the configuration as of that index");
       }
     }
   }

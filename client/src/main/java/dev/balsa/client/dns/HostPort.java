@@ -46,7 +46,7 @@ public record HostPort(String host, int port) {
     try {
       return new URI("dns", "", "/" + this, null).toString();
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("not a host and a port: " + this, e);
+      throw new IllegalArgumentException("invalid host and port: " + this, e);
     }
   }
 

@@ -123,7 +123,7 @@ class NativeLibraryDirectoryTest {
             "?",
             store);
     assertTrue(output.startsWith("1 "), output);
-    assertTrue(output.contains("name a directory that does in ROCKSDB_SHAREDLIB_DIR"), output);
+    assertTrue(output.contains("set such a directory in ROCKSDB_SHAREDLIB_DIR"), output);
   }
 
   @Test

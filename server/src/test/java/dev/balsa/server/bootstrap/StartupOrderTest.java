@@ -82,7 +82,7 @@ class StartupOrderTest {
   }
 
   @Test
-  void aFounderOpensItsPortFirstAsksSilentPeersAtOnceAndLogsTheWait() throws Exception {
+  void aNewMemberOpensItsPortFirstQueriesSilentPeersConcurrentlyAndLogsTheWait() throws Exception {
     int own = Ports.free();
     CountDownLatch waiting = new CountDownLatch(1);
     CompletableFuture<Void> cancel = new CompletableFuture<>();
@@ -126,7 +126,7 @@ class StartupOrderTest {
   }
 
   @Test
-  void aMemberWithANewAddressSaysThatTheStoredOneCountsAndHowToChangeIt() throws Exception {
+  void aMemberWithANewAddressLogsThatTheStoredOneAppliesAndHowToChangeIt() throws Exception {
     int[] ports = Ports.free(2);
     try (LogTap log = new LogTap("dev.balsa.server")) {
       BalsaServer.start(member(ports[0], "").build()).close();

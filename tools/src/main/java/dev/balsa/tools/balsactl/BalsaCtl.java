@@ -200,7 +200,7 @@ final class BalsaCtl implements AutoCloseable {
     } catch (OneCall.LateException late) {
       // The same message as the client's.
       throw new UserError(
-          UserError.FAILED, "no answer in time; the last attempt: " + late.getMessage());
+          UserError.FAILED, "request timed out; the last attempt: " + late.getMessage());
     }
   }
 

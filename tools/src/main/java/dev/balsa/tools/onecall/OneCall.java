@@ -105,7 +105,7 @@ public final class OneCall implements AutoCloseable {
     private static final long serialVersionUID = 1L;
 
     LateException(String endpoint) {
-      super("http://" + endpoint + ": DEADLINE_EXCEEDED: no answer in time");
+      super("http://" + endpoint + ": DEADLINE_EXCEEDED: request timed out");
     }
   }
 }

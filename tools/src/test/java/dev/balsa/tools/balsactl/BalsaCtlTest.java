@@ -249,7 +249,7 @@ class BalsaCtlTest {
   void reportsAnUnreachableServerInOneLine() {
     Output output = new Ctl("127.0.0.1:1").balsactl("", "get", "a", "--command-timeout", "300ms");
     assertEquals(1, output.exit());
-    assertTrue(output.err().startsWith("Error: no answer in time; "), output.err());
+    assertTrue(output.err().startsWith("Error: request timed out; "), output.err());
     assertEquals(1, output.err().lines().count());
   }
 

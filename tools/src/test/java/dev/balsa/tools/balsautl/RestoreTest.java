@@ -248,7 +248,7 @@ class RestoreTest extends OwnDirectory {
     UtlRun damaged = UtlRun.of("check", data);
     assertEquals(1, damaged.exit());
     assertTrue(damaged.out().contains("index, damaged, " + index + ": block"), damaged.out());
-    assertTrue(damaged.out().contains("at or behind byte"), damaged.out());
+    assertTrue(damaged.out().contains("at or after byte"), damaged.out());
     assertTrue(damaged.out().contains("the next start reads the history"), damaged.out());
     assertEquals("", damaged.err(), "nothing is to be done about it");
     Files.write(other.resolve("member/store/key-index"), good);

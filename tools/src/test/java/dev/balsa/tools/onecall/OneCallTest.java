@@ -137,7 +137,7 @@ class OneCallTest {
     byte[] greeting = frame(CallFrames.SETTINGS, 0, 0, new byte[0]);
     LateException late =
         assertThrows(LateException.class, () -> send(greeting, Duration.ofMillis(50)));
-    assertEquals("DEADLINE_EXCEEDED: no answer in time", late.getMessage().split(": ", 2)[1]);
+    assertEquals("DEADLINE_EXCEEDED: request timed out", late.getMessage().split(": ", 2)[1]);
   }
 
   @Test

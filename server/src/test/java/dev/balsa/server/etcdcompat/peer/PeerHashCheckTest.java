@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A member detects by itself that its data differ from the other members. */
 class PeerHashCheckTest {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   /** A time by which a comparison is due. */
   private static final long LATER_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -68,7 +68,7 @@ class PeerHashCheckTest {
   void leavesWithAReasonIfItsDataDiffers() throws InterruptedException {
     other.hash = new HashKv(6, 2, 8, 8);
     compare();
-    String why = one.differences.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    String why = one.differences.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertNotNull(why);
     assertTrue(why.contains("at revision 8 member b2 has the hash 6, and this one 5"), why);
   }
@@ -79,12 +79,12 @@ class PeerHashCheckTest {
       other.hash = theirs;
       other.asked.clear();
       compare();
-      assertNotNull(other.asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertNotNull(other.asked.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
     // A difference in an earlier answer would be reported before this one.
     other.hash = new HashKv(7, 2, 8, 8);
     compare();
-    String why = one.differences.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    String why = one.differences.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertTrue(why.contains("has the hash 7"), why);
   }
 
@@ -98,7 +98,7 @@ class PeerHashCheckTest {
     other.hash = new HashKv(6, 2, 8, 8);
     compare();
     for (Host asked : List.of(other, third, other)) {
-      assertNotNull(asked.asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertNotNull(asked.asked.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
     assertFirstReported(7);
   }
@@ -114,7 +114,7 @@ class PeerHashCheckTest {
     other.hash = new HashKv(6, 2, 8, 8);
     compare();
     for (int i = 0; i < 2; i++) {
-      assertNotNull(other.asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertNotNull(other.asked.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
     one.members = List.of(other.info(), silent, third.info());
     one.link.setMembers(Members.NONE);
