@@ -79,7 +79,7 @@ final class Evidence {
   }
 
   /** Makes the facts from watchers and final readings binding, too. */
-  void believe(RunHistory history) {
+  void trustObservations(RunHistory history) {
     for (RecordedMessage message : history.messages()) {
       for (RecordedEvent event : message.events()) {
         observe(event.kv(), event.revision());

@@ -47,7 +47,7 @@ final class Linearizability {
     Problem together = problem.with(Witnesses.of(history));
     Evidence evidence = new Evidence(together);
     evidence.leasesOf(history, true, options);
-    evidence.believe(history);
+    evidence.trustObservations(history);
     Search first = new Search(together, evidence, options.maxExecutions());
     Search.Decision joint = first.run();
     if (joint == Search.Decision.LINEARIZABLE) {

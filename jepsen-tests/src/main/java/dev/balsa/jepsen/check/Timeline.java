@@ -36,7 +36,7 @@ final class Timeline {
       problem.initial().kvs().forEach(this::put);
     }
     Evidence evidence = new Evidence(problem);
-    evidence.believe(history);
+    evidence.trustObservations(history);
     NextSteps nextSteps = new NextSteps(position, problem, evidence);
     for (Step step : order) {
       replayStep(position, step);

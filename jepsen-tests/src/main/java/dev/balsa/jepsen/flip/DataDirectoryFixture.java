@@ -35,7 +35,7 @@ record DataDirectoryFixture(Path directory, String full, String withoutLast) {
     firstLife(directory);
     try (QuietServer server = QuietServer.start(directory)) {
       secondLife(server.channel);
-      ask(server.channel, Request.Put.of("last", "stopped"));
+      send(server.channel, Request.Put.of("last", "stopped"));
       full = SmallContents.read(server.channel);
     }
     return new DataDirectoryFixture(directory, full, full);
@@ -50,7 +50,7 @@ record DataDirectoryFixture(Path directory, String full, String withoutLast) {
     try (QuietServer server = QuietServer.start(living)) {
       secondLife(server.channel);
       withoutLast = SmallContents.read(server.channel);
-      ask(server.channel, Request.Put.of("last", "killed"));
+      send(server.channel, Request.Put.of("last", "killed"));
       full = SmallContents.read(server.channel);
       copy(living, directory);
     }
@@ -62,10 +62,10 @@ record DataDirectoryFixture(Path directory, String full, String withoutLast) {
     try (QuietServer server = QuietServer.start(directory)) {
       ManagedChannel channel = server.channel;
       for (int i = 0; i < KEYS; i++) {
-        ask(channel, Request.Put.of("key/" + i, "first " + i));
+        send(channel, Request.Put.of("key/" + i, "first " + i));
       }
-      ask(channel, new Request.Grant(7, 1_000_000));
-      ask(channel, new Request.Put("leased", "", 7, false));
+      send(channel, new Request.Grant(7, 1_000_000));
+      send(channel, new Request.Put("leased", "", 7, false));
       AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
       var unusedRole = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("reader").build());
       var unusedUser =
@@ -81,18 +81,18 @@ record DataDirectoryFixture(Path directory, String full, String withoutLast) {
     for (int i = 0; i < KEYS / 2; i++) {
       puts.add(Request.Put.of("key/" + i, "second " + i));
     }
-    long revision = ask(channel, new Request.Txn(List.of(), puts, List.of())).revision();
-    ask(channel, new Request.Delete("key/3", "", false));
-    ask(channel, Request.Put.of("key/3", "again"));
+    long revision = send(channel, new Request.Txn(List.of(), puts, List.of())).revision();
+    send(channel, new Request.Delete("key/3", "", false));
+    send(channel, Request.Put.of("key/3", "again"));
     var unused =
         KVGrpc.newBlockingStub(channel)
             .compact(
                 CompactionRequest.newBuilder().setRevision(revision - 2).setPhysical(true).build());
-    ask(channel, Request.Put.of("key/4", "third"));
+    send(channel, Request.Put.of("key/4", "third"));
   }
 
-  private static RecordedReply ask(ManagedChannel channel, Request request) {
-    return ApiRequestConverter.ask(channel, request, SmallContents.TIMEOUT_MILLIS);
+  private static RecordedReply send(ManagedChannel channel, Request request) {
+    return ApiRequestConverter.send(channel, request, SmallContents.TIMEOUT_MILLIS);
   }
 
   /** The files in a directory and its subdirectories, sorted by name. */

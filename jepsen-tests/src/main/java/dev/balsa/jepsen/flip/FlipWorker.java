@@ -67,12 +67,12 @@ public final class FlipWorker {
   private Answer judge(QuietServer server) {
     String found = SmallContents.read(server.channel);
     if (!found.equals(image.full())) {
-      boolean told =
+      boolean reported =
           found.equals(image.withoutLast()) && log.text().contains("the original file was saved");
-      return new Answer(told ? Ending.END_CUT_OFF : Ending.WRONG, found + "; " + log.text());
+      return new Answer(reported ? Ending.END_CUT_OFF : Ending.WRONG, found + "; " + log.text());
     }
     Request more = Request.Put.of("goes on", "");
-    var unused = ApiRequestConverter.ask(server.channel, more, SmallContents.TIMEOUT_MILLIS);
+    var unused = ApiRequestConverter.send(server.channel, more, SmallContents.TIMEOUT_MILLIS);
     boolean rebuilt = log.text().contains("ignoring the saved key index");
     return new Answer(rebuilt ? Ending.INDEX_REBUILT : Ending.SERVED, log.text());
   }

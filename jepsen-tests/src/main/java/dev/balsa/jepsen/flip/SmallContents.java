@@ -52,7 +52,7 @@ final class SmallContents {
     return keys + ", digest " + Long.toHexString(contents.crc.getValue());
   }
 
-  private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
+  private <Q, A> A send(MethodDescriptor<Q, A> method, Q request) {
     CallOptions callOptions =
         CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     return ClientCalls.blockingUnaryCall(channel, method, callOptions, request);
@@ -64,12 +64,12 @@ final class SmallContents {
 
   private String keys() {
     HashKVResponse hash =
-        ask(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance());
+        send(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance());
     long last = hash.getHeader().getRevision();
     int count = 0;
     for (long revision = Math.max(1, hash.getCompactRevision()); revision <= last; revision++) {
       Request all = new Request.Range("\0", "\0", revision, 0, false, false, false);
-      var found = (RecordedReply.Range) ApiRequestConverter.ask(channel, all, TIMEOUT_MILLIS);
+      var found = (RecordedReply.Range) ApiRequestConverter.send(channel, all, TIMEOUT_MILLIS);
       crc.update(found.kvs().toString().getBytes(StandardCharsets.UTF_8));
       count = found.kvs().size();
     }
@@ -79,32 +79,32 @@ final class SmallContents {
   }
 
   private void leases() {
-    ask(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
+    send(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
         .getLeasesList()
         .stream()
         .map(lease -> lease.getID())
         .sorted()
         .map(id -> LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build())
-        .map(question -> ask(LeaseGrpc.getLeaseTimeToLiveMethod(), question))
+        .map(request -> send(LeaseGrpc.getLeaseTimeToLiveMethod(), request))
         .forEach(found -> add(found.toBuilder().clearHeader().clearTTL()));
   }
 
   private void others() {
-    ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+    send(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
         .getUsersList()
         .stream()
         .map(user -> AuthUserGetRequest.newBuilder().setName(user).build())
-        .forEach(user -> add(ask(AuthGrpc.getUserGetMethod(), user).toBuilder().clearHeader()));
-    ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+        .forEach(user -> add(send(AuthGrpc.getUserGetMethod(), user).toBuilder().clearHeader()));
+    send(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
         .getRolesList()
         .stream()
         .map(role -> AuthRoleGetRequest.newBuilder().setRole(role).build())
-        .forEach(role -> add(ask(AuthGrpc.getRoleGetMethod(), role).toBuilder().clearHeader()));
+        .forEach(role -> add(send(AuthGrpc.getRoleGetMethod(), role).toBuilder().clearHeader()));
     add(
-        ask(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).toBuilder()
+        send(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).toBuilder()
             .clearHeader());
     add(
-        ask(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()).toBuilder()
+        send(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()).toBuilder()
             .clearHeader());
   }
 }

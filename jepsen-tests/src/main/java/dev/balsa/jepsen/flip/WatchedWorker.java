@@ -23,7 +23,7 @@ final class WatchedWorker implements AutoCloseable {
   private final long timeoutSeconds;
   private Process process;
   private Writer requests;
-  private BlockingQueue<String> answers;
+  private BlockingQueue<String> responses;
 
   /** The last output of the JVM: answers, a crash report, or the threads of a JVM that hangs. */
   private final OutputLines output = new OutputLines(LAST_LINES_KEPT);
@@ -48,7 +48,7 @@ final class WatchedWorker implements AutoCloseable {
     }
     requests.write(which.request() + "\n");
     requests.flush();
-    String line = answers.poll(timeoutSeconds, TimeUnit.SECONDS);
+    String line = responses.poll(timeoutSeconds, TimeUnit.SECONDS);
     if (line == null) {
       new ProcessBuilder("kill", "-QUIT", Long.toString(process.pid())).start().waitFor();
       TimeUnit.SECONDS.sleep(THREAD_DUMP_SECONDS);
@@ -85,7 +85,7 @@ final class WatchedWorker implements AutoCloseable {
     process = started;
     requests = started.outputWriter(StandardCharsets.UTF_8);
     BlockingQueue<String> queue = new LinkedBlockingQueue<>();
-    answers = queue;
+    responses = queue;
     output.follow(
         started,
         line -> {

@@ -35,18 +35,18 @@ final class PortFuzz implements AutoCloseable {
 
   void run(long seed, long number) throws IOException {
     SplittableRandom random = new SplittableRandom(seed ^ (number * 0x9e3779b97f4a7c15L));
-    MalformedTraffic malice = new MalformedTraffic(random);
+    MalformedTraffic malformed = new MalformedTraffic(random);
     int kind = random.nextInt(KINDS);
     if (kind == TLS_KIND) {
-      send(plain(random.nextBoolean() ? tlsPort : plainPort), malice.tls(tls), random);
+      send(plain(random.nextBoolean() ? tlsPort : plainPort), malformed.tls(tls), random);
       return;
     }
     byte[] bytes =
         switch (kind) {
-          case 0 -> malice.noise();
-          case 1 -> malice.http2();
-          case 2 -> malice.grpc();
-          default -> malice.http1();
+          case 0 -> malformed.noise();
+          case 1 -> malformed.http2();
+          case 2 -> malformed.grpc();
+          default -> malformed.http1();
         };
     int where = random.nextInt(4);
     Socket socket =

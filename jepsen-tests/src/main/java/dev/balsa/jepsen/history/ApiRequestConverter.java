@@ -63,10 +63,10 @@ public final class ApiRequestConverter {
           LeaseGrpc.getLeaseKeepAliveMethod(),
           LeaseKeepAliveRequest.newBuilder().setID(renewal.id()));
     }
-    Request.TimeToLive asked = (Request.TimeToLive) request;
+    Request.TimeToLive requested = (Request.TimeToLive) request;
     return Call.of(
         LeaseGrpc.getLeaseTimeToLiveMethod(),
-        LeaseTimeToLiveRequest.newBuilder().setID(asked.id()).setKeys(asked.keys()));
+        LeaseTimeToLiveRequest.newBuilder().setID(requested.id()).setKeys(requested.keys()));
   }
 
   /**
@@ -74,7 +74,7 @@ public final class ApiRequestConverter {
    *
    * @throws io.grpc.StatusRuntimeException after an error or timeout
    */
-  public static RecordedReply ask(Channel channel, Request request, long timeoutMillis) {
+  public static RecordedReply send(Channel channel, Request request, long timeoutMillis) {
     Call call = call(request);
     CallOptions callOptions =
         CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);

@@ -64,7 +64,7 @@ final class Client implements RequestGenerator.Knowledge {
   private final int number;
   private final SimRandom choices;
   private final SimRandom times;
-  private final RequestGenerator wishes;
+  private final RequestGenerator generator;
 
   /** The leases that the client believes it holds. */
   private final List<Long> leases = new ArrayList<>();
@@ -81,7 +81,7 @@ final class Client implements RequestGenerator.Knowledge {
     this.number = number;
     this.choices = SimRandom.of(seed, "client " + number + " choices");
     this.times = SimRandom.of(seed, "client " + number + " times");
-    this.wishes =
+    this.generator =
         new RequestGenerator(
             SimRandom.of(seed, "client " + number + " wishes"),
             this,
@@ -110,10 +110,10 @@ final class Client implements RequestGenerator.Knowledge {
 
   private void think() {
     long mean = world.settings.thinkMillis * MILLI;
-    world.schedule.after(times.between(0, 2 * mean), this::ask);
+    world.schedule.after(times.between(0, 2 * mean), this::sendNext);
   }
 
-  private void ask() {
+  private void sendNext() {
     if (stopped || call != null) {
       return;
     }
@@ -124,7 +124,7 @@ final class Client implements RequestGenerator.Knowledge {
       think();
       return;
     }
-    Call asked = new Call(wishes.next(), place);
+    Call asked = new Call(generator.next(), place);
     call = asked;
     note(asked, "asks");
     world.schedule.after(TIMEOUT_NANOS, () -> giveUp(asked, "gave up"));
@@ -165,7 +165,7 @@ final class Client implements RequestGenerator.Knowledge {
     if (world.trace.isOn()) {
       note(asked, "is told " + reply + " for");
     }
-    world.ledger.told(asked.request, reply, asked.knownBefore);
+    world.ledger.check(asked.request, reply, asked.knownBefore);
   }
 
   private void learn(Request request, RecordedReply reply) {

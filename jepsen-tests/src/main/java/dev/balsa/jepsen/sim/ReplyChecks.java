@@ -33,7 +33,7 @@ final class ReplyChecks {
    *
    * @param knownBefore {@link #newestKnown} when the request was sent
    */
-  void told(Request request, RecordedReply reply, long knownBefore) {
+  void check(Request request, RecordedReply reply, long knownBefore) {
     if (reply.madeRevision()) {
       wrote(request, reply.revision(), knownBefore);
     } else if (isLinearizable(request)) {

@@ -35,10 +35,10 @@ final class SeedRun {
   private final SimWorld world;
 
   /**
-   * @param seams the injection points between the members and their environment
+   * @param injectionPoints the injection points between the members and their environment
    */
-  SeedRun(long seed, SimSettings settings, InjectionPoints seams, TraceFilter filter) {
-    this.world = new SimWorld(seed, settings, seams, filter);
+  SeedRun(long seed, SimSettings settings, InjectionPoints injectionPoints, TraceFilter filter) {
+    this.world = new SimWorld(seed, settings, injectionPoints, filter);
   }
 
   SeedResult run() {
@@ -122,7 +122,7 @@ final class SeedRun {
     long replacing = 3 * GRACE_NANOS + ELECTIONS * world.settings.electionNanos();
     await(world.operator::isSettled, replacing, "the operator has replaced a member");
     long timeout = timeoutNanos();
-    await(this::isUnited, timeout, "all members follow one leader");
+    await(this::hasOneLeader, timeout, "all members follow one leader");
     Long before = world.counts.get("writes");
     await(
         () -> !Objects.equals(before, world.counts.get("writes")),
@@ -140,12 +140,12 @@ final class SeedRun {
    * one moment: the final comparison needs a stable state.
    */
   private void awaitSubscribers(long timeout) {
-    long[] askAgain = {0};
+    long[] nextRequestNanos = {0};
     await(
         () -> {
-          if (world.schedule.nowNanos() >= askAgain[0]) {
-            askAgain[0] = world.schedule.nowNanos() + 500 * MILLI;
-            world.subscribers.forEach(Subscriber::askForProgress);
+          if (world.schedule.nowNanos() >= nextRequestNanos[0]) {
+            nextRequestNanos[0] = world.schedule.nowNanos() + 500 * MILLI;
+            world.subscribers.forEach(Subscriber::requestProgress);
           }
           return isQuiet() && allKnow(world.members().get(0).store().view().revision());
         },
@@ -209,7 +209,7 @@ final class SeedRun {
     }
   }
 
-  private boolean isUnited() {
+  private boolean hasOneLeader() {
     long leader = 0;
     for (Machine machine : world.members()) {
       if (!machine.isUp()) {

@@ -46,8 +46,8 @@ final class SimWorld {
 
   final Map<String, Long> counts = new TreeMap<>();
 
-  SimWorld(long seed, SimSettings settings, InjectionPoints seams, TraceFilter filter) {
-    this.injectionPoints = seams;
+  SimWorld(long seed, SimSettings settings, InjectionPoints injectionPoints, TraceFilter filter) {
+    this.injectionPoints = injectionPoints;
     this.seed = seed;
     this.settings = settings;
     this.trace = new SimTrace(schedule, filter);

@@ -26,7 +26,7 @@ final class Subscriber {
   private final SimRandom random;
 
   /** The watch request, each time with another start revision. */
-  private final WatchCreateRequest.Builder wish =
+  private final WatchCreateRequest.Builder createRequest =
       WatchCreateRequest.newBuilder().setProgressNotify(true);
 
   /** Maximum number of messages in flight to the client. */
@@ -49,14 +49,18 @@ final class Subscriber {
     this.random = SimRandom.of(seed, "subscriber " + number);
     this.window = (int) random.logBetween(1, 64);
     if (number % 2 == 0) {
-      wish.setKey(ByteString.copyFromUtf8("\0")).setRangeEnd(wish.getKey()).setPrevKv(true);
+      createRequest
+          .setKey(ByteString.copyFromUtf8("\0"))
+          .setRangeEnd(createRequest.getKey())
+          .setPrevKv(true);
       return;
     }
-    wish.setKey(ByteString.copyFromUtf8(RequestGenerator.key(random, world.settings.keys)));
-    wish.setRangeEnd(ByteString.copyFromUtf8(random.nextBoolean() ? "l" : ""));
-    wish.setPrevKv(random.nextBoolean());
+    createRequest.setKey(
+        ByteString.copyFromUtf8(RequestGenerator.key(random, world.settings.keys)));
+    createRequest.setRangeEnd(ByteString.copyFromUtf8(random.nextBoolean() ? "l" : ""));
+    createRequest.setPrevKv(random.nextBoolean());
     if (random.oneIn(4)) {
-      wish.addFilters(
+      createRequest.addFilters(
           random.nextBoolean()
               ? WatchCreateRequest.FilterType.NOPUT
               : WatchCreateRequest.FilterType.NODELETE);
@@ -73,7 +77,7 @@ final class Subscriber {
   }
 
   /** Requests a progress notification, so that {@link #knows} can become true. */
-  void askForProgress() {
+  void requestProgress() {
     if (stream != null && stream.open) {
       stream.sendRequest(
           WatchRequest.newBuilder()
@@ -94,8 +98,8 @@ final class Subscriber {
       connectLater();
       return;
     }
-    wish.setStartRevision(deliveredRevision == 0 ? 0 : deliveredRevision + 1);
-    WatchCreateRequest create = wish.build();
+    createRequest.setStartRevision(deliveredRevision == 0 ? 0 : deliveredRevision + 1);
+    WatchCreateRequest create = createRequest.build();
     WatchLog log = world.recorder.watch(1_000 + number, "m" + (place + 1), create, resumes);
     Stream opened = new Stream(machine, log, create.getStartRevision() == 0);
     stream = opened;

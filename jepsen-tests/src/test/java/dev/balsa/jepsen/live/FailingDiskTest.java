@@ -84,8 +84,8 @@ class FailingDiskTest {
   private int acknowledged;
 
   @Test
-  void aDiskThatTurnsReadOnlyOrFillsUpStopsItsMemberAndCostsNothingAcknowledged(
-      @TempDir Path scratch) throws IOException, InterruptedException {
+  void aReadOnlyOrFullDiskStopsItsMemberWithoutLosingAcknowledgedWrites(@TempDir Path scratch)
+      throws IOException, InterruptedException {
     Path program = PROGRAM.toAbsolutePath().normalize();
     assertTrue(Files.isExecutable(program), program + " is not there");
     String obstacle = LoopDisk.obstacle(scratch);
@@ -131,7 +131,7 @@ class FailingDiskTest {
   }
 
   private static RecordedReply send(ManagedChannel channel, Request request) {
-    return ApiRequestConverter.ask(channel, request, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
+    return ApiRequestConverter.send(channel, request, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
   }
 
   private void put(ManagedChannel channel) {

@@ -38,8 +38,8 @@ class FullEncryptedDiskTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aFullDiskShowsWhatClientsStoredOnlyWithoutEncryption(
-      boolean encrypted, @TempDir Path scratch) throws IOException, InterruptedException {
+  void aFullDiskExposesClientDataOnlyWithoutEncryption(boolean encrypted, @TempDir Path scratch)
+      throws IOException, InterruptedException {
     String obstacle = LoopDisk.obstacle(scratch);
     assumeTrue(obstacle == null, obstacle);
     Path program = PROGRAM.toAbsolutePath().normalize();
@@ -83,7 +83,7 @@ class FullEncryptedDiskTest {
       while (server.isAlive()) {
         Request put = Request.Put.of(MARK, MARK.repeat(50_000));
         var unused =
-            ApiRequestConverter.ask(
+            ApiRequestConverter.send(
                 clients.channel(0), put, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
       }
     } catch (StatusRuntimeException stopped) {

@@ -46,7 +46,7 @@ class OperatedProcessTest {
   @TempDir Path directory;
 
   @Test
-  void systemdIsToldWhenClientsAreServedAndWhenTheProcessStops() throws Exception {
+  void notifiesSystemdOfReadinessAndShutdown() throws Exception {
     for (String name :
         List.of(
             directory.resolve("notify").toString(),
@@ -65,7 +65,7 @@ class OperatedProcessTest {
   }
 
   @Test
-  void aServerGoesOnWhereItsManagerDoesNotListenAndItsLogCanBeTurnedUpAndDown() throws Exception {
+  void keepsRunningWithoutANotifySocketAndChangesItsLogLevelAtRuntime() throws Exception {
     try (ServerProcess server =
         new ServerProcess(
             PROGRAM,
@@ -91,9 +91,9 @@ class OperatedProcessTest {
   }
 
   @Test
-  void theLevelOfTheLogIsTakenAsEtcdTakesIt() throws Exception {
+  void acceptsLogLevelsAsEtcdDoes() throws Exception {
     assumeTrue(Files.isExecutable(ETCD), "no etcd here (Debian: etcd-server)");
-    List<List<String>> answers = new ArrayList<>();
+    List<List<String>> responses = new ArrayList<>();
     for (Path program : List.of(ETCD, PROGRAM)) {
       List<String> all = new ArrayList<>();
       try (ServerProcess server =
@@ -130,17 +130,17 @@ class OperatedProcessTest {
         HttpResponse<String> posted = send(server, "POST", "", "{\"Level\":\"INFO\"}");
         all.add("POST: " + text(posted));
       }
-      answers.add(all);
+      responses.add(all);
     }
-    assertEquals(String.join("\n", answers.get(0)), String.join("\n", answers.get(1)));
+    assertEquals(String.join("\n", responses.get(0)), String.join("\n", responses.get(1)));
   }
 
   private String setLevel(ServerProcess server, String level) throws Exception {
     return text(send(server, "PUT", "", "{\"Level\":\"" + level + "\"}"));
   }
 
-  private static String text(HttpResponse<String> answer) {
-    return answer.statusCode() + " " + answer.body();
+  private static String text(HttpResponse<String> response) {
+    return response.statusCode() + " " + response.body();
   }
 
   /**

@@ -60,22 +60,22 @@ class ProcessLifeTest {
     return PROGRAM.toAbsolutePath().normalize();
   }
 
-  private static void awaitSaid(ServerProcess server, String words) throws InterruptedException {
+  private static void awaitLogLine(ServerProcess server, String words) throws InterruptedException {
     assertTrue(server.awaitSaid(words, TIMEOUT_SECONDS), server::log);
   }
 
-  private static RecordedReply ask(ManagedChannel member, Request request) {
-    return ApiRequestConverter.ask(member, request, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
+  private static RecordedReply send(ManagedChannel member, Request request) {
+    return ApiRequestConverter.send(member, request, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
   }
 
   private static long countBefore(ManagedChannel member) {
-    return ((RecordedReply.Range) ask(member, Request.Range.of("before", ""))).count();
+    return ((RecordedReply.Range) send(member, Request.Range.of("before", ""))).count();
   }
 
   private static void put(ManagedChannel member, String key) {
     while (true) {
       try {
-        ask(member, Request.Put.of(key, key));
+        send(member, Request.Put.of(key, key));
         return;
       } catch (StatusRuntimeException electing) {
         assertEquals(Status.Code.UNAVAILABLE, electing.getStatus().getCode());
@@ -86,7 +86,7 @@ class ProcessLifeTest {
   // The test cannot control how long closing takes. A signal after that finds no process, so there
   // are several attempts.
   @Test
-  void aSecondSigtermEndsTheProcessOnTheSpot(@TempDir Path directory)
+  void aSecondSigtermEndsTheProcessImmediately(@TempDir Path directory)
       throws IOException, InterruptedException {
     try (ServerProcess server = new ServerProcess(program(), directory.resolve("data"))) {
       int code = 0;
@@ -96,7 +96,7 @@ class ProcessLifeTest {
             new LiveConnections(List.of("127.0.0.1:" + server.clientPort()))) {
           put(client.channel(0), "a"); // with a connected client, closing takes longer
           server.requestShutdown();
-          awaitSaid(server, "closing the server");
+          awaitLogLine(server, "closing the server");
           server.requestShutdown();
           assertTrue(server.awaitExit(TIMEOUT_SECONDS), server::log);
         }
@@ -108,8 +108,8 @@ class ProcessLifeTest {
   }
 
   @Test
-  void aStartOnADiskThatCannotBeWrittenEndsWithOneLineThatSaysSoAndChangesNothing(
-      @TempDir Path directory) throws IOException, InterruptedException {
+  void aStartOnAReadOnlyDiskFailsWithOneLineAndChangesNothing(@TempDir Path directory)
+      throws IOException, InterruptedException {
     String obstacle = LoopDisk.obstacle(directory);
     assumeTrue(obstacle == null, obstacle);
     Path data = directory.resolve("data");
@@ -125,10 +125,10 @@ class ProcessLifeTest {
         server.launch();
         assertTrue(server.awaitExit(TIMEOUT_SECONDS), server::log);
         assertEquals(1, server.exitCode(), server::log);
-        List<String> told =
+        List<String> lines =
             server.log().lines().filter(line -> line.contains("Read-only file system")).toList();
-        assertEquals(1, told.size(), server::log);
-        assertTrue(told.get(0).contains("\"level\":\"fatal\""), server::log);
+        assertEquals(1, lines.size(), server::log);
+        assertTrue(lines.get(0).contains("\"level\":\"fatal\""), server::log);
         disk.readOnly(false);
         server.start();
         try (LiveConnections client =
@@ -141,7 +141,7 @@ class ProcessLifeTest {
   }
 
   @Test
-  void whoLostItsDataIsNoMemberAnyMoreAndOneOfThreeGoesOnAloneIfForced(@TempDir Path directory)
+  void aMemberThatLostItsDataIsRejectedAndOneOfThreeCanBeForcedToRunAlone(@TempDir Path directory)
       throws IOException, InterruptedException {
     try (LiveCluster cluster = LiveCluster.direct(program(), directory, SIZE)) {
       cluster.start();
@@ -170,8 +170,8 @@ class ProcessLifeTest {
       throws IOException, InterruptedException {
     ServerProcess stranger = cluster.process(LOST);
     stranger.launch("--initial-cluster-token=of-another-cluster");
-    awaitSaid(stranger, "peer rejected this member: ");
-    awaitSaid(cluster.process(LEFT), "rejected peer connection: ");
+    awaitLogLine(stranger, "peer rejected this member: ");
+    awaitLogLine(cluster.process(LEFT), "rejected peer connection: ");
     stranger.kill();
   }
 

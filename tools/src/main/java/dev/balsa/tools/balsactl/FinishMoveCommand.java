@@ -32,9 +32,9 @@ final class FinishMoveCommand extends CtlCommand {
     if (finished.getValue()) {
       terminal()
           .printError(
-              "This closes the member-by-member way back: neither etcd nor an older release of"
-                  + " Balsa can be a member again, and convert-to-etcd is refused. A backup still"
-                  + " restores into etcd.");
+              "Afterwards you cannot roll back to etcd member by member: neither etcd nor"
+                  + " an older release of Balsa can be a member again, and convert-to-etcd is"
+                  + " refused. A backup can still be restored into etcd.");
       if (!yes) {
         confirm();
       }

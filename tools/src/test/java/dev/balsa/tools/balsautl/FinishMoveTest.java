@@ -32,7 +32,7 @@ class FinishMoveTest extends OwnDirectory {
     OnPath.assume("etcd");
   }
 
-  private static void assertSays(String expected, String text) {
+  private static void assertContains(String expected, String text) {
     assertTrue(text.contains(expected), text);
   }
 
@@ -62,23 +62,25 @@ class FinishMoveTest extends OwnDirectory {
       cluster.startBalsa("a");
       cluster.startBalsa("b");
       long clusterId = cluster.balsa("a").memberApi().cluster().clusterId();
-      assertSays("(c) runs etcd", cluster.refused("a", "finish-move", "--yes"));
-      assertSays("this endpoint runs etcd", cluster.refused("c", "finish-move", "--yes"));
+      assertContains("(c) runs etcd", cluster.refused("a", "finish-move", "--yes"));
+      assertContains("this endpoint runs etcd", cluster.refused("c", "finish-move", "--yes"));
       cluster.stop("c");
       awaitLeader(cluster, "a");
-      assertSays("(c) does not answer", cluster.refused("a", "finish-move", "--yes"));
+      assertContains("(c) does not answer", cluster.refused("a", "finish-move", "--yes"));
       cluster.startBalsa("c");
 
-      assertSays("move from etcd is unfinished", cluster.run("c", "endpoint", "status").err());
-      assertSays("unfinished", cluster.refused("c", "undo", "key", "--to=1s", "--yes"));
+      assertContains("move from etcd is unfinished", cluster.run("c", "endpoint", "status").err());
+      assertContains("unfinished", cluster.refused("c", "undo", "key", "--to=1s", "--yes"));
       assertEquals(Optional.empty(), timeOfNewest(cluster, "c"));
-      assertSays("denied", cluster.refused("a", "finish-move", "--yes", "--user=ann:secret"));
-      assertSays("closes the member-by-member way back", cluster.refused("a", "finish-move"));
+      assertContains("denied", cluster.refused("a", "finish-move", "--yes", "--user=ann:secret"));
+      assertContains(
+          "cannot roll back to etcd member by member", cluster.refused("a", "finish-move"));
       String before = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       finishWhileRenewingALease(cluster);
-      assertSays("Nothing to finish", cluster.ok("c", "finish-move"));
+      assertContains("Nothing to finish", cluster.ok("c", "finish-move"));
       assertEquals("", cluster.run("c", "endpoint", "status").err());
-      assertSays("times are known from", cluster.refused("a", "undo", "key", "--to", before, "-y"));
+      assertContains(
+          "times are known from", cluster.refused("a", "undo", "key", "--to", before, "-y"));
       assertEquals(members, cluster.ok("a", "member", "list"));
 
       cluster.stop("c");
@@ -94,7 +96,7 @@ class FinishMoveTest extends OwnDirectory {
       for (String member : List.of("b", "c", "first", "second")) {
         assertEquals(time, timeOfNewest(cluster, member), member);
         assertEquals(clusterId, cluster.balsa(member).memberApi().cluster().clusterId());
-        assertSays("known from", cluster.refused(member, "undo", "key", "--to", before, "-y"));
+        assertContains("known from", cluster.refused(member, "undo", "key", "--to", before, "-y"));
       }
       cluster.ok("c", "undo", "key", "--to", good.toString(), "--yes");
       assertEquals("key\ngood\n", cluster.ok("second", "get", "key"));
@@ -131,7 +133,7 @@ class FinishMoveTest extends OwnDirectory {
         switched &= status.join() != null;
       }
     }
-    assertSays("is finished", finish.join());
+    assertContains("is finished", finish.join());
   }
 
   private static EtcdError renew(MemberApi replica, long lease) {
@@ -187,7 +189,7 @@ class FinishMoveTest extends OwnDirectory {
   }
 
   @Test
-  void backupsFollowTheFinishAndTheOnlyWayBackIsThroughThem() throws Exception {
+  void backupsContinueAfterTheFinishAndAreTheOnlyRollback() throws Exception {
     Path backups = directory.resolve("backups");
     try (MovedCluster cluster = new MovedCluster(directory, "a")) {
       cluster.startEtcds("a");
@@ -202,10 +204,11 @@ class FinishMoveTest extends OwnDirectory {
       cluster.ok("a", "put", "key", "BAD");
       cluster.stop("a");
 
-      assertSays("finish-move", UtlRun.refused("convert-to-etcd --data-dir", cluster.data("a")));
+      assertContains(
+          "finish-move", UtlRun.refused("convert-to-etcd --data-dir", cluster.data("a")));
       String restore = "snapshot restore --backup-dir";
       Path restored = cluster.data("restored");
-      assertSays(
+      assertContains(
           "move from etcd was unfinished",
           UtlRun.refused(restore, backups, "--at", unfinished, "--data-dir", restored));
       UtlRun.ok(restore, backups, "--at", good, "--data-dir", restored);
@@ -230,7 +233,7 @@ class FinishMoveTest extends OwnDirectory {
       cluster.startEtcds("a");
       assertEquals("key\nBAD\n", cluster.ok("a", "get", "key"));
       cluster.startBalsa("a");
-      assertSays("unfinished", cluster.run("a", "endpoint", "status").err());
+      assertContains("unfinished", cluster.run("a", "endpoint", "status").err());
     }
   }
 }

@@ -16,7 +16,7 @@ public final class LiveConnections implements AutoCloseable {
   private final ChannelCredentials credentials;
   private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
   private final List<String> addresses = new CopyOnWriteArrayList<>();
-  private final List<ClientCredentials> badges = new CopyOnWriteArrayList<>();
+  private final List<ClientCredentials> allCredentials = new CopyOnWriteArrayList<>();
 
   /** Members that clients do not use: they have not joined yet, or are about to be removed. */
   private final Set<Integer> avoided = ConcurrentHashMap.newKeySet();
@@ -40,7 +40,7 @@ public final class LiveConnections implements AutoCloseable {
     addresses.add(address);
     ClientCredentials credential = new ClientCredentials();
     credential.belongTo(account);
-    badges.add(credential);
+    allCredentials.add(credential);
     channels.add(
         NettyChannelBuilder.forTarget("dns:///" + address, credentials)
             .intercept(credential)
@@ -51,12 +51,12 @@ public final class LiveConnections implements AutoCloseable {
 
   public void authenticateAs(Account user) {
     account = user;
-    badges.forEach(credential -> credential.belongTo(user));
+    allCredentials.forEach(credential -> credential.belongTo(user));
   }
 
   /** Discards the token for a member that no longer knows it; the next call gets a new one. */
   void discardToken(int member) {
-    badges.get(member).forget();
+    allCredentials.get(member).forget();
   }
 
   /** Excludes a member from use by clients, or allows it again. */

@@ -68,6 +68,6 @@ public record Session(
   }
 
   private RecordedReply send(int member, Request request) {
-    return ApiRequestConverter.ask(connections.channel(member), request, deadlineMillis);
+    return ApiRequestConverter.send(connections.channel(member), request, deadlineMillis);
   }
 }

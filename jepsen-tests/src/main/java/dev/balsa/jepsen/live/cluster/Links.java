@@ -58,7 +58,7 @@ public final class Links implements AutoCloseable {
   }
 
   /** Silently stops all traffic from the others to a member. */
-  public void deafen(int member) {
+  public void dropInbound(int member) {
     proxies.keySet().stream().filter(o -> o != member).forEach(other -> hold(other, member));
   }
 

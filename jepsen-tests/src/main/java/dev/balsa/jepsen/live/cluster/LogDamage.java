@@ -46,7 +46,7 @@ public enum LogDamage {
    *
    * @return a description of the damage
    */
-  public String strike(Path data, SplittableRandom random) throws IOException {
+  public String inflict(Path data, SplittableRandom random) throws IOException {
     Path newest = newest(data.resolve("member").resolve("wal"));
     try (FileChannel file =
         FileChannel.open(newest, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

@@ -99,7 +99,7 @@ record Deployment(ScenarioRun run) {
         run.cluster.process(member).terminate();
         install(member);
         run.restartMember(member);
-        run.say("Balsa has taken over member " + member);
+        run.report("Balsa has taken over member " + member);
       }
     }
     for (int i = 0; i < observers; i++) {

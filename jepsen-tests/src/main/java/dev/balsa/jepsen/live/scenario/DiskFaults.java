@@ -11,8 +11,8 @@ import java.util.List;
 /** Faults of a member's disk and wall clock. */
 final class DiskFaults {
   private static final List<Long> SECONDS_OFF = List.of(-86_400L, -3_600L, -30L, 30L, 86_400L);
-  private static final int SECONDS_TO_REFUSE_MAX = 60;
-  private static final int LOOK_AGAIN_MILLIS = 50;
+  private static final int MAX_SECONDS_TO_REFUSE = 60;
+  private static final int POLL_MILLIS = 50;
 
   /** Enough writes for a checkpoint of the store, which needs disk space. */
   private static final int FULL_WRITES = 3_000;
@@ -56,7 +56,7 @@ final class DiskFaults {
       run.awaitWrites(FULL_WRITES);
       LiveFaults.awaitTimeouts();
       boolean ended = !process.isAlive();
-      run.say(
+      run.report(
           "member " + member + (ended ? " has ended" : " goes on") + "; the operator frees space");
       disk.makeRoom();
       process.kill();
@@ -95,26 +95,26 @@ final class DiskFaults {
     run.awaitProgress();
     run.fault("log damaged", "member " + member);
     process.kill();
-    String what = damage.strike(data, run.random);
-    run.say(what);
+    String what = damage.inflict(data, run.random);
+    run.report(what);
     run.cluster.links().isolate(member);
     int before = run.cluster.logOf(member).length();
     process.launch();
-    String said = awaitWord(run, member, before);
+    String output = awaitDamageReport(run, member, before);
     process.kill();
     run.cluster.links().heal();
-    if (said == null) {
-      run.journal().violation("member " + member + " says nothing of its damaged log, " + what);
+    if (output == null) {
+      run.journal().violation("member " + member + " did not report its damaged log, " + what);
     } else {
-      run.say("member " + member + " says: " + said);
+      run.report("member " + member + " says: " + output);
     }
     Replacement.replace(run, member);
   }
 
   /** The log line that reports the damage; null if there is none. */
-  private static String awaitWord(ScenarioRun run, int member, int from)
+  private static String awaitDamageReport(ScenarioRun run, int member, int from)
       throws IOException, InterruptedException {
-    for (int i = 0; i < SECONDS_TO_REFUSE_MAX * 1_000 / LOOK_AGAIN_MILLIS; i++) {
+    for (int i = 0; i < MAX_SECONDS_TO_REFUSE * 1_000 / POLL_MILLIS; i++) {
       boolean ended = !run.cluster.process(member).isAlive();
       for (String line : run.cluster.logOf(member).substring(from).split("\n", -1)) {
         if (WORDS.stream().anyMatch(line::contains)) {
@@ -124,7 +124,7 @@ final class DiskFaults {
       if (ended) {
         return null;
       }
-      Thread.sleep(LOOK_AGAIN_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
     return null;
   }

@@ -73,10 +73,10 @@ final class KilledRestore {
     restore.waitFor();
     Path incomplete = restored.resolveSibling("restored.incomplete");
     if (Files.exists(restored)) {
-      run.say("the restore completed");
+      run.report("the restore completed");
       requireServed();
     } else if (Files.exists(incomplete)) {
-      run.say("the restore left a directory that the server refuses");
+      run.report("the restore left a directory that the server refuses");
       requireRefused(incomplete);
     }
   }

@@ -14,9 +14,9 @@ final class LiveFaults {
    * The limit for a graceful stop of the leader: both the transfer of leadership and the end of the
    * process.
    */
-  private static final double LEADS_MILLIS_MAX = 500;
+  private static final double MAX_LEADS_MILLIS = 500;
 
-  private static final double GONE_MILLIS_MAX = 1_500;
+  private static final double MAX_GONE_MILLIS = 1_500;
 
   private LiveFaults() {}
 
@@ -55,7 +55,7 @@ final class LiveFaults {
 
   /** All members are killed at the same moment, and all restart. */
   static void killAll(ScenarioRun run) throws IOException, InterruptedException {
-    run.awaitWrites(1 + run.random.nextInt(ScenarioRun.AFTER_A_FAULT));
+    run.awaitWrites(1 + run.random.nextInt(ScenarioRun.WRITES_AFTER_FAULT));
     run.fault("all killed", "at once");
     for (int member : run.members) {
       run.cluster.process(member).kill();
@@ -98,7 +98,7 @@ final class LiveFaults {
    * The leader is stopped with SIGTERM: a follower must become leader in the next term, and the
    * process must end. Both times are measured from the signal, from outside.
    */
-  static void handOver(ScenarioRun run) throws IOException, InterruptedException {
+  static void transferLeadership(ScenarioRun run) throws IOException, InterruptedException {
     int leader = run.awaitLeader();
     List<Integer> others = run.others(leader);
     long term = run.admin.status(leader).getRaftTerm();
@@ -110,9 +110,9 @@ final class LiveFaults {
     double leads = (System.nanoTime() - began) / 1e6;
     process.terminate();
     double gone = (System.nanoTime() - began) / 1e6;
-    String times = "a follower led after %.0f ms, the process was gone after %.0f ms";
-    run.say(times.formatted(leads, gone));
-    if (run.pick(1, 0) == 1 && (leads > LEADS_MILLIS_MAX || gone > GONE_MILLIS_MAX)) {
+    String times = "a follower became leader after %.0f ms, the process exited after %.0f ms";
+    run.report(times.formatted(leads, gone));
+    if (run.pick(1, 0) == 1 && (leads > MAX_LEADS_MILLIS || gone > MAX_GONE_MILLIS)) {
       run.journal().violation("too late: " + times.formatted(leads, gone));
     }
     StatusResponse now = run.admin.status(next);
@@ -142,7 +142,7 @@ final class LiveFaults {
       links.mute(member);
     } else if (way == 1) {
       begin(run, member, "receives from no member");
-      links.deafen(member);
+      links.dropInbound(member);
     } else {
       begin(run, member, "cannot send to one member");
       links.hold(member, run.others(member).get(0));
@@ -155,7 +155,7 @@ final class LiveFaults {
 
   /** Waits until the other members have a leader and continue; then heals the network. */
   private static void awaitOthers(ScenarioRun run, int alone) throws InterruptedException {
-    run.say("member " + run.admin.awaitLeader(run.others(alone)) + " leads");
+    run.report("member " + run.admin.awaitLeader(run.others(alone)) + " leads");
     run.awaitProgress();
     awaitTimeouts();
     heal(run);
@@ -186,7 +186,7 @@ final class LiveFaults {
     begin(run, member, "away for long");
     run.cluster.process(member).kill();
     run.awaitWrites(writes);
-    run.say("member " + member + " comes back after " + writes + " writes");
+    run.report("member " + member + " comes back after " + writes + " writes");
     run.restartMember(member);
   }
 

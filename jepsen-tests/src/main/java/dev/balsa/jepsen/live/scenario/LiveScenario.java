@@ -34,7 +34,7 @@ public enum LiveScenario {
         }
       }),
   /** The leader is stopped with SIGTERM and transfers leadership first. */
-  LEADER_STOPS(20, 2, LiveFaults::handOver),
+  LEADER_STOPS(20, 2, LiveFaults::transferLeadership),
   /** All members are restarted in turn, as for an upgrade. */
   ROLLING_RESTARTS(7, 1, LiveFaults::restartAll),
   /** All members are killed at once. */

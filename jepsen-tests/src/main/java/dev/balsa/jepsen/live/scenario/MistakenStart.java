@@ -22,7 +22,7 @@ final class MistakenStart {
       throws InterruptedException {
     ServerProcess process = run.cluster.process(member);
     if (!becomesReady(process, "member " + member)) {
-      run.say("member " + member + " refuses to start: " + lastLine(process));
+      run.report("member " + member + " refuses to start: " + lastLine(process));
       return false;
     }
     long revision = revision(run, member);

@@ -46,7 +46,7 @@ final class Observers {
     run.observers.add(number);
     run.awaitCaughtUp(number);
     run.connections.avoid(number, false);
-    run.say(newcomer.name() + " observes");
+    run.report(newcomer.name() + " observes");
   }
 
   private static String nameOf(Member member, LiveCluster.Newcomer newcomer) {

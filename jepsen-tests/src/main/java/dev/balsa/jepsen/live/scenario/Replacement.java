@@ -50,7 +50,7 @@ final class Replacement {
     Pattern line = Pattern.compile("(?m)^([0-9a-f]+), \\w+, m" + member + ",");
     String id = find(line, etcdctl(run, false, "member", "list"));
     run.members.remove(member);
-    run.say(etcdctl(run, false, "member", "remove", id));
+    run.report(etcdctl(run, false, "member", "remove", id));
   }
 
   /** Adds a learner, waits until it has caught up, and promotes it; then clients use it, too. */
@@ -63,10 +63,10 @@ final class Replacement {
     String all = find(Pattern.compile("ETCD_INITIAL_CLUSTER=\"([^\"]*)\""), added);
     run.cluster.join(newcomer, all, program, new Deployment(run).ownFlags(number));
     run.introduce(number);
-    run.say(newcomer.name() + " has joined: " + program.getFileName());
+    run.report(newcomer.name() + " has joined: " + program.getFileName());
     // In etcd up to 3.4, a follower cannot forward this to its leader when authentication is
     // enabled.
-    run.say(etcdctl(run, true, "member", "promote", id));
+    run.report(etcdctl(run, true, "member", "promote", id));
     awaitVoter(run, number);
     run.members.add(number);
     run.awaitCaughtUp(number);

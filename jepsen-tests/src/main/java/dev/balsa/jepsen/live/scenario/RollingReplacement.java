@@ -99,7 +99,7 @@ record RollingReplacement(ScenarioRun run) {
     if (!run.cluster.process(old).awaitExit(MAX_END_SECONDS)) {
       run.journal().violation("member " + old + " was removed but did not exit");
     }
-    run.say("m" + added + " has replaced m" + old);
+    run.report("m" + added + " has replaced m" + old);
   }
 
   /** Checks that all members are running and have the same content. */
@@ -110,7 +110,7 @@ record RollingReplacement(ScenarioRun run) {
             .violation("member " + member + " stopped: " + run.cluster.process(member).log());
       }
     }
-    run.say("all members agree at revision " + run.compareAtRest());
+    run.report("all members agree at revision " + run.compareAtRest());
   }
 
   /** Kills and restarts one member of each kind, including the leader. */

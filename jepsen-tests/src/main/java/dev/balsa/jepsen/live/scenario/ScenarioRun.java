@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  */
 public final class ScenarioRun implements AutoCloseable {
   /** Number of writes that prove that the cluster continues. */
-  static final int AFTER_A_FAULT = 500;
+  static final int WRITES_AFTER_FAULT = 500;
 
   public static final int READERS = 6;
 
@@ -268,7 +268,7 @@ public final class ScenarioRun implements AutoCloseable {
   }
 
   /** Reports a message to the user and adds it to the history. */
-  void say(String what) {
+  void report(String what) {
     journal.recorder().note(what);
     setup
         .progress()
@@ -277,7 +277,7 @@ public final class ScenarioRun implements AutoCloseable {
 
   void fault(String kind, String what) {
     gaps.fault(kind);
-    say(kind + ": " + what);
+    report(kind + ": " + what);
   }
 
   int awaitLeader() throws InterruptedException {
@@ -306,7 +306,7 @@ public final class ScenarioRun implements AutoCloseable {
 
   /** Waits until the cluster has acknowledged several hundred more writes. */
   void awaitProgress() throws InterruptedException {
-    awaitWrites(AFTER_A_FAULT);
+    awaitWrites(WRITES_AFTER_FAULT);
   }
 
   /** Restarts a stopped member on its data and waits until it has caught up. */
@@ -402,7 +402,7 @@ public final class ScenarioRun implements AutoCloseable {
     if (load != null) {
       load.stop();
       long revision = new Agreement(admin, journal).awaitQuiescence(all);
-      say("at rest at revision " + revision + ", comparing");
+      report("at rest at revision " + revision + ", comparing");
       awaitWatchers(revision);
       for (LiveWatcher watcher : load.watchers()) {
         events += watcher.events();

@@ -35,7 +35,7 @@ final class SecondProcess {
       if (MistakenStart.becomesReady(second, "the second process")) {
         throw new AssertionError("two processes serve the directory of member " + member);
       }
-      run.say("the second process refuses: " + MistakenStart.lastLine(second));
+      run.report("the second process refuses: " + MistakenStart.lastLine(second));
     }
     run.awaitProgress();
     run.cluster.process(member).kill();

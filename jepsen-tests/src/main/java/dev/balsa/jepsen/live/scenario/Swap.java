@@ -16,7 +16,7 @@ import java.util.List;
  * </pre>
  */
 final class Swap {
-  private static final int SAID_SECONDS_MAX = 60;
+  private static final int LOG_TIMEOUT_SECONDS = 60;
 
   private final ScenarioRun run;
   private final RollingReplacement roll;
@@ -61,11 +61,11 @@ final class Swap {
 
   private void killAmidTakeover(ServerProcess process) throws IOException, InterruptedException {
     process.launch();
-    if (!process.awaitSaid("taking over etcd's data directory", SAID_SECONDS_MAX)) {
-      throw new AssertionError("no data directory is taken over: " + process.log());
+    if (!process.awaitSaid("taking over etcd's data directory", LOG_TIMEOUT_SECONDS)) {
+      throw new AssertionError("the data directory was not taken over: " + process.log());
     }
     process.kill();
-    run.say("killed while it took the data over");
+    run.report("killed while it took the data over");
   }
 
   private void convert(Path data) throws IOException, InterruptedException {
@@ -74,9 +74,9 @@ final class Swap {
                 run.setup.balsautl().toString(), "convert-to-etcd", "--data-dir", data.toString())
             .redirectErrorStream(true)
             .start();
-    String said = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (command.waitFor() != 0) {
-      throw new AssertionError("the way back to etcd failed: " + said);
+      throw new AssertionError("the rollback to etcd failed: " + output);
     }
   }
 }

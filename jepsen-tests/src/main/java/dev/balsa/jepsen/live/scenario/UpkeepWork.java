@@ -64,7 +64,7 @@ enum UpkeepWork {
     CompletableFuture<Boolean> whole = CompletableFuture.supplyAsync(() -> isDone(run, member));
     TimeUnit.NANOSECONDS.sleep((long) (nanos * run.random.nextDouble()));
     process.kill();
-    run.say(
+    run.report(
         whole.join()
             ? "the operation finished before the kill"
             : "the kill interrupted the operation");
@@ -164,7 +164,7 @@ enum UpkeepWork {
     }
     process.terminate(); // saves an index, which is behind the log after the next kill
     double afterStop = start(run, member);
-    run.say(
+    run.report(
         String.format(
             Locale.ROOT,
             "index %s, start %.2f s; whole history %.2f s; after a stop %.2f s",

@@ -108,7 +108,7 @@ record WipedDisks(ScenarioRun run) {
       load.write(WRITERS, List.of(LiveWorkload.PUT), 0);
       ScenarioRun.awaitWrites(journal, writes);
     }
-    run.say(
+    run.report(
         "the wiped members have founded a cluster, and taken "
             + journal.acknowledgedWrites()
             + " writes");
@@ -121,7 +121,7 @@ record WipedDisks(ScenarioRun run) {
     for (int i = 0; i < MistakenStart.MAX_SECONDS * 1_000 / POLL_MILLIS; i++) {
       for (int member : all) {
         if (!run.cluster.process(member).isAlive()) {
-          run.say(
+          run.report(
               "member "
                   + member
                   + " stops: "

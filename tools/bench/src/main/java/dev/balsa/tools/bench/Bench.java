@@ -20,10 +20,10 @@ import picocli.CommandLine.Command;
 @Command(
     name = "bench",
     description = {
-      "Puts load on any server that speaks etcd's v3 API and says how much it did, how long it "
-          + "took and what it cost. The generator speaks HTTP/2 itself and takes a few "
-          + "microseconds a request once its code is compiled, so that little is missing on the "
-          + "machine of the server; what it took is in every result.",
+      "Generates load on any server that speaks etcd's v3 API and reports throughput,"
+          + " latency and CPU time. The generator has its own HTTP/2 client and needs a few"
+          + " microseconds per request once warm, so it can share the server's machine; every"
+          + " result includes its CPU time.",
       ""
     },
     subcommands = {
@@ -53,7 +53,7 @@ import picocli.CommandLine.Command;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:The load ran; errors, if any, are in the table.",
-      "1:Nothing succeeded, or a server could not be reached or went away.",
+      "1:No request succeeded, or a server was unreachable or disconnected.",
       "2:Wrong usage."
     },
     footer = {
@@ -61,17 +61,17 @@ import picocli.CommandLine.Command;
       "Examples:",
       "  bench put --server-pid $(pgrep -n etcd)          100 puts in flight on 10 connections",
       "  bench put --connections 32 --in-flight 1024      as many as the server can do",
-      "  bench put --rate 5000                            latencies at half of that, honestly",
+      "  bench put --rate 5000                            latencies at a fixed rate",
       "  bench fill && bench range --serializable         reads of keys that exist",
       "  bench range --width 500                          lists of 500 keys",
-      "  bench watch --watchers 1000 --streams 10         how many events a second",
-      "  bench watch --rate 50                            how old they are when they come",
+      "  bench watch --watchers 1000 --streams 10         events per second",
+      "  bench watch --rate 50                            event latency",
       "  bench echo-server & bench echo                   what gRPC alone can do here",
       "",
       "How to read it:",
-      "  Per second says what the machine did, generator included. When both share the cores, the",
-      "  processor time of the server for an operation is the fairer figure. Percentiles of a load",
-      "  without --rate are those of a server that is as busy as it can be.",
+      "  The rate describes the whole machine, generator included. When both share the cores, the",
+      "  server's CPU time per operation is the fairer measure. Without --rate, the percentiles",
+      "  are those of a saturated server.",
     })
 public final class Bench {
   private static final int HELP_WIDTH = 100;

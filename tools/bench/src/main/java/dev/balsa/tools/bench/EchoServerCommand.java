@@ -19,7 +19,7 @@ final class EchoServerCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "Where it listens; ${DEFAULT-VALUE} unless said otherwise, 0: any free port.")
+      description = "Port to listen on; 0 for any free port (default: ${DEFAULT-VALUE}).")
   private int port = 2_379;
 
   @Override

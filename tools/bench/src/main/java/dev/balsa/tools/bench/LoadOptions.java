@@ -13,86 +13,85 @@ final class LoadOptions {
       split = ",",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:2379",
-      description = "Servers, without TLS; connections are spread over them. ${DEFAULT-VALUE}.")
+      description =
+          "Servers, without TLS; connections are spread over them (default: ${DEFAULT-VALUE}).")
   private List<String> endpoints;
 
   @Option(
       names = "--connections",
       paramLabel = "N",
-      description = "Connections; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Number of connections (default: ${DEFAULT-VALUE}).")
   private int connections = 10;
 
   @Option(
       names = "--in-flight",
       paramLabel = "N",
-      description =
-          "Requests under way at a time, over all connections; ${DEFAULT-VALUE} unless said"
-              + " otherwise.")
+      description = "Concurrent requests over all connections (default: ${DEFAULT-VALUE}).")
   private int inFlight = 100;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "Requests a second, at fixed moments. A latency then counts from the moment at which "
-              + "the request should have left, so that a server that stands still is charged for "
-              + "all that had to wait. Without it every request follows the answer to another.")
+          "Requests per second, on a fixed schedule. Latency then counts from the scheduled"
+              + " send time, which avoids coordinated omission. Without this flag, each request"
+              + " is sent when a response arrives.")
   private double rate;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "10",
-      description = "How long is measured; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Measurement time (default: ${DEFAULT-VALUE}).")
   private double seconds;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
       defaultValue = "3",
-      description = "How long the load runs before that; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Warm-up time (default: ${DEFAULT-VALUE}).")
   private double warmup;
 
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "Threads of the generator; one drives what two cores can serve.")
+      description = "Generator threads; one saturates a server with two cores.")
   private int threads = 1;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "How many keys there are; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Number of keys (default: ${DEFAULT-VALUE}).")
   private long keys = 100_000;
 
   @Option(
       names = "--key-size",
       paramLabel = "BYTES",
-      description = "How long a key is; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Key size (default: ${DEFAULT-VALUE}).")
   private int keyBytes = 16;
 
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
-      description = "How long a value is; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Value size (default: ${DEFAULT-VALUE}).")
   private int valueBytes = 100;
 
   @Option(
       names = "--prefix",
       paramLabel = "TEXT",
-      description = "What keys begin with; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Key prefix (default: ${DEFAULT-VALUE}).")
   private String prefix = "bench/";
 
   @Option(
       names = "--sequential",
-      description = "Keys in turn instead of by chance (the same chance in every run).")
+      description = "Use keys in sequence instead of at random (with a fixed seed).")
   private boolean sequential;
 
   @Option(
       names = "--server-pid",
       split = ",",
       paramLabel = "PID",
-      description = "The servers' processes: their processor time and memory are shown too.")
+      description = "Process IDs of the servers, to report their CPU time and memory.")
   private List<Long> serverPids = List.of();
 
   @Option(names = "--json", description = "One JSON object instead of the table.")
@@ -101,8 +100,8 @@ final class LoadOptions {
   @Option(
       names = "--tsv",
       description =
-          "One line instead, tabs between: the load, how many a second, p50 and p99 in ms, the "
-              + "servers' processor time for each in µs and their memory in MiB, errors.")
+          "One tab-separated line instead: load, rate, p50 and p99 in ms, server CPU time"
+              + " per operation in µs, server memory in MiB, errors.")
   private boolean tsv;
 
   LoadPlan plan() {

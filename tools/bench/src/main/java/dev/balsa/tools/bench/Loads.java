@@ -9,9 +9,9 @@ import picocli.CommandLine.Option;
 final class Loads {
   private Loads() {}
 
-  @Command(name = "put", description = "Puts keys of which each value says when it was due.")
+  @Command(name = "put", description = "Puts keys; each value contains its scheduled send time.")
   static class PutCommand extends LoadCommand {
-    @Option(names = "--random-values", description = "Values that no compression makes smaller.")
+    @Option(names = "--random-values", description = "Use incompressible values.")
     private boolean randomValues;
 
     @Override
@@ -24,15 +24,13 @@ final class Loads {
     }
   }
 
-  @Command(
-      name = "fill",
-      description = "Puts every key once, in turn, and ends: for the reads that follow.")
+  @Command(name = "fill", description = "Puts every key once and exits, to prepare for reads.")
   static final class FillCommand extends PutCommand {
     @Option(
         names = "--versions",
         paramLabel = "N",
         defaultValue = "1",
-        description = "Puts all of them so often, for reads beside a history.")
+        description = "Put every key this many times, to build up a history.")
     private long versions;
 
     @Override
@@ -48,14 +46,16 @@ final class Loads {
 
   @Command(name = "range", description = "Reads keys, which \"fill\" must have put.")
   static final class RangeCommand extends LoadCommand {
-    @Option(names = "--serializable", description = "Read what this member has, without asking.")
+    @Option(
+        names = "--serializable",
+        description = "Use serializable reads, which the member serves locally.")
     private boolean serializable;
 
     @Option(
         names = "--width",
         paramLabel = "N",
         defaultValue = "1",
-        description = "How many neighbouring keys a request reads; ${DEFAULT-VALUE}.")
+        description = "Number of adjacent keys per request (default: ${DEFAULT-VALUE}).")
     private long width;
 
     @Option(
@@ -93,7 +93,7 @@ final class Loads {
         names = "--reads-per-write",
         paramLabel = "N",
         defaultValue = "3",
-        description = "How many reads follow a put; ${DEFAULT-VALUE} unless said otherwise.")
+        description = "Reads per put (default: ${DEFAULT-VALUE}).")
     private int readsPerWrite;
 
     @Override
@@ -107,11 +107,11 @@ final class Loads {
         names = "--ttl",
         paramLabel = "S",
         defaultValue = "600",
-        description = "For how many seconds; ${DEFAULT-VALUE} unless said otherwise.")
+        description = "Lease TTL in seconds (default: ${DEFAULT-VALUE}).")
     long ttlSeconds;
   }
 
-  @Command(name = "lease-grant", description = "Grants leases, which run out by themselves.")
+  @Command(name = "lease-grant", description = "Grants leases and lets them expire.")
   static final class GrantCommand extends LeaseCommand {
     @Override
     Load load(LoadPlan plan) {

@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "watch",
     description =
-        "Watchers, and puts that they hear of. An operation is an event; its latency is its "
-            + "age, from the moment the put was due to its arrival. Without --rate, puts go as "
-            + "fast as the slowest watcher keeps up; with it, so many puts a second.")
+        "Measures watchers under puts. An operation is an event; its latency runs from the"
+            + " put's scheduled time to the event's arrival. --rate sets the puts per second;"
+            + " without it, the slowest watcher sets the pace.")
 final class WatchLoadCommand implements Callable<Integer> {
   private static final double MEBIBYTE = 1 << 20;
 
@@ -26,13 +26,13 @@ final class WatchLoadCommand implements Callable<Integer> {
   @Option(
       names = "--watchers",
       paramLabel = "N",
-      description = "How many watchers; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Number of watchers (default: ${DEFAULT-VALUE}).")
   private long watchers = 1_000;
 
   @Option(
       names = "--streams",
       paramLabel = "N",
-      description = "How many streams they share; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Number of streams that they share (default: ${DEFAULT-VALUE}).")
   private int streams = 10;
 
   @Option(
@@ -43,7 +43,8 @@ final class WatchLoadCommand implements Callable<Integer> {
   @Option(
       names = "--window",
       paramLabel = "N",
-      description = "How many puts may be ahead of the slowest watcher; ${DEFAULT-VALUE}.")
+      description =
+          "Maximum number of puts ahead of the slowest watcher (default: ${DEFAULT-VALUE}).")
   private int window = 20;
 
   @Override

@@ -39,13 +39,13 @@ public final class ClientBench implements Callable<Integer> {
       names = "--server",
       paramLabel = "CMD",
       defaultValue = "${env:BALSA_SERVER:-balsa}",
-      description = "The server that is started; Balsa unless said otherwise.")
+      description = "The server to start (default: Balsa).")
   private String server;
 
   @Option(
       names = "--endpoint",
       paramLabel = "HOST:PORT",
-      description = "A server that runs already, instead.")
+      description = "Use this running server instead.")
   private String endpoint;
 
   @Option(
@@ -74,14 +74,14 @@ public final class ClientBench implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "2",
-      description = "A turn; ${DEFAULT-VALUE}.")
+      description = "Duration of a turn (default: ${DEFAULT-VALUE}).")
   private double seconds;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
       defaultValue = "8",
-      description = "Of each client before each load; ${DEFAULT-VALUE}.")
+      description = "Warm-up time per client and load (default: ${DEFAULT-VALUE}).")
   private double warmup;
 
   @Mixin private DataPlace disk;

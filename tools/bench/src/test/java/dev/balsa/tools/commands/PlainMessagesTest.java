@@ -133,7 +133,7 @@ class PlainMessagesTest {
   }
 
   @Test
-  void oddArgumentsAndInputAreAnsweredInWords(@TempDir Path directory) throws Exception {
+  void invalidArgumentsAndInputGetPlainMessages(@TempDir Path directory) throws Exception {
     Files.writeString(directory.resolve("file"), "no snapshot, no log\n");
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().flag("bcrypt-cost", "4").start()) {
       for (long seed = 1; seed <= SEEDS; seed++) {
@@ -164,7 +164,7 @@ class PlainMessagesTest {
   }
 
   @Test
-  void whatCannotBeUsedIsNamedWithTheReason(@TempDir Path directory) throws Exception {
+  void reportsUnusableInputWithTheReason(@TempDir Path directory) throws Exception {
     String missing = directory.resolve("none/backup.db").toString();
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       String there = "--endpoints=" + balsa.endpoints().get(0);

@@ -34,21 +34,21 @@ public final class CeilingCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How often each is measured; ${DEFAULT-VALUE}.")
+      description = "Measurements per server (default: ${DEFAULT-VALUE}).")
   private int rounds = 3;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "4",
-      description = "How long each time; ${DEFAULT-VALUE}.")
+      description = "Duration of each measurement (default: ${DEFAULT-VALUE}).")
   private double seconds;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
       defaultValue = "30",
-      description = "How long the load runs before that; ${DEFAULT-VALUE}.")
+      description = "Warm-up time (default: ${DEFAULT-VALUE}).")
   private double warmup;
 
   @Mixin private DataPlace disk;

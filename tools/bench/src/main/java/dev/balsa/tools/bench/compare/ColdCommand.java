@@ -13,10 +13,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cold",
     description =
-        "What a server's beginning takes: starts A and B in turn, alone, alone with TLS, and three "
-            + "members with TLS; then makes the first request of each kind. Says the processor "
-            + "time of one server in milliseconds, the median of all rounds, which other work on "
-            + "the machine disturbs less than it does the time on the clock.")
+        "Measures startup cost: starts A and B in turn (alone, alone with TLS, and as three"
+            + " members with TLS), then sends the first request of each kind. Reports the median"
+            + " CPU time per server in milliseconds, which is less sensitive to other load than"
+            + " wall time.")
 public final class ColdCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
@@ -25,7 +25,7 @@ public final class ColdCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How often each has its turn; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Number of rounds (default: ${DEFAULT-VALUE}).")
   private int rounds = 3;
 
   @Mixin private DataPlace disk;

@@ -49,30 +49,41 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Mixin private TwoServers sides;
 
-  @Option(names = "--short", description = "Three pairs, short figures, no million of keys.")
+  @Option(
+      names = "--short",
+      description = "Three pairs, short measurements, and no million-key test.")
   private boolean brief;
 
-  @Option(names = "--pairs", paramLabel = "N", description = "How many pairs; 5, --short 3.")
+  @Option(
+      names = "--pairs",
+      paramLabel = "N",
+      description = "Number of pairs (default: 5; with --short, 3).")
   private Integer pairs;
 
-  @Option(names = "--seconds", paramLabel = "S", description = "Measured per load; 8, --short 3.")
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      description = "Measurement time per load (default: 8; with --short, 3).")
   private Double seconds;
 
-  @Option(names = "--warmup", paramLabel = "S", description = "Before each load; 5, --short 3.")
+  @Option(
+      names = "--warmup",
+      paramLabel = "S",
+      description = "Warm-up time per load (default: 5; with --short, 3).")
   private Double warmup;
 
   @Option(
       names = "--run-in",
       paramLabel = "S",
       description =
-          "How long each fresh server works under all loads in turn before the first is measured,"
-              + " so that a JVM has compiled what matters; 60, --short 0.")
+          "Time each fresh server runs all loads before the first measurement, for JIT"
+              + " compilation (default: 60; with --short, 0).")
   private Double runIn;
 
   @Option(
       names = "--members",
       paramLabel = "N",
-      description = "Clusters of so many members, with loads on leader and follower.")
+      description = "Cluster size; loads go to the leader and to a follower.")
   private int members = 1;
 
   @Option(
@@ -92,8 +103,8 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "CMD",
       fallbackValue = "${env:BALSA_SERVER:-balsa}",
       description =
-          "Adds an observer to each server, which gets all requests of the row kubernetes; Balsa"
-              + " unless said otherwise.")
+          "Adds an observer to each server, which gets all requests of the kubernetes row"
+              + " (default: Balsa).")
   private String observer = "";
 
   @Mixin private DataPlace disk;
@@ -232,8 +243,9 @@ public final class CompareCommand implements Callable<Integer> {
   private void write(ComparedServer a, ComparedServer b, PairedTurns comparison)
       throws IOException {
     String title = "A: " + a.version() + ", B: " + b.version();
-    String how = "`" + how() + "`, " + comparison.pairs() + " pairs.\n\n";
-    String text = title + ". " + ComparedServer.machine() + ". " + how + TextTable.of(comparison);
+    String commandLine = "`" + commandLine() + "`, " + comparison.pairs() + " pairs.\n\n";
+    String text =
+        title + ". " + ComparedServer.machine() + ". " + commandLine + TextTable.of(comparison);
     if (markdown != null) {
       Files.writeString(markdown, text);
     }
@@ -243,7 +255,7 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   /** The command line, for the report. */
-  private String how() {
+  private String commandLine() {
     return spec.root().commandLine().getParseResult().originalArgs().stream()
         .map(word -> word.contains(" ") ? "'" + word + "'" : word)
         .collect(Collectors.joining(" ", "tools/bin/bench ", ""));

@@ -19,9 +19,9 @@ public record ComparedServer(String version) {
   public static ComparedServer of(String command) throws IOException, InterruptedException {
     String program = program(command);
     Process process = new ProcessBuilder(program, "--version").redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     process.waitFor();
-    String first = said.strip().lines().findFirst().orElse("");
+    String first = output.strip().lines().findFirst().orElse("");
     String number = first.substring(first.lastIndexOf(' ') + 1);
     return new ComparedServer(Path.of(program).getFileName() + " " + number);
   }

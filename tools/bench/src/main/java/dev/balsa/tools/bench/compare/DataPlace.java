@@ -11,7 +11,9 @@ public final class DataPlace {
       names = "--dir",
       paramLabel = "DIR",
       defaultValue = ".",
-      description = "Where the data goes; a disk, not memory. The current directory.")
+      description =
+          "Directory for the data, on a disk rather than in memory (default: the current"
+              + " directory).")
   private Path directory;
 
   /** Creates a directory there, which is deleted when it is closed. */

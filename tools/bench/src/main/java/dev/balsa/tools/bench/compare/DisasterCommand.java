@@ -27,10 +27,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "disaster",
     description =
-        "Every data directory is lost while clients write, and the backup directory is left: how"
-            + " much is missing afterwards, how long a restore takes to the end and to three"
-            + " moments before, and how large the archive is. What is restored is compared by"
-            + " HashKV with what was there.",
+        "Deletes every data directory while clients write, and restores from the backup"
+            + " directory. Reports the data loss, the time to restore to the end and to three"
+            + " earlier points, and the archive size. HashKV verifies each restore.",
     footer = {
       "",
       "Examples:",
@@ -38,7 +37,10 @@ import picocli.CommandLine.Spec;
       "  bench disaster --members 3 --seconds 1800         a million keys, 2,000 puts a second"
     },
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:No more was lost than --lag, and every moment was right.", "1:It was not."})
+    exitCodeList = {
+      "0:The data loss was within --lag, and every restore was correct.",
+      "1:It was not."
+    })
 public final class DisasterCommand implements Callable<Integer> {
   private static final int CONNECTIONS = 10;
   private static final int IN_FLIGHT = 2_000;
@@ -61,39 +63,39 @@ public final class DisasterCommand implements Callable<Integer> {
       names = "--server",
       paramLabel = "CMD",
       defaultValue = "${env:BALSA_SERVER:-balsa} --quota-backend-bytes=-1",
-      description = "The server; Balsa without a quota unless said otherwise.")
+      description = "The server (default: Balsa without a quota).")
   private String command;
 
   @Option(
       names = "--members",
       paramLabel = "N",
-      description = "A cluster of so many members, which share the backup directory.")
+      description = "Cluster size; the members share the backup directory.")
   private int members = 1;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "How many keys of 256 bytes; ${DEFAULT-VALUE}.")
+      description = "Number of keys of 256 bytes (default: ${DEFAULT-VALUE}).")
   private long keys = 1_000_000;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "2000",
-      description = "Puts a second; ${DEFAULT-VALUE}.")
+      description = "Puts per second (default: ${DEFAULT-VALUE}).")
   private double rate;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "300",
-      description = "How long clients write; ${DEFAULT-VALUE}.")
+      description = "Duration of the writes (default: ${DEFAULT-VALUE}).")
   private double seconds;
 
   @Option(
       names = "--lag",
       paramLabel = "S",
-      description = "The server's --balsa-backup-lag in seconds; ${DEFAULT-VALUE}.")
+      description = "The server's --balsa-backup-lag in seconds (default: ${DEFAULT-VALUE}).")
   private int lag = 10;
 
   @Mixin private DataPlace disk;

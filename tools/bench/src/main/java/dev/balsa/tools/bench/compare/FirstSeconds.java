@@ -17,7 +17,7 @@ final class FirstSeconds {
     List<ServerTurn.Reading> readings = new ArrayList<>();
     try (ScratchDirectory data = disk.fresh();
         ServerGroup server = new ServerGroup(command, 1, data.path())) {
-      double wall = server.startUntilSaid(ServerGroup.READY);
+      double wall = server.startUntilLogged(ServerGroup.READY);
       ProcessUsage used = ProcessUsage.now(server.pids());
       double memory = used.serverResidentBytes() / MEBIBYTE;
       readings.add(millis("start until it serves", used.serverCpuSeconds()));

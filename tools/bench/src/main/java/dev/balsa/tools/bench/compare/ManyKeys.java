@@ -42,10 +42,11 @@ record ManyKeys(long keys, int valueBytes, boolean randomValues) {
       readings.add(new ServerTurn.Reading("%,d keys put in".formatted(keys), "s", filled));
       readings.add(memory(FILLED, server));
       server.stop();
-      readings.add(new ServerTurn.Reading(RESTART, "s", server.startUntilSaid(ServerGroup.READY)));
+      readings.add(
+          new ServerTurn.Reading(RESTART, "s", server.startUntilLogged(ServerGroup.READY)));
       readings.add(memory(RESTARTED, server));
       server.killAndWait();
-      double back = server.startUntilSaid(ServerGroup.READY);
+      double back = server.startUntilLogged(ServerGroup.READY);
       readings.add(new ServerTurn.Reading("the same after a kill -9", "s", back));
       readings.add(memory("resident memory after that", server));
       readings.add(new ServerTurn.Reading("all keys read by pages", "s", read(server)));

@@ -34,7 +34,7 @@ record NoisyNeighbour(ServerGroup server, ServerGroup other, double seconds) {
   private static final int PERCENT = 100;
 
   /** A load without a rate limit. */
-  private record Heavy(String words, ServerLoad load, Function<LoadPlan, CallMaker> maker) {}
+  private record Heavy(String label, ServerLoad load, Function<LoadPlan, CallMaker> maker) {}
 
   private static final Heavy LISTS =
       new Heavy(
@@ -77,7 +77,7 @@ record NoisyNeighbour(ServerGroup server, ServerGroup other, double seconds) {
       double beside = addLatenciesBeside(heavy, server, "", readings);
       addLatenciesBeside(heavy, other, " on another server", readings);
       double kept = PERCENT * beside / alone;
-      readings.add(new ServerTurn.Reading("rate kept by " + heavy.words, "%", kept));
+      readings.add(new ServerTurn.Reading("rate kept by " + heavy.label, "%", kept));
     }
     return readings;
   }
@@ -88,14 +88,14 @@ record NoisyNeighbour(ServerGroup server, ServerGroup other, double seconds) {
       throws IOException, InterruptedException {
     CompletableFuture<LoadFigures> load =
         inBackground(() -> run(heavy, seconds + 2 * SETTLING_SECONDS, target.endpoints()));
-    addLatencies("beside " + heavy.words + where, readings);
+    addLatencies("beside " + heavy.label + where, readings);
     return load.join().perSecond();
   }
 
   private static LoadFigures run(Heavy heavy, double duration, List<String> endpoints)
       throws IOException, InterruptedException {
     LoadPlan plan = heavy.load.during(duration, SETTLING_SECONDS, endpoints, List.of());
-    return LoadRun.run(heavy.words, plan, heavy.maker);
+    return LoadRun.run(heavy.label, plan, heavy.maker);
   }
 
   private void addLatencies(String where, List<ServerTurn.Reading> readings)

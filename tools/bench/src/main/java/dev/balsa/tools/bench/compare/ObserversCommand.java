@@ -46,7 +46,7 @@ public final class ObserversCommand implements Callable<Integer> {
   /** The share of the reads that must be answered in time. */
   private static final double ENOUGH = 0.98;
 
-  private static final double READS_MIN = 1_000;
+  private static final double MIN_READS = 1_000;
 
   @Spec private CommandSpec spec;
 
@@ -54,7 +54,7 @@ public final class ObserversCommand implements Callable<Integer> {
       names = "--voters",
       paramLabel = "CMD",
       defaultValue = "${env:BALSA_SERVER:-balsa}",
-      description = "The program of the voters; Balsa unless said otherwise.")
+      description = "The program of the voters (default: Balsa).")
   private String voters;
 
   @Option(
@@ -64,20 +64,24 @@ public final class ObserversCommand implements Callable<Integer> {
       description = "The program of the observers: Balsa.")
   private String observer;
 
-  @Option(names = "--observers", paramLabel = "N", description = "How many; ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--observers",
+      paramLabel = "N",
+      description = "Number of observers (default: ${DEFAULT-VALUE}).")
   private int observers = 2;
 
   @Option(
       names = "--puts",
       paramLabel = "N",
-      description = "Puts a second on the leader; ${DEFAULT-VALUE}.")
+      description = "Puts per second on the leader (default: ${DEFAULT-VALUE}).")
   private double puts = 500;
 
   @Option(
       names = "--reads",
       paramLabel = "N",
       description =
-          "Reads a second; ${DEFAULT-VALUE}, or as many as the observers answer on this machine.")
+          "Reads per second (default: ${DEFAULT-VALUE}, or the observers' maximum on this"
+              + " machine).")
   private double reads = 50_000;
 
   @Option(names = "--linearizable", description = "Only linearizable reads; both kinds by default.")
@@ -86,28 +90,31 @@ public final class ObserversCommand implements Callable<Integer> {
   @Option(
       names = "--watchers",
       paramLabel = "N",
-      description = "Watchers of a key each; ${DEFAULT-VALUE}.")
+      description = "Number of single-key watchers (default: ${DEFAULT-VALUE}).")
   private long watchers = 100_000;
 
   @Option(
       names = "--run-in",
       paramLabel = "S",
-      description = "Load before the first round, so that hot code is compiled; ${DEFAULT-VALUE}.")
+      description = "Warm-up time before the first round (default: ${DEFAULT-VALUE}).")
   private double runIn = 30;
 
-  @Option(names = "--rounds", paramLabel = "N", description = "How many; ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Number of rounds (default: ${DEFAULT-VALUE}).")
   private int rounds = 6;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "Measured per phase; ${DEFAULT-VALUE}.")
+      description = "Measurement time per phase (default: ${DEFAULT-VALUE}).")
   private double seconds = 2;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
-      description = "Before each phase; ${DEFAULT-VALUE}.")
+      description = "Warm-up time per phase (default: ${DEFAULT-VALUE}).")
   private double warmup = 0.5;
 
   @Mixin private DataPlace disk;
@@ -121,12 +128,12 @@ public final class ObserversCommand implements Callable<Integer> {
     VOTERS_SERIALIZABLE("serializable readers on the voters", false, false),
     VOTERS_LINEARIZABLE("linearizable readers on the voters", false, true);
 
-    private final String words;
+    private final String label;
     private final boolean onObservers;
     private final boolean linearizable;
 
-    Phase(String words, boolean onObservers, boolean linearizable) {
-      this.words = words;
+    Phase(String label, boolean onObservers, boolean linearizable) {
+      this.label = label;
       this.onObservers = onObservers;
       this.linearizable = linearizable;
     }
@@ -227,7 +234,7 @@ public final class ObserversCommand implements Callable<Integer> {
         "round %d  %-38s voters %.0f µs of CPU time a put, p50 %.2f, p99 %.2f ms"
             + "  observers %.0f ms/s  %,.0f reads/s%n",
         round,
-        phase.words,
+        phase.label,
         figures.voterMicros(),
         figures.putP50(),
         figures.putP99(),
@@ -261,10 +268,10 @@ public final class ObserversCommand implements Callable<Integer> {
     while (true) {
       double answered =
           load.measure(cluster, new Readers(cluster, cluster.observers(), rate, true)).reads();
-      if (answered >= ENOUGH * rate || rate <= READS_MIN) {
+      if (answered >= ENOUGH * rate || rate <= MIN_READS) {
         return rate;
       }
-      rate = Math.max(READS_MIN, READS_MIN * Math.floor(0.9 * answered / READS_MIN));
+      rate = Math.max(MIN_READS, MIN_READS * Math.floor(0.9 * answered / MIN_READS));
     }
   }
 
@@ -279,7 +286,7 @@ public final class ObserversCommand implements Callable<Integer> {
             out.printf(
                 Locale.ROOT,
                 "| %s | %.0f | %s | %.2f | %.2f | %s | %,.0f | %.0f | %,.0f | %.0f |%n",
-                phase.words,
+                phase.label,
                 median(all, Figures::voterMicros),
                 more(all, Figures::voterMicros),
                 median(all, Figures::putP50),

@@ -13,24 +13,24 @@ record PerformanceGoals(Map<String, Goal> rows, Map<String, ReadingGoal> reading
   /**
    * The goal for a load.
    *
-   * @param ratioMin minimum of B / A in operations per second; with a fixed rate, of p99 of A / p99
+   * @param minRatio minimum of B / A in operations per second; with a fixed rate, of p99 of A / p99
    *     of B
-   * @param cpuMax maximum of B's processor time per operation relative to A's
+   * @param maxCpu maximum of B's processor time per operation relative to A's
    * @param p99NoWorse whether B's p99 must not exceed A's
    */
-  record Goal(double ratioMin, double cpuMax, boolean p99NoWorse) {
-    String words() {
-      return String.format(Locale.ROOT, "≥ %s, CPU ≤ %s", plain(ratioMin), plain(cpuMax))
+  record Goal(double minRatio, double maxCpu, boolean p99NoWorse) {
+    String description() {
+      return String.format(Locale.ROOT, "≥ %s, CPU ≤ %s", plain(minRatio), plain(maxCpu))
           + (p99NoWorse ? ", p99 ≤ 1" : "");
     }
 
     /** The parts of the goal that a row misses; empty if it is met. */
     String missed(PairedTurns.Line line) {
       List<String> missed = new ArrayList<>();
-      if (!(line.ratio() >= ratioMin)) {
+      if (!(line.ratio() >= minRatio)) {
         missed.add("ratio");
       }
-      if (!(line.cpuRatio() <= cpuMax)) {
+      if (!(line.cpuRatio() <= maxCpu)) {
         missed.add("CPU");
       }
       if (p99NoWorse && !(line.b().p99() <= line.a().p99())) {
@@ -46,16 +46,18 @@ record PerformanceGoals(Map<String, Goal> rows, Map<String, ReadingGoal> reading
   /**
    * The goal for an additional measurement.
    *
-   * @param ratioMax maximum of B / A
-   * @param most maximum of B; infinite if only the ratio counts
+   * @param maxRatio maximum of B / A
+   * @param limit maximum of B; infinite if only the ratio counts
    */
-  record ReadingGoal(double ratioMax, double most) {
-    String words() {
-      return "≤ " + plain(ratioMax) + (Double.isInfinite(most) ? "" : " and under " + plain(most));
+  record ReadingGoal(double maxRatio, double limit) {
+    String description() {
+      return "≤ "
+          + plain(maxRatio)
+          + (Double.isInfinite(limit) ? "" : " and under " + plain(limit));
     }
 
     String missed(PairedTurns.ReadingLine line) {
-      return line.b() / line.a() <= ratioMax && line.b() < most ? "" : "missed";
+      return line.b() / line.a() <= maxRatio && line.b() < limit ? "" : "missed";
     }
   }
 
@@ -131,13 +133,13 @@ record PerformanceGoals(Map<String, Goal> rows, Map<String, ReadingGoal> reading
   /** Two cells for a row: the goal, and whether it is met. */
   List<String> cells(PairedTurns.Line line) {
     Goal bar = rows.get(line.row().id());
-    return bar == null ? List.of("", "") : List.of(bar.words(), verdict(bar.missed(line)));
+    return bar == null ? List.of("", "") : List.of(bar.description(), verdict(bar.missed(line)));
   }
 
   /** Two cells for an additional measurement. */
   List<String> cells(PairedTurns.ReadingLine line) {
     ReadingGoal bar = readings.get(line.name());
-    return bar == null ? List.of("", "") : List.of(bar.words(), verdict(bar.missed(line)));
+    return bar == null ? List.of("", "") : List.of(bar.description(), verdict(bar.missed(line)));
   }
 
   private static String verdict(String missed) {

@@ -34,22 +34,25 @@ public final class ReplicaCommand implements Callable<Integer> {
       names = "--server",
       paramLabel = "CMD",
       defaultValue = "${env:BALSA_SERVER:-balsa}",
-      description = "The program of the members; Balsa unless said otherwise.")
+      description = "The program of the members (default: Balsa).")
   private String server;
 
-  @Option(names = "--members", paramLabel = "N", description = "How many; ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--members",
+      paramLabel = "N",
+      description = "Number of members (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "Measured per kind of read; ${DEFAULT-VALUE}.")
+      description = "Measurement time per kind of read (default: ${DEFAULT-VALUE}).")
   private double seconds = 3;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
-      description = "Before each kind of read; ${DEFAULT-VALUE}.")
+      description = "Warm-up time per kind of read (default: ${DEFAULT-VALUE}).")
   private double warmup = 5;
 
   @Mixin private DataPlace disk;

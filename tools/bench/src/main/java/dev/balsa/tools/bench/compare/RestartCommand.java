@@ -13,10 +13,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restart",
     description =
-        "How long a start takes with many keys: fills a server, stops it, starts it, kills it, "
-            + "starts it again, and measures each time until its log says that it serves clients; "
-            + "then reads all keys by pages of 10,000. Server A is left out where it would take "
-            + "too long.",
+        "Measures startup with many keys: fills a server, restarts it after a stop and"
+            + " after a kill, and times each start until it serves clients; then reads all keys"
+            + " in pages of 10,000. Server A is skipped where it would take too long.",
     footer = {
       "",
       "Examples:",
@@ -34,16 +33,17 @@ public final class RestartCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "How many keys; several are measured one after the other. ${DEFAULT-VALUE}.")
+      description =
+          "Number of keys; several values are measured in turn (default: ${DEFAULT-VALUE}).")
   private List<Long> keys;
 
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
-      description = "How long a value is; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Value size (default: ${DEFAULT-VALUE}).")
   private int valueBytes = 64;
 
-  @Option(names = "--random-values", description = "Values that no compression makes smaller.")
+  @Option(names = "--random-values", description = "Use incompressible values.")
   private boolean randomValues;
 
   @Option(names = "--a", paramLabel = "CMD", description = "Server A: ${DEFAULT-VALUE}.")
@@ -52,14 +52,14 @@ public final class RestartCommand implements Callable<Integer> {
   @Option(
       names = "--a-keys-max",
       paramLabel = "N",
-      description = "Server A only with so many keys; ${DEFAULT-VALUE} unless said otherwise.")
+      description = "Run server A only up to this number of keys (default: ${DEFAULT-VALUE}).")
   private long keysMaxA = 1_000_000;
 
   @Option(
       names = "--b",
       paramLabel = "CMD",
       defaultValue = "${env:BALSA_SERVER:-balsa} --quota-backend-bytes=-1",
-      description = "Server B; Balsa without a quota unless said otherwise.")
+      description = "Server B (default: Balsa without a quota).")
   private String commandB;
 
   @Mixin private DataPlace disk;

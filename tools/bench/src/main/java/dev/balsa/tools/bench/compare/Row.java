@@ -121,8 +121,8 @@ record Row(
     return new Row(id, name, connections, inFlight, 0, true, maker);
   }
 
-  private Row onFollower(String what, String words) {
-    return new Row("follower-" + what, words, connections, inFlight, rate, false, maker);
+  private Row onFollower(String what, String label) {
+    return new Row("follower-" + what, label, connections, inFlight, rate, false, maker);
   }
 
   private static CallMaker reads(LoadPlan plan, int width) {

@@ -28,7 +28,7 @@ public final class ServerGroup implements AutoCloseable {
   private static final long MAX_START_NANOS = TimeUnit.SECONDS.toNanos(300);
   private static final int MAX_STOP_SECONDS = 30;
   private static final int POLL_MILLIS = 20;
-  private static final int ADD_AGAIN_MILLIS = 500;
+  private static final int ADD_RETRY_MILLIS = 500;
   private static final int POLL_LOG_MILLIS = 5;
   private static final int MAX_HTTP_MILLIS = 2_000;
   private static final int HTTP_OK = 200;
@@ -127,7 +127,7 @@ public final class ServerGroup implements AutoCloseable {
         if (System.nanoTime() - end > 0) {
           throw tooEarly;
         }
-        TimeUnit.MILLISECONDS.sleep(ADD_AGAIN_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(ADD_RETRY_MILLIS);
       }
     }
   }
@@ -137,7 +137,7 @@ public final class ServerGroup implements AutoCloseable {
    *
    * @param line a part of that line
    */
-  double startUntilSaid(String line) throws IOException, InterruptedException {
+  double startUntilLogged(String line) throws IOException, InterruptedException {
     long from = Files.exists(log(0)) ? Files.size(log(0)) : 0;
     long start = System.nanoTime();
     processes.clear();

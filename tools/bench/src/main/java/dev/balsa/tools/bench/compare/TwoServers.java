@@ -13,7 +13,7 @@ final class TwoServers {
       names = "--b",
       paramLabel = "CMD",
       defaultValue = "${env:BALSA_SERVER:-balsa}",
-      description = "Server B; Balsa unless said otherwise.")
+      description = "Server B (default: Balsa).")
   private String b;
 
   String a() {

@@ -36,34 +36,38 @@ public final class UpkeepCommand implements Callable<Integer> {
 
   @Mixin private TwoServers sides;
 
-  @Option(names = "--short", description = "Two pairs, less data, short figures.")
+  @Option(names = "--short", description = "Two pairs, less data, short measurements.")
   private boolean brief;
 
-  @Option(names = "--pairs", paramLabel = "N", description = "How many pairs; 3, --short 2.")
+  @Option(
+      names = "--pairs",
+      paramLabel = "N",
+      description = "Number of pairs (default: 3; with --short, 2).")
   private Integer pairs;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "How long each figure is measured; 15, --short 4.")
+      description = "Duration of each measurement (default: 15; with --short, 4).")
   private Double seconds;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "How many keys of 256 bytes; 300,000, --short 40,000.")
+      description = "Number of keys of 256 bytes (default: 300,000; with --short, 40,000).")
   private Long keys;
 
   @Option(
       names = "--versions",
       paramLabel = "N",
-      description = "How often each key is put before, to be compacted; ${DEFAULT-VALUE}.")
+      description =
+          "Versions written per key, for the compaction to remove (default: ${DEFAULT-VALUE}).")
   private int versions = 4;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Puts a second; by default half of what the slower server can do.")
+      description = "Puts per second (default: half of the slower server's maximum).")
   private Double rate;
 
   @Mixin private DataPlace disk;
@@ -73,7 +77,7 @@ public final class UpkeepCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.println(sides.heading());
     double perSecond =
-        rate != null ? rate : Math.max(1, Math.min(most(sides.a()), most(sides.b())) / 2);
+        rate != null ? rate : Math.max(1, Math.min(maxRate(sides.a()), maxRate(sides.b())) / 2);
     out.printf(Locale.ROOT, "%,.0f puts a second%n%n", perSecond);
     PairedTurns comparison = new PairedTurns(List.of(), PerformanceGoals.NONE);
     int count = pairs != null ? pairs : brief ? 2 : 3;
@@ -86,7 +90,7 @@ public final class UpkeepCommand implements Callable<Integer> {
     return 0;
   }
 
-  private double most(String command) throws IOException, InterruptedException {
+  private double maxRate(String command) throws IOException, InterruptedException {
     try (ScratchDirectory data = disk.fresh();
         ServerGroup server = new ServerGroup(command, 1, data.path())) {
       server.start();

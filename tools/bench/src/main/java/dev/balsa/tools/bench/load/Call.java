@@ -8,11 +8,10 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 /** A request slot: sends a request, receives the answer, sends the next. */
 public abstract class Call extends Stream {
   /** The status for an answer of the wrong kind; gRPC's own codes are not negative. */
-  static final Status WRONG_ANSWER =
+  static final Status UNEXPECTED_RESPONSE =
       new Status(
           -1,
-          "an answer that is not the expected one: are --keys, --key-size and --value-size those"
-              + " of \"fill\"?");
+          "unexpected response: do --keys, --key-size and --value-size match those of \"fill\"?");
 
   private ConnectionLoad lane;
   private long dueNanos;
@@ -48,7 +47,7 @@ public abstract class Call extends Stream {
 
   @Override
   protected void onClose(Status status) {
-    finished(status.isOk() && !expected ? WRONG_ANSWER : status);
+    finished(status.isOk() && !expected ? UNEXPECTED_RESPONSE : status);
   }
 
   /** Completes the request; the {@link ConnectionLoad} decides when this slot sends again. */

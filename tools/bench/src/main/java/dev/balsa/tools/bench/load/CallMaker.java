@@ -33,8 +33,9 @@ public interface CallMaker {
    * @param width number of neighbouring keys per read
    */
   static CallMaker reads(LoadPlan plan, long width, boolean serializable) {
-    int answerBytesMin = answerBytesMin(plan, width);
-    return (keys, number) -> new RangeCall(keys, width, plan.keys(), serializable, answerBytesMin);
+    int minResponseBytes = minResponseBytes(plan, width);
+    return (keys, number) ->
+        new RangeCall(keys, width, plan.keys(), serializable, minResponseBytes);
   }
 
   /** Reads of single keys at an old revision. */
@@ -42,7 +43,7 @@ public interface CallMaker {
     return (keys, number) -> RangeCall.at(keys, plan.keys(), revision, plan.valueBytes());
   }
 
-  private static int answerBytesMin(LoadPlan plan, long width) {
+  private static int minResponseBytes(LoadPlan plan, long width) {
     return (int) Math.min(Integer.MAX_VALUE, Math.min(width, plan.keys()) * plan.valueBytes());
   }
 
@@ -52,14 +53,14 @@ public interface CallMaker {
    * @param limit keys per page
    */
   static CallMaker pages(LoadPlan plan, long limit) {
-    int answerBytesMin = answerBytesMin(plan, limit);
-    return (keys, number) -> RangeCall.pages(keys, limit, plan.keys(), 0, answerBytesMin);
+    int minResponseBytes = minResponseBytes(plan, limit);
+    return (keys, number) -> RangeCall.pages(keys, limit, plan.keys(), 0, minResponseBytes);
   }
 
   /** The same pages at an old revision. */
   static CallMaker pagesAt(LoadPlan plan, long limit, long revision) {
-    int answerBytesMin = answerBytesMin(plan, limit);
-    return (keys, number) -> RangeCall.pages(keys, limit, plan.keys(), revision, answerBytesMin);
+    int minResponseBytes = minResponseBytes(plan, limit);
+    return (keys, number) -> RangeCall.pages(keys, limit, plan.keys(), revision, minResponseBytes);
   }
 
   /** The same pages as streamed ranges. */

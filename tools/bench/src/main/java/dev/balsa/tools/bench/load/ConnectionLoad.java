@@ -23,7 +23,7 @@ final class ConnectionLoad {
   private boolean connected = true;
   private double dueNanos;
   private long left;
-  private int underWay;
+  private int inFlight;
   private boolean timed;
   private boolean stopped;
 
@@ -57,11 +57,11 @@ final class ConnectionLoad {
     this.gate = gate;
     if (connection.maxStreams() < calls.size()) {
       throw new IllegalArgumentException(
-          "the server takes "
+          "the server allows "
               + connection.maxStreams()
-              + " calls on a connection, not "
+              + " streams per connection, but "
               + calls.size()
-              + ": more --connections");
+              + " are needed: increase --connections");
     }
     calls.forEach(call -> call.join(this));
   }
@@ -118,13 +118,13 @@ final class ConnectionLoad {
   }
 
   private void endIfIdle() {
-    if (underWay == 0 && (stopped || left == 0)) {
+    if (inFlight == 0 && (stopped || left == 0)) {
       ended.complete(null);
     }
   }
 
   void finished(Call call, long callDueNanos, Status status) {
-    underWay--;
+    inFlight--;
     long now = System.nanoTime();
     if (status.isOk()) {
       meter.record(callDueNanos, now);
@@ -147,7 +147,7 @@ final class ConnectionLoad {
         return;
       }
       left--;
-      underWay++;
+      inFlight++;
       idle.remove().fire(intervalNanos > 0 ? (long) dueNanos : now);
       dueNanos += intervalNanos;
     }

@@ -27,7 +27,7 @@ final class CountedStream extends Stream {
   private final WatchPlan plan;
   private final EventCount events;
   private final CompletableFuture<Void> created = new CompletableFuture<>();
-  private final Proto answer = new Proto();
+  private final Proto response = new Proto();
   private long next;
   private final long end;
   private long answered;
@@ -82,8 +82,8 @@ final class CountedStream extends Stream {
 
   @Override
   protected void onMessage(ByteBuf in, int offset, int length) {
-    answer.enter(in, offset, length);
-    for (int field = answer.next(); field != 0; field = answer.next()) {
+    response.enter(in, offset, length);
+    for (int field = response.next(); field != 0; field = response.next()) {
       switch (field) {
         case HEADER_CREATED -> {
           answered++;
@@ -91,8 +91,8 @@ final class CountedStream extends Stream {
         }
         case HEADER_CANCELED -> onClose(new Status(1, "a watcher was canceled"));
         case EVENTS -> {
-          boolean put = answer.inside(KV) && answer.inside(VALUE);
-          events.event(put ? answer.firstBytes() : 0, connection.arrivedNanos());
+          boolean put = response.inside(KV) && response.inside(VALUE);
+          events.event(put ? response.firstBytes() : 0, connection.arrivedNanos());
         }
         default -> {
           // The load generator does not check revisions and IDs; the checkers in jepsen-tests do.

@@ -92,7 +92,7 @@ public final class EchoServer implements AutoCloseable {
         byte[] message = new byte[stream.available()];
         int read = stream.readNBytes(message, 0, message.length);
         if (read < message.length || stream.read() >= 0) {
-          throw new IOException("a message of another size than it said");
+          throw new IOException("the message size does not match its declared size");
         }
         return message;
       } catch (IOException e) {

@@ -15,7 +15,7 @@ final class EventCount {
   private final CompletableFuture<Void> broken = new CompletableFuture<>();
   private Meter meter;
   private long receivedOfPut;
-  private long wholePuts;
+  private long deliveredPuts;
   private long puts;
 
   /** Consecutive events of the same put, which is the usual case, are recorded together. */
@@ -63,7 +63,7 @@ final class EventCount {
     runLength++;
     if (++receivedOfPut == watchersPerPut) {
       receivedOfPut = 0;
-      wholePuts++;
+      deliveredPuts++;
       delays.event(dueNanos, arrivedNanos);
       opened.run();
       completeIfOver();
@@ -79,7 +79,7 @@ final class EventCount {
 
   /** Admits one put if the window has room. */
   boolean admit() {
-    if (puts - wholePuts >= window) {
+    if (puts - deliveredPuts >= window) {
       return false;
     }
     puts++;
@@ -93,7 +93,7 @@ final class EventCount {
   }
 
   private void completeIfOver() {
-    if (over && wholePuts >= puts) {
+    if (over && deliveredPuts >= puts) {
       endRun();
       allCame.complete(null);
     }

@@ -27,11 +27,11 @@ final class EventDelays {
   }
 
   void event(long dueNanos, long arrivedNanos) {
-    Long answer = firstArrivals.remove(dueNanos);
-    if (answer == null) {
+    Long response = firstArrivals.remove(dueNanos);
+    if (response == null) {
       firstArrivals.put(dueNanos, arrivedNanos);
     } else {
-      millis.add((arrivedNanos - answer) / NANOS_PER_MILLI);
+      millis.add((arrivedNanos - response) / NANOS_PER_MILLI);
     }
   }
 

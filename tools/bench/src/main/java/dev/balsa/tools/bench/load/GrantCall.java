@@ -8,7 +8,7 @@ final class GrantCall extends SingleCall {
   static final String PATH = "/etcdserverpb.Lease/LeaseGrant";
 
   private final byte[] request;
-  private final Proto answer = new Proto();
+  private final Proto response = new Proto();
 
   GrantCall(long ttlSeconds) {
     super(PATH, 1);
@@ -22,6 +22,6 @@ final class GrantCall extends SingleCall {
 
   @Override
   protected boolean answered(ByteBuf in, int offset, int length) {
-    return answer.enter(in, offset, length).inside(2) && answer.number() != 0;
+    return response.enter(in, offset, length).inside(2) && response.number() != 0;
   }
 }

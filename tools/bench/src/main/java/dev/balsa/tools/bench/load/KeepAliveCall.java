@@ -11,7 +11,7 @@ final class KeepAliveCall extends Call {
   private static final String PATH = "/etcdserverpb.Lease/LeaseKeepAlive";
 
   private final byte[] grant;
-  private final Proto answer = new Proto();
+  private final Proto response = new Proto();
   private byte[] request = {};
   private boolean granting = true;
   private boolean open;
@@ -37,14 +37,14 @@ final class KeepAliveCall extends Call {
   @Override
   protected boolean answered(ByteBuf in, int offset, int length) {
     if (granting) {
-      if (!answer.enter(in, offset, length).inside(2)) {
+      if (!response.enter(in, offset, length).inside(2)) {
         return false;
       }
-      request = LeaseKeepAliveRequest.newBuilder().setID(answer.number()).build().toByteArray();
+      request = LeaseKeepAliveRequest.newBuilder().setID(response.number()).build().toByteArray();
       return true;
     }
-    boolean alive = answer.enter(in, offset, length).inside(3) && answer.number() > 0;
-    finished(alive ? Status.OK : WRONG_ANSWER);
+    boolean alive = response.enter(in, offset, length).inside(3) && response.number() > 0;
+    finished(alive ? Status.OK : UNEXPECTED_RESPONSE);
     return alive;
   }
 

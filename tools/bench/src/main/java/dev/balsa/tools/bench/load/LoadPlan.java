@@ -36,7 +36,8 @@ public record LoadPlan(
   public LoadPlan {
     if (inFlight < connections) {
       throw new IllegalArgumentException(
-          "--in-flight counts over all connections and so is at least --connections ("
+          "--in-flight is the total over all connections and must be at least --connections"
+              + " ("
               + connections
               + ")");
     }

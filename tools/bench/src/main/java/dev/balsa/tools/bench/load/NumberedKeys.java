@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  * so that connections that go through all keys in order divide them among themselves.
  */
 public final class NumberedKeys {
-  private static final int DIGITS_MIN = 8;
+  private static final int MIN_DIGITS = 8;
   private static final long SCRAMBLE = 0x9e3779b97f4a7c15L;
 
   private final byte[] prefix;
@@ -22,7 +22,7 @@ public final class NumberedKeys {
   private NumberedKeys(
       String prefix, int keyBytes, long count, boolean random, long first, long stride) {
     this.prefix = prefix.getBytes(StandardCharsets.US_ASCII);
-    this.digits = Math.max(DIGITS_MIN, keyBytes - prefix.length());
+    this.digits = Math.max(MIN_DIGITS, keyBytes - prefix.length());
     this.count = count;
     this.random = random;
     this.first = first;

@@ -86,7 +86,7 @@ final class Proto {
         valueEnd = at;
       }
       case VARINT -> number = varint();
-      default -> throw new IllegalStateException("no answer of etcd's has such a field");
+      default -> throw new IllegalStateException("unexpected protobuf wire type in a response");
     }
   }
 

@@ -10,16 +10,16 @@ final class RandomBytes {
   private static final int STRETCHES = 1 << 16;
 
   private final byte[] pool;
-  private final SplittableRandom chance;
+  private final SplittableRandom random;
 
-  RandomBytes(int lengthMax, long seed) {
-    chance = new SplittableRandom(seed);
-    pool = new byte[lengthMax + STRETCHES];
-    chance.nextBytes(pool);
+  RandomBytes(int maxLength, long seed) {
+    random = new SplittableRandom(seed);
+    pool = new byte[maxLength + STRETCHES];
+    random.nextBytes(pool);
   }
 
   /** Fills a part of an array; each call gives different bytes. */
   void fill(byte[] target, int offset, int length) {
-    System.arraycopy(pool, chance.nextInt(STRETCHES), target, offset, length);
+    System.arraycopy(pool, random.nextInt(STRETCHES), target, offset, length);
   }
 }

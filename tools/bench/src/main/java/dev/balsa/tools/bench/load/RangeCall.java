@@ -24,17 +24,17 @@ final class RangeCall extends SingleCall {
   /**
    * Creates a reader.
    *
-   * @param answerBytesMin minimum size of a valid answer
+   * @param minResponseBytes minimum size of a valid answer
    */
   RangeCall(
-      NumberedKeys keys, long width, long keyCount, boolean serializable, int answerBytesMin) {
+      NumberedKeys keys, long width, long keyCount, boolean serializable, int minResponseBytes) {
     this(
         PATH,
         keys,
         RangeRequest.newBuilder().setSerializable(serializable),
         width,
         keyCount,
-        answerBytesMin);
+        minResponseBytes);
   }
 
   /** Creates a reader whose range moves with its first key, unless the options set an end. */
@@ -44,8 +44,8 @@ final class RangeCall extends SingleCall {
       RangeRequest.Builder options,
       long width,
       long keyCount,
-      int answerBytesMin) {
-    super(path, answerBytesMin);
+      int minResponseBytes) {
+    super(path, minResponseBytes);
     this.keys = keys;
     this.width = width;
     starts = Math.max(1, keyCount - width + 1);
@@ -65,9 +65,9 @@ final class RangeCall extends SingleCall {
    * @param revision an old revision; 0: the current one
    */
   static RangeCall pages(
-      NumberedKeys keys, long limit, long keyCount, long revision, int answerBytesMin) {
+      NumberedKeys keys, long limit, long keyCount, long revision, int minResponseBytes) {
     RangeRequest.Builder page = page(keys, limit, keyCount).setRevision(revision);
-    return new RangeCall(PATH, keys, page, limit, keyCount, answerBytesMin);
+    return new RangeCall(PATH, keys, page, limit, keyCount, minResponseBytes);
   }
 
   private static RangeRequest.Builder page(NumberedKeys keys, long limit, long keyCount) {
@@ -82,9 +82,9 @@ final class RangeCall extends SingleCall {
   }
 
   /** Creates a reader of single keys at an old revision. */
-  static RangeCall at(NumberedKeys keys, long keyCount, long revision, int answerBytesMin) {
+  static RangeCall at(NumberedKeys keys, long keyCount, long revision, int minResponseBytes) {
     RangeRequest.Builder past = RangeRequest.newBuilder().setRevision(revision);
-    return new RangeCall(PATH, keys, past, 1, keyCount, answerBytesMin);
+    return new RangeCall(PATH, keys, past, 1, keyCount, minResponseBytes);
   }
 
   @Override

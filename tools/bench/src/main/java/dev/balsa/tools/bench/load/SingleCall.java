@@ -7,17 +7,17 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 /** A call with one request and one answer. */
 abstract class SingleCall extends Call {
   private final String path;
-  private final int answerBytesMin;
+  private final int minResponseBytes;
 
   /**
    * Creates a call.
    *
    * @param path service and method
-   * @param answerBytesMin minimum size of a valid answer
+   * @param minResponseBytes minimum size of a valid answer
    */
-  SingleCall(String path, int answerBytesMin) {
+  SingleCall(String path, int minResponseBytes) {
     this.path = path;
-    this.answerBytesMin = answerBytesMin;
+    this.minResponseBytes = minResponseBytes;
   }
 
   /** The size of a field's number and length, which precede this value. */
@@ -40,6 +40,6 @@ abstract class SingleCall extends Call {
 
   @Override
   protected boolean answered(ByteBuf in, int offset, int length) {
-    return length >= answerBytesMin;
+    return length >= minResponseBytes;
   }
 }

@@ -28,7 +28,7 @@ final class UpdateCall extends SingleCall {
 
   private final byte[] request;
   private final int revisionAt;
-  private final Proto answer = new Proto();
+  private final Proto response = new Proto();
   private long revision;
   private boolean read;
 
@@ -65,18 +65,18 @@ final class UpdateCall extends SingleCall {
 
   @Override
   protected boolean answered(ByteBuf in, int offset, int length) {
-    answer.enter(in, offset, length);
+    response.enter(in, offset, length);
     boolean succeeded = false;
     long seen = 0;
-    for (int field = answer.next(); field != 0; field = answer.next()) {
+    for (int field = response.next(); field != 0; field = response.next()) {
       switch (field) {
-        case HEADER -> seen = answer.inside(REVISION) ? answer.number() : 0;
-        case SUCCEEDED -> succeeded = answer.number() != 0;
+        case HEADER -> seen = response.inside(REVISION) ? response.number() : 0;
+        case SUCCEEDED -> succeeded = response.number() != 0;
         case RESPONSES -> {
           // Only the failure branch reads: responses[0].response_range.kvs[0].mod_revision
           if (!succeeded) {
-            boolean found = answer.inside(1) && answer.inside(2) && answer.inside(3);
-            seen = found ? answer.number() : 0;
+            boolean found = response.inside(1) && response.inside(2) && response.inside(3);
+            seen = found ? response.number() : 0;
           }
         }
         default -> {

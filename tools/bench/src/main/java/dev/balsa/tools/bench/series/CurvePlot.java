@@ -70,8 +70,8 @@ final class CurvePlot {
     return String.format(Locale.ROOT, "%.1f,%.1f", x, y);
   }
 
-  private static double share(double value, double least, double most) {
-    return most > least ? Math.log(value / least) / Math.log(most / least) : 0.5;
+  private static double share(double value, double min, double max) {
+    return max > min ? Math.log(value / min) / Math.log(max / min) : 0.5;
   }
 
   private static String number(double value) {

@@ -29,7 +29,7 @@ public final class LargeCommand implements Callable<Integer> {
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
-      description = "The size of a value; ${DEFAULT-VALUE}.")
+      description = "Value size (default: ${DEFAULT-VALUE}).")
   private int valueBytes = 16_384;
 
   @Option(
@@ -44,7 +44,7 @@ public final class LargeCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "20",
-      description = "How long each load runs; ${DEFAULT-VALUE}.")
+      description = "Duration of each load (default: ${DEFAULT-VALUE}).")
   private double seconds;
 
   @Mixin private DataPlace disk;

@@ -26,7 +26,7 @@ final class LoadSeries implements AutoCloseable {
   private final PrintWriter out;
   private final ScratchDirectory data;
   private final ServerGroup servers;
-  private boolean sound = true;
+  private boolean passed = true;
 
   private LoadSeries(PrintWriter out, ScratchDirectory data, ServerGroup servers) {
     this.out = out;
@@ -57,7 +57,7 @@ final class LoadSeries implements AutoCloseable {
 
   /** Whether every load succeeded and requests only failed with "too many requests". */
   boolean isSound() {
-    return sound;
+    return passed;
   }
 
   LoadFigures fill(ServerLoad load, Function<LoadPlan, CallMaker> maker)
@@ -87,7 +87,7 @@ final class LoadSeries implements AutoCloseable {
             .filter(error -> error.getKey().contains(TOO_MANY))
             .mapToLong(Map.Entry::getValue)
             .sum();
-    sound &= done.failed() == refused && done.operations() > 0;
+    passed &= done.failed() == refused && done.operations() > 0;
     report(
         "| %-24s | %,.0f | %,.0f | %,d | %.2f | %.2f | %.1f | %.1f | %,.0f |",
         done.name(),

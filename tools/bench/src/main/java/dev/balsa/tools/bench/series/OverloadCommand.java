@@ -35,20 +35,20 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--in-flight",
       paramLabel = "N",
-      description = "Requests in flight over all connections; ${DEFAULT-VALUE}.")
+      description = "Concurrent requests over all connections (default: ${DEFAULT-VALUE}).")
   private int inFlight = 16_000;
 
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
-      description = "The size of a value; ${DEFAULT-VALUE}.")
+      description = "Value size (default: ${DEFAULT-VALUE}).")
   private int valueBytes = 100;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "10",
-      description = "How long each load runs; ${DEFAULT-VALUE}.")
+      description = "Duration of each load (default: ${DEFAULT-VALUE}).")
   private double seconds;
 
   @Option(
@@ -61,7 +61,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--members",
       paramLabel = "N",
-      description = "How many members it has; ${DEFAULT-VALUE}.")
+      description = "Cluster size (default: ${DEFAULT-VALUE}).")
   private int members = 1;
 
   @Mixin private DataPlace disk;
@@ -83,7 +83,7 @@ public final class OverloadCommand implements Callable<Integer> {
     }
   }
 
-  private ServerLoad load(int overConnections, int atATime) {
-    return new ServerLoad(overConnections, atATime, 0, "overload/", KEYS, valueBytes);
+  private ServerLoad load(int overConnections, int concurrency) {
+    return new ServerLoad(overConnections, concurrency, 0, "overload/", KEYS, valueBytes);
   }
 }

@@ -79,9 +79,9 @@ record Point(
             Long.parseLong(fields[9]));
       }
     } catch (NumberFormatException e) {
-      throw new IOException(file + " has a line with a wrong number: " + line, e);
+      throw new IOException(file + " has a line with an invalid number: " + line, e);
     }
-    throw new IOException(file + " has a line that is no figure of \"bench scale\": " + line);
+    throw new IOException(file + " has a line that is not a result of \"bench scale\": " + line);
   }
 
   private String line() {

@@ -47,10 +47,10 @@ public final class ScaleCommand implements Callable<Integer> {
       description = "Only these: in-flight keys watchers value-size history.")
   private List<String> only = List.of();
 
-  @Option(names = "--short", description = "Shorter figures, without the largest point.")
+  @Option(names = "--short", description = "Shorter measurements, without the largest point.")
   private boolean brief;
 
-  @Option(names = "--draw", description = "Measure nothing, write what --data has.")
+  @Option(names = "--draw", description = "Measure nothing; render the results in --data.")
   private boolean draw;
 
   @Option(names = "--a", paramLabel = "CMD", description = "Another server to measure beside it.")
@@ -66,7 +66,8 @@ public final class ScaleCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "FILE",
-      description = "Keeps the figures; curves that are not measured now are read from it.")
+      description =
+          "File that stores the results; curves that are not measured now are read from it.")
   private Path data;
 
   @Option(names = "--page", paramLabel = "FILE", description = "Write the tables as HTML.")

@@ -69,7 +69,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
   /** Opens a stream for a call; its messages follow with {@link #send}. */
   public void open(Stream stream, String path) {
     if (nextStreamId >= LAST_STREAM_ID) {
-      throw new IllegalStateException("one connection has no more than 2^30 calls");
+      throw new IllegalStateException("a connection is limited to 2^30 streams");
     }
     stream.id = nextStreamId;
     stream.sendWindowBytes = sendQueue.initialWindowBytes();
@@ -162,7 +162,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
       case HttpFrames.SETTINGS -> settings(in, flags, offset, length);
       case HttpFrames.PING -> ping(in, flags, offset);
       case HttpFrames.GOAWAY -> {
-        fail("the server says GOAWAY, code " + in.getInt(offset + 4));
+        fail("the server sent GOAWAY, code " + in.getInt(offset + 4));
         var unused = context.close();
       }
       case HttpFrames.WINDOW_UPDATE ->

@@ -22,7 +22,7 @@ final class RequestHeaders {
   private static final String CONTENT_TYPE = "content-type";
   private static final String TE = "te";
   private static final int MAX_SHORT = 127;
-  private static final int TABLE_BYTES_MIN = 2_048;
+  private static final int MIN_TABLE_BYTES = 2_048;
 
   private final byte[] authority;
   private final Map<String, Integer> insertedAs = new LinkedHashMap<>();
@@ -37,8 +37,9 @@ final class RequestHeaders {
 
   /** Refuses a peer whose header table is too small for these requests. */
   static void requireTable(int bytes) {
-    if (bytes < TABLE_BYTES_MIN) {
-      throw new IllegalStateException("the server keeps only " + bytes + " bytes of headers");
+    if (bytes < MIN_TABLE_BYTES) {
+      throw new IllegalStateException(
+          "the server's header table is too small: " + bytes + " bytes");
     }
   }
 

@@ -37,7 +37,7 @@ final class ComparisonTest {
   }
 
   @Test
-  void theRatioOfARateIsTheMiddleOneOfThePairs() {
+  void aRateRatioIsTheMedianOfThePairs() {
     PairedTurns.Line line = comparison().lines().get(0);
     assertEquals(List.of(3.0, 2.0, 10.0), line.ratios());
     assertEquals(3, line.ratio(), 1e-9);
@@ -51,7 +51,7 @@ final class ComparisonTest {
   }
 
   @Test
-  void aTableWithoutALineIsNotPrinted() {
+  void anEmptyTableIsNotPrinted() {
     ServerTurn turn =
         new ServerTurn(List.of(), List.of(new ServerTurn.Reading("memory", "MiB", 10)));
     PairedTurns comparison = new PairedTurns(List.of(), PerformanceGoals.NONE);
@@ -62,7 +62,7 @@ final class ComparisonTest {
   }
 
   @Test
-  void thePageHoldsEveryRowAndNeedsNothingElse() {
+  void thePageIsSelfContainedAndHasEveryRow() {
     String page = TextTable.page("balsa <2>", TextTable.of(comparison()));
     assertTrue(page.contains("put, 1 in flight"), page);
     assertTrue(page.contains("<title>balsa &lt;2></title>"), page);
@@ -70,7 +70,7 @@ final class ComparisonTest {
   }
 
   @Test
-  void aBarIsMetWhenRatioProcessorTimeAndP99Are() {
+  void aGoalIsMetWhenRatioCpuTimeAndP99AreMet() {
     PerformanceGoals.Goal bar = new PerformanceGoals.Goal(3, 0.5, true);
     PairedTurns.Line line = comparison().lines().get(0);
     assertEquals("", bar.missed(line));
@@ -79,7 +79,7 @@ final class ComparisonTest {
   }
 
   @Test
-  void aReadingMeetsItsBarByRatioAndByItself() {
+  void aReadingMeetsItsGoalByRatioAndByAbsoluteValue() {
     PairedTurns.ReadingLine line = new PairedTurns.ReadingLine("restart", "s", 6, 2.9);
     assertEquals("", new PerformanceGoals.ReadingGoal(0.5, 3).missed(line));
     assertEquals("missed", new PerformanceGoals.ReadingGoal(0.4, 3).missed(line));
@@ -87,7 +87,7 @@ final class ComparisonTest {
   }
 
   @Test
-  void everyRowOfOneMemberHasABarBesideEtcdAndNoneBesideItself() {
+  void everySingleMemberRowHasAGoalAgainstEtcdAndNoneAgainstBalsa() {
     PerformanceGoals bars = PerformanceGoals.beside(new ComparedServer("etcd 3.4.23"), 1);
     for (Row row : Row.ALONE) {
       assertTrue(bars.rows().containsKey(row.id()), row.id());

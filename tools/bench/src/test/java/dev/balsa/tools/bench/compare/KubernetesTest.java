@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesTest {
 
   @Test
-  void noneOfThemFails(@TempDir Path directory) throws Exception {
+  void noRequestFails(@TempDir Path directory) throws Exception {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     String command =
         java

@@ -13,15 +13,15 @@ final class ScratchDirectoryTest {
   @TempDir Path disk;
 
   @Test
-  void aDirectoryThatIsNotThereYetIsMadeAndOnlyTheScratchInItGoesAway() throws Exception {
-    Path asked = disk.resolve("not/there/yet");
+  void createsAMissingDirectoryAndDeletesOnlyItsScratchFiles() throws Exception {
+    Path requested = disk.resolve("not/there/yet");
     Path scratch;
-    try (ScratchDirectory made = ScratchDirectory.in(asked)) {
+    try (ScratchDirectory made = ScratchDirectory.in(requested)) {
       scratch = made.path();
-      assertEquals(asked, scratch.getParent());
+      assertEquals(requested, scratch.getParent());
       Files.writeString(Files.createDirectory(scratch.resolve("member")).resolve("file"), "data");
     }
     assertFalse(Files.exists(scratch));
-    assertTrue(Files.isDirectory(asked));
+    assertTrue(Files.isDirectory(requested));
   }
 }

@@ -63,7 +63,7 @@ class ServerGroupTest {
   }
 
   @Test
-  void whatGoesWrongBesideServersThatRunIsWhatIsTold(@TempDir Path directory) {
+  void reportsTheOriginalFailureWhileServersAreRunning(@TempDir Path directory) {
     List<Long> pids = new ArrayList<>();
     List<Path> used = new ArrayList<>();
     IllegalStateException thrown =

@@ -68,7 +68,7 @@ final class LoadRunTest {
   }
 
   @Test
-  void anAnswerThatIsNotTheExpectedOneIsAnError() throws Exception {
+  void anUnexpectedResponseIsAnError() throws Exception {
     LoadPlan plan = plan(1, 1, 0, 10, 100);
     // The call expects a lease, but the server echoes the request.
     LoadFigures figures = LoadRun.run("grant", plan, CallMaker.grants(60), LoadProgress.SILENT);
@@ -77,7 +77,7 @@ final class LoadRunTest {
   }
 
   @Test
-  void aLoadGoesOnWhenItsServerHasRestarted() throws Exception {
+  void aLoadResumesAfterAServerRestart() throws Exception {
     try (EchoServer first = new EchoServer(0)) {
       CompletableFuture<EchoServer> second = new CompletableFuture<>();
       AtomicInteger requests = new AtomicInteger();

@@ -28,7 +28,7 @@ final class MessagesTest {
       new LoadPlan(List.of("a:1"), 2, 4, 1, 0, 1, 0, 0, "p/", 1_000, 16, 20, false, List.of());
 
   @Test
-  void aPutHasKeyAndValueOfTheSizesAskedFor() throws InvalidProtocolBufferException {
+  void aPutHasTheRequestedKeyAndValueSizes() throws InvalidProtocolBufferException {
     PutCall put = new PutCall(NumberedKeys.of(PLAN, 1, 2), 20);
     PutRequest first = PutRequest.parseFrom(put.request());
     assertEquals(ByteString.copyFromUtf8("p/00000000000001"), first.getKey());
@@ -38,7 +38,7 @@ final class MessagesTest {
   }
 
   @Test
-  void aListEndsSoManyKeysAfterItsStart() throws InvalidProtocolBufferException {
+  void aListCoversTheRequestedNumberOfKeys() throws InvalidProtocolBufferException {
     RangeCall list = new RangeCall(NumberedKeys.of(PLAN, 0, 1), 500, 1_000, true, 1);
     RangeRequest request = RangeRequest.parseFrom(list.request());
     assertEquals(ByteString.copyFromUtf8("p/00000000000000"), request.getKey());
@@ -88,7 +88,7 @@ final class MessagesTest {
   }
 
   @Test
-  void connectionsInTurnShareTheKeysOutAndMissNone() {
+  void sequentialConnectionsPartitionTheKeysWithoutGaps() {
     Set<Long> seen = new HashSet<>();
     for (int lane = 0; lane < 3; lane++) {
       NumberedKeys keys = NumberedKeys.of(PLAN, lane, 3);

@@ -83,7 +83,7 @@ final class ServerLoadTest {
   }
 
   @Test
-  void everyWatcherHearsOfEveryPut() throws Exception {
+  void everyWatcherReceivesEveryPut() throws Exception {
     WatchPlan watch = new WatchPlan(20, 4, false, 5);
     WatchRun.Result result = WatchRun.run("watch", plan(0, 0), watch, LoadProgress.SILENT);
     assertTrue(result.events().operations() > 0);
@@ -91,7 +91,7 @@ final class ServerLoadTest {
   }
 
   @Test
-  void watchersOfOneKeyEachHearAtTheRateAskedFor() throws Exception {
+  void singleKeyWatchersReceiveEventsAtTheRequestedRate() throws Exception {
     WatchPlan watch = new WatchPlan(KEYS, 4, true, 5);
     WatchRun.Result result = WatchRun.run("watch", plan(200, 0), watch, LoadProgress.SILENT);
     long events = result.events().operations();
@@ -100,7 +100,7 @@ final class ServerLoadTest {
   }
 
   @Test
-  void moreRequestsThanMayBeUnderWayAreAnsweredOrRefusedAndNothingElse() throws Exception {
+  void requestsBeyondTheInFlightLimitAreAnsweredOrRejected() throws Exception {
     int crowd = NodeConfig.DEFAULT_MAX_PENDING_REQUESTS + 1_000;
     LoadPlan plan =
         new LoadPlan(

@@ -35,7 +35,7 @@ class ScaleCommandTest {
   }
 
   @Test
-  void keptFiguresBecomeATableAPageAndAnImageForEachCurve() throws Exception {
+  void storedResultsBecomeATableAPageAndAnImageForEachCurve() throws Exception {
     Path data =
         data(
             "# Measured on 2 cores. Repeat it: tools/bin/bench scale",
@@ -52,9 +52,9 @@ class ScaleCommandTest {
   }
 
   @Test
-  void aLineThatIsNoFigureIsNamed() throws Exception {
-    String said = scale(1, "--draw", "--data", data("in-flight\tput\t1").toString());
-    assertTrue(said.contains("scale.tsv has a line that is no figure"), said);
+  void reportsAMalformedLine() throws Exception {
+    String output = scale(1, "--draw", "--data", data("in-flight\tput\t1").toString());
+    assertTrue(output.contains("scale.tsv has a line that is not a result"), output);
   }
 
   @Test
