@@ -106,11 +106,15 @@ final class ProposalFlow {
     if (contended && !isTimeForMore()) {
       return 0;
     }
-    int count = propose(contended ? ProposalPacer.PORTION : Long.MAX_VALUE);
+    int count = propose(contended ? portion() : Long.MAX_VALUE);
     if (count > 0) {
       pacer.proposed(core.lastIndex());
     }
     return count;
+  }
+
+  private long portion() {
+    return core.members().voters().size() > 1 ? ProposalPacer.PORTION : ProposalPacer.PORTION_ALONE;
   }
 
   /**

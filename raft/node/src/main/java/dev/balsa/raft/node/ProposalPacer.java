@@ -12,6 +12,9 @@ final class ProposalPacer {
    */
   static final long PORTION = 384 << 10;
 
+  /** The same for the only voter: its portions need no round trip, so smaller ones cost little. */
+  static final long PORTION_ALONE = 256 << 10;
+
   /** The same for a follower that forwards to the leader. Its portions are under way for longer. */
   static final long PORTION_FORWARDED = 2 * PORTION;
 
