@@ -360,14 +360,12 @@
                       includes="bc*-jdk18on-*,animal-sniffer-annotations-*,annotations-*,error_prone_annotations-*,j2objc-annotations-*,jsr305-*,listenablefuture-*"/>
                 </delete>
                 <!--
-                  Puts the resources that a start looks up into the first jar, so that no other jar is opened. The JDK looks for a second
-                  LoggerFinder before it uses the first, and finds it in the second jar.
+                  Registers the server's LoggerFinder for the launchers only: applications that embed the server keep their own logging.
                 -->
                 <jar destfile="${project.build.directory}/launch/lib/0-first.jar" basedir="${project.build.outputDirectory}"
                     includes="dev/balsa/server/version.properties">
                   <service type="java.lang.System$$LoggerFinder" provider="dev.balsa.server.platform.logging.ServerLoggerFinder"/>
                 </jar>
-                <copy file="${project.build.directory}/launch/lib/0-first.jar" tofile="${project.build.directory}/launch/lib/1-second.jar"/>
                 <!-- Deletes the files first: a running server has them mapped, and would crash if they were overwritten. -->
                 <delete dir="${project.build.directory}/launch/native"/>
                 <unzip dest="${project.build.directory}/launch/native">

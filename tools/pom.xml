@@ -107,7 +107,6 @@
                     <or>
                       <present targetdir="${project.build.directory}/lib" present="both"/>
                       <filename name="0-first.jar"/>
-                      <filename name="1-second.jar"/>
                     </or>
                   </fileset>
                 </copy>

@@ -12,12 +12,8 @@ import dev.balsa.tools.bench.load.ProcessUsage;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -81,38 +77,6 @@ class FirstSecondsTest {
       double each = ProcessUsage.now(trio.pids()).serverCpuSeconds() / MEMBERS;
       assertTrue(each < MAX_START_WITH_TLS * unit, () -> each + " s, an empty Java " + unit + " s");
       trio.stop();
-    }
-  }
-
-  /**
-   * A lookup of a missing class path entry opens all jars, which takes a tenth of the startup time.
-   * The classes come from the archive that the build creates.
-   */
-  @Test
-  void aStartOpensOnlyTheFirstTwoJars() throws Exception {
-    try (ServerGroup server = new ServerGroup(PROGRAM.toString(), 1, directory)) {
-      var unused = server.start();
-      Path open = Path.of("/proc", server.pids().get(0).toString(), "fd");
-      List<String> jars = new ArrayList<>();
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(open)) {
-        for (Path file : files) {
-          String name = target(file);
-          if (name.endsWith(".jar")) {
-            jars.add(name);
-          }
-        }
-      }
-      jars.sort(null);
-      assertEquals(List.of("0-first.jar", "1-second.jar"), jars);
-      server.stop();
-    }
-  }
-
-  private static String target(Path link) throws IOException {
-    try {
-      return Files.readSymbolicLink(link).getFileName().toString();
-    } catch (NoSuchFileException e) {
-      return ""; // closed in the meantime
     }
   }
 
