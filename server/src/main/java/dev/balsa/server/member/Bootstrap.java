@@ -74,18 +74,19 @@ record Bootstrap(
    * @param firstMembers the first configuration, with {@code memberId} in it; ignored when a log
    *     exists, and when the member joins a running cluster
    */
-  Start open(StoreLocation home, long memberId, List<MemberInfo> firstMembers) throws IOException {
+  Start open(StoreLocation location, long memberId, List<MemberInfo> firstMembers)
+      throws IOException {
     Store store = null;
     Recovered recovered;
     if (!Wal.exists(disk, walDirectory)) {
-      store = home.open(0);
+      store = location.open(0);
       if (store.appliedIndex() > 0) {
         throw new StartException(
             "the log in "
                 + walDirectory
                 + " is missing, but the store has applied it up to index "
                 + store.appliedIndex()
-                + ": say with --wal-dir where the log is; if it is lost, rebuild this member"
+                + ": set --wal-dir to the directory of the log; if it is lost, rebuild this member"
                 + " (balsactl member rebuild), or restore a backup");
       }
       long clusterId =
@@ -102,7 +103,7 @@ record Bootstrap(
     }
     try {
       if (store == null) {
-        store = home.open(recovered.snapshot().index());
+        store = location.open(recovered.snapshot().index());
       }
       return start(store, recovered, firstMembers);
     } catch (IOException | RuntimeException e) {

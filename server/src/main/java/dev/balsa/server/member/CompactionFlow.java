@@ -35,7 +35,7 @@ final class CompactionFlow {
   private record Held(Consumer<CommandOutcome> reply, CommandOutcome.Compacted outcome) {}
 
   private final Store store;
-  private final StoreLocation home;
+  private final StoreLocation location;
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final CompactionPace pace;
   private final CompactionMeter meter;
@@ -64,13 +64,13 @@ final class CompactionFlow {
 
   CompactionFlow(
       Store store,
-      StoreLocation home,
+      StoreLocation location,
       CompactionPace pace,
       CompactionMeter meter,
       Environment environment,
       Consumer<Throwable> onFailure) {
     this.store = store;
-    this.home = home;
+    this.location = location;
     this.pace = pace;
     this.meter = meter;
     this.environment = environment;
@@ -129,10 +129,11 @@ final class CompactionFlow {
   private boolean isSaving(long mark, long nowNanos) {
     if (!saving.isUnderWay() && mark > askedMark) {
       askedMark = mark;
-      if (saving.isDue(nowNanos) && home.wantsSaving(mark)) {
+      if (saving.isDue(nowNanos) && location.wantsSaving(mark)) {
         boolean unused =
             saving.begin(
-                nowNanos, () -> home.saveBefore(mark)); // if it cannot start, this save is skipped
+                nowNanos,
+                () -> location.saveBefore(mark)); // if it cannot start, this save is skipped
       }
     }
     return saving.isUnderWay();

@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
+import dev.balsa.server.member.leases.LeaseExpiryTracker;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.EtcdMode;

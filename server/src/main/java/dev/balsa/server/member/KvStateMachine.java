@@ -9,6 +9,7 @@ import dev.balsa.raft.EntryType;
 import dev.balsa.raft.node.Reconfiguration;
 import dev.balsa.raft.node.Snapshot;
 import dev.balsa.raft.node.StateMachine;
+import dev.balsa.server.member.leases.LeaseExpiryTracker;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.Environment;
@@ -122,7 +123,7 @@ final class KvStateMachine implements StateMachine<CommandOutcome, View> {
       AppliedEntry applied = commands.get(i);
       meter.applied(applied);
       if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
-        leases.answerRevoked(applied.leaseId());
+        leases.notifyRevoked(applied.leaseId());
       }
     }
     commands.clear();

@@ -6,10 +6,11 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.node.Inbound;
+import dev.balsa.server.member.leases.LeaseReply;
+import dev.balsa.server.member.leases.LocalLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterSnapshot;
-import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.storage.store.StoreLocation;
@@ -20,73 +21,53 @@ import java.util.function.Consumer;
 /** The running member as other members see it. */
 final class LocalHost implements PeerHost {
 
-  private final long memberId;
-  private final long clusterId;
+  /** The parts of the member that serve requests. */
+  record Services(MemberApi api, LocalLeases leases, LocalMembership membership) {}
+
+  private final LocalClusterView cluster;
   private final HistoryId history;
-  private final ClusterState cluster;
-  private final Inbound inbound;
   private final SnapshotReceiver snapshots;
-  private final String version;
-  private final EtcdMode etcdMode;
-  private final Consumer<Throwable> stop;
+  private final Inbound inbound;
 
   /** Whether a hash is being computed for another member. */
   private final AtomicBoolean hashing = new AtomicBoolean();
 
   /** Null until the member is about to run. */
-  private volatile LocalReplica replica;
+  private volatile Services services;
 
-  /**
-   * @param version the version that this member is configured with
-   * @param stop stops the member for the given reason; must not block
-   */
-  LocalHost(
-      long memberId,
-      long clusterId,
-      HistoryId history,
-      ClusterState cluster,
-      Inbound inbound,
-      SnapshotReceiver snapshots,
-      String version,
-      EtcdMode etcdMode,
-      Consumer<Throwable> stop) {
-    this.stop = stop;
-    this.etcdMode = etcdMode;
-    this.version = version;
-    this.snapshots = snapshots;
-    this.memberId = memberId;
-    this.clusterId = clusterId;
-    this.history = history;
+  LocalHost(LocalClusterView cluster, HistoryId history, SnapshotReceiver snapshots) {
     this.cluster = cluster;
-    this.inbound = inbound;
+    this.history = history;
+    this.snapshots = snapshots;
+    this.inbound = cluster.node().inbound();
   }
 
   /**
-   * Sets what answers other members' requests. Called once, before the agents start: the replica
-   * needs the connections to the other members, and these need this object.
+   * Starts serving requests. This is a second step because the services need the connections to the
+   * other members, and those need this object.
    */
-  void serve(LocalReplica self) {
-    this.replica = self;
+  void serve(Services ready) {
+    services = ready;
   }
 
   @Override
   public long memberId() {
-    return memberId;
+    return cluster.memberId();
   }
 
   @Override
   public String version() {
-    return etcdMode.version(version);
+    return etcdMode().version(cluster.config().clusterVersion());
   }
 
   @Override
   public StatusResponse status() {
-    return MemberStatus.of(replica, replica, version());
+    return MemberStatus.of(cluster, services.api().maintenance(), version());
   }
 
   @Override
   public long clusterId() {
-    return clusterId;
+    return cluster.clusterId();
   }
 
   @Override
@@ -96,7 +77,7 @@ final class LocalHost implements PeerHost {
 
   @Override
   public ClusterSnapshot cluster() {
-    return cluster.snapshot();
+    return cluster.state().cluster().snapshot();
   }
 
   @Override
@@ -122,17 +103,16 @@ final class LocalHost implements PeerHost {
   @Override
   public StoreLocation.Incoming receiveSnapshot(Message message, long sizeBytes)
       throws IOException {
-    if (message.to() != memberId || message.type() != MessageType.SNAPSHOT) {
+    if (message.to() != memberId() || message.type() != MessageType.SNAPSHOT) {
       throw new IOException("not a snapshot for this member: " + message);
     }
-    LocalReplica self = replica;
-    if (self == null) {
+    if (services == null) {
       throw new IOException("this member is starting");
     }
     if (HistoryId.differ(history.value(), HistoryGuard.idIn(message))) {
       throw new IOException("this member has another history: " + HistoryId.format(historyId()));
     }
-    long applied = self.status().appliedIndex();
+    long applied = cluster.status().appliedIndex();
     if (message.snapshot().index() <= applied) {
       throw new IOException("this member has applied the log up to " + applied + " already");
     }
@@ -151,70 +131,74 @@ final class LocalHost implements PeerHost {
 
   @Override
   public void removed() {
-    stop.accept(new MemberRemovedException());
+    cluster.node().fail(new MemberRemovedException());
   }
 
   @Override
   public EtcdMode etcdMode() {
-    return etcdMode;
+    return cluster.etcdMode();
   }
 
   @Override
   public void differs(String how) {
-    stop.accept(
-        new StartException(
-            "this member's data are not those of the others, and so it leaves: "
-                + how
-                + "; remove it from the cluster"));
+    cluster
+        .node()
+        .fail(
+            new StartException(
+                "stopping because this member's data differ from the other members':  "
+                    + how
+                    + "; remove it from the cluster"));
   }
 
   @Override
   public void promote(long learnerId, CommandReply reply) {
-    LocalReplica self = replica;
+    Services self = services;
     if (self == null) {
       reply.done(new CommandOutcome.Failed(EtcdError.NO_LEADER));
     } else {
-      self.promoteHere(learnerId, reply);
+      self.membership().promoteHere(learnerId, reply);
     }
   }
 
   @Override
   public void keepAlive(long leaseId, LeaseReply reply) {
-    LocalReplica self = replica;
+    Services self = services;
     if (self == null) {
       reply.failed(EtcdError.NO_LEADER);
     } else {
-      self.keepAliveHere(leaseId, reply);
+      self.leases().keepAliveHere(leaseId, reply);
     }
   }
 
   @Override
   public void timeToLive(long leaseId, boolean withKeys, LeaseReply reply) {
-    LocalReplica self = replica;
+    Services self = services;
     if (self == null) {
       reply.failed(EtcdError.NO_LEADER);
     } else {
-      self.timeToLiveHere(leaseId, withKeys, reply);
+      self.leases().timeToLiveHere(leaseId, withKeys, reply);
     }
   }
 
   @Override
   public void hashKv(long revision, HashReply reply) {
-    LocalReplica self = replica;
+    Services self = services;
     if (self == null) {
       reply.failed(EtcdError.NO_LEADER);
     } else if (!hashing.compareAndSet(false, true)) {
       reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-    } else if (!self.api().background().execute(() -> answer(self, revision, reply))) {
+    } else if (!self.api()
+        .background()
+        .execute(() -> computeHash(self.api().reads(), revision, reply))) {
       hashing.set(false);
       reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
 
-  private void answer(LocalReplica self, long revision, HashReply reply) {
+  private void computeHash(ReadApi reads, long revision, HashReply reply) {
     HashKv hash;
     try {
-      hash = self.view().hashKv(revision);
+      hash = reads.view().hashKv(revision);
     } catch (MvccException e) {
       reply.failed(
           switch (e.kind()) {

@@ -5,6 +5,9 @@ import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.member.leases.LocalLeases;
+import dev.balsa.server.member.membership.MembershipEntries;
+import dev.balsa.server.member.membership.MembershipPolicy;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
@@ -48,7 +51,9 @@ public final class Member implements AutoCloseable {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Bootstrap.Start start;
-  private final LocalReplica replica;
+  private final LocalClusterView cluster;
+  private final LocalWrites writes;
+  private final MemberApi api;
   private final KvStateMachine machine;
   private final RaftNode<CommandOutcome, View> node;
   private final PeerLink peers;
@@ -61,17 +66,23 @@ public final class Member implements AutoCloseable {
       StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
-      PeriodicTask.Plan duties)
+      PeriodicTask.Plan periodicTasks)
       throws IOException {
     return start(
-        config, environment, location, metrics, network, duties, (kind, body, outcome) -> {});
+        config,
+        environment,
+        location,
+        metrics,
+        network,
+        periodicTasks,
+        (kind, body, outcome) -> {});
   }
 
   /**
    * Opens the log and the store, and starts the agents.
    *
-   * @param duties periodic tasks that the member runs for its cluster
-   * @param ownCommands is told of the commands that the member proposes by itself
+   * @param periodicTasks periodic tasks that the member runs for its cluster
+   * @param ownCommands is notified of the commands that the member proposes by itself
    * @throws StartException if log and store do not belong together
    * @throws MemberRemovedException if the member was removed from its cluster
    * @throws IOException if the log cannot be read or is damaged
@@ -82,7 +93,7 @@ public final class Member implements AutoCloseable {
       StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
-      PeriodicTask.Plan duties,
+      PeriodicTask.Plan periodicTasks,
       OwnCommandListener ownCommands)
       throws IOException {
     Bootstrap.Start start =
@@ -96,78 +107,104 @@ public final class Member implements AutoCloseable {
       start.wal().close();
       throw new MemberRemovedException();
     }
-    return new Member(config, environment, location, metrics, network, duties, ownCommands, start);
+    KvState state = KvState.load(start, location, config, environment);
+    Member member = new Member(config, environment, metrics, network, ownCommands, start, state);
+    member.startNode(config, environment, metrics, periodicTasks);
+    return member;
   }
 
   /**
-   * Builds the parts in the order in which they need each other: the state, the node that changes
-   * it, the connections to the other members, and the interfaces for the services. Then starts the
-   * node.
+   * Builds the parts in the order in which they need each other: the node, the connections to the
+   * other members, and the interfaces for the services.
    */
   private Member(
       MemberConfig config,
       Environment environment,
-      StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
-      PeriodicTask.Plan duties,
       OwnCommandListener ownCommands,
-      Bootstrap.Start start) {
+      Bootstrap.Start start,
+      KvState state) {
     this.start = start;
-    KvState state = KvState.load(start, location, config, environment);
-    EtcdMode etcdMode = state.etcdMode();
-    String version = config.clusterVersion();
     machine =
         new KvStateMachine(state, config.node(), environment, metrics, this::revoke, this::fail);
-    node = buildNode(config.node(), etcdMode, environment);
+    node = buildNode(config.node(), state.etcdMode(), environment);
     metrics.disk.walWriteBytes.from(node::walBytesWritten);
-    snapshotReceiver = new SnapshotReceiver(location, environment, node.inbound(), metrics.disk);
-    LocalHost host =
-        new LocalHost(
-            start.memberId(),
-            start.clusterId(),
-            start.history(),
-            state.cluster(),
-            node.inbound(),
-            snapshotReceiver,
-            version,
-            etcdMode,
-            this::fail);
+    cluster = new LocalClusterView(start.memberId(), start.clusterId(), config, state, node);
+    QuotaGuard quota =
+        new QuotaGuard(
+            state.store(), environment.clock(), start.memberId(), config.node().quotaBytes());
+    writes = new LocalWrites(node, cluster, state.store(), config.node(), quota, ownCommands);
+    snapshotReceiver =
+        new SnapshotReceiver(state.location(), environment, node.inbound(), metrics.disk);
+    LocalHost host = new LocalHost(cluster, start.history(), snapshotReceiver);
     peers = network.join(host);
-    replica =
-        new LocalReplica(
-            new LocalReplica.Parts(
-                start.memberId(),
-                start.clusterId(),
-                config.node(),
-                config.membership(),
-                environment,
-                state.store(),
-                state.times().times(),
-                state.cluster(),
-                state.authority(),
-                node,
-                state.watchers(),
-                state.leases(),
-                etcdMode,
-                peers,
-                metrics,
-                ownCommands));
-    host.serve(replica);
+    LocalHost.Services services = buildServices(config, environment, metrics, state);
+    host.serve(services);
+    api = services.api();
+  }
+
+  private LocalHost.Services buildServices(
+      MemberConfig config, Environment environment, Metrics metrics, KvState state) {
+    Store store = state.store();
+    MemberConfig.Membership rules = config.membership();
+    LocalReads reads = new LocalReads(node, store, state.times().times(), rules.observer());
+    LocalLeases.ReadBarrier barrier =
+        (passed, failed) -> reads.linearize(ReadReply.of(view -> passed.run(), failed));
+    LocalLeases leases =
+        new LocalLeases(
+            node,
+            store,
+            state.leases(),
+            barrier,
+            peers,
+            environment,
+            metrics,
+            config.node().minLeaseTtlSeconds());
+    MembershipPolicy policy =
+        new MembershipPolicy(
+            start.memberId(),
+            state.cluster(),
+            rules.strict(),
+            config.node().tickNanos(),
+            peers::connectedTicks);
+    MembershipEntries entries =
+        new MembershipEntries(
+            state.cluster(),
+            state.etcdMode(),
+            rules.maxLearners(),
+            environment.clock(),
+            node::nextRequestId);
+    LocalMembership membership = new LocalMembership(node, writes, peers, policy, entries, metrics);
+    MemberApi all =
+        new MemberApi(
+            cluster,
+            writes,
+            reads,
+            new LocalWatches(node, state.watchers()),
+            leases,
+            membership,
+            new LocalMaintenance(node, store, environment, metrics),
+            state.authority(),
+            environment);
+    return new LocalHost.Services(all, leases, membership);
+  }
+
+  private void startNode(
+      MemberConfig config,
+      Environment environment,
+      Metrics metrics,
+      PeriodicTask.Plan periodicTasks) {
+    String version = config.clusterVersion();
     List<PeriodicTask> tasks =
-        new ArrayList<>(
-            duties.of(replica.api(), peers, version, config.node(), environment.clock()));
+        new ArrayList<>(periodicTasks.of(api, peers, version, config.node(), environment.clock()));
     tasks.add((nowNanos, leads) -> snapshotReceiver.tick());
     MemberAttributesPublisher publisher =
         new MemberAttributesPublisher(
-            start.memberId(),
-            config.name(),
-            config.clientUrls(),
-            version,
-            state.cluster(),
-            replica,
-            replica,
-            () -> becomeReady(etcdMode.isOn() && !config.membership().observer()));
+            config,
+            cluster,
+            writes,
+            () -> becomeReady(cluster.etcdMode().isOn() && !config.membership().observer()));
     LongSupplier random = () -> environment.secrets("history").nextLong();
     node.start(
         peers,
@@ -237,14 +274,14 @@ public final class Member implements AutoCloseable {
 
   /** The other members without a connection to this one. */
   public List<MemberInfo> unreachable() {
-    return replica.members().stream()
+    return cluster.members().stream()
         .filter(other -> other.id() != start.memberId() && !peers.isConnected(other.id()))
         .toList();
   }
 
   /** The other members that this one can reach but that cannot reach it. */
   public List<MemberInfo> unableToConnect() {
-    return replica.members().stream()
+    return cluster.members().stream()
         .filter(other -> other.id() != start.memberId() && peers.isConnected(other.id()))
         .filter(other -> !peers.canReceiveFrom(other.id()))
         .toList();
@@ -252,7 +289,7 @@ public final class Member implements AutoCloseable {
 
   /** The member's interfaces for its services. */
   public MemberApi api() {
-    return replica.api();
+    return api;
   }
 
   /** What recovery had to cut off the log's end, for the operator; usually nothing. */
@@ -293,13 +330,13 @@ public final class Member implements AutoCloseable {
    */
   public CompletableFuture<Void> handOver() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    replica.moveLeader(0, outcome -> done.complete(null));
+    node.transferLeadership(0, outcome -> done.complete(null));
     return done;
   }
 
   private void revoke(long leaseId, long leaderTerm) {
     byte[] body = LeaseRevokeRequest.newBuilder().setID(leaseId).build().toByteArray();
-    replica.propose(CommandKind.LEASE_REVOKE, body, Caller.SERVER, leaderTerm, outcome -> {});
+    writes.propose(CommandKind.LEASE_REVOKE, body, Caller.SERVER, leaderTerm, outcome -> {});
   }
 
   private void fail(Throwable cause) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.member.leases.LeaseApi;
 import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.state.auth.Authority;
 

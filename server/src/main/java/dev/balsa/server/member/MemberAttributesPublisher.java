@@ -5,6 +5,7 @@ import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.Attributes;
 import dev.balsa.server.state.command.ClusterMemberAttrSetRequest;
@@ -26,7 +27,7 @@ final class MemberAttributesPublisher {
   private final List<String> clientUrls;
   private final String clusterVersion;
   private final ClusterState cluster;
-  private final ClusterView self;
+  private final EtcdMode etcdMode;
   private final WriteApi writes;
   private final Runnable whenReady;
 
@@ -36,32 +37,25 @@ final class MemberAttributesPublisher {
    */
   private static final int RETRY_TICKS = 40;
 
-  private volatile boolean underWay;
+  private volatile boolean inFlight;
 
   /** Ticks since the last proposal. Node agent. */
   private int waitedTicks;
 
   private volatile boolean published;
-  private volatile boolean versionUnderWay;
+  private volatile boolean versionInFlight;
 
   /** Whether a downgrade was started and the version is not back to normal yet. Node agent. */
   private boolean lowered;
 
   MemberAttributesPublisher(
-      long memberId,
-      String name,
-      List<String> clientUrls,
-      String clusterVersion,
-      ClusterState cluster,
-      ClusterView self,
-      WriteApi writes,
-      Runnable whenReady) {
-    this.memberId = memberId;
-    this.name = name;
-    this.clientUrls = List.copyOf(clientUrls);
-    this.clusterVersion = clusterVersion;
-    this.cluster = cluster;
-    this.self = self;
+      MemberConfig config, LocalClusterView cluster, WriteApi writes, Runnable whenReady) {
+    this.memberId = cluster.memberId();
+    this.name = config.name();
+    this.clientUrls = List.copyOf(config.clientUrls());
+    this.clusterVersion = config.clusterVersion();
+    this.cluster = cluster.state().cluster();
+    this.etcdMode = cluster.etcdMode();
     this.writes = writes;
     this.whenReady = whenReady;
   }
@@ -77,20 +71,20 @@ final class MemberAttributesPublisher {
     if (status.leaderId() == 0) {
       return;
     }
-    ClusterSnapshot facts = cluster.snapshot();
+    ClusterSnapshot snapshot = cluster.snapshot();
     String wanted =
-        facts.downgrade().enabled()
-            ? facts.downgrade().targetVersion()
-            : self.etcdMode().version(clusterVersion);
-    if (status.leader() && !versionUnderWay && mustChange(facts, wanted)) {
-      versionUnderWay = true;
+        snapshot.downgrade().enabled()
+            ? snapshot.downgrade().targetVersion()
+            : etcdMode.version(clusterVersion);
+    if (status.leader() && !versionInFlight && mustChange(snapshot, wanted)) {
+      versionInFlight = true;
       byte[] body = ClusterVersionSetRequest.newBuilder().setVer(wanted).build().toByteArray();
-      writes.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> versionUnderWay = false);
+      writes.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> versionInFlight = false);
     }
-    if (published || !isMember(facts) || (underWay && waitedTicks < RETRY_TICKS)) {
+    if (published || !isMember(snapshot) || (inFlight && waitedTicks < RETRY_TICKS)) {
       return;
     }
-    underWay = true;
+    inFlight = true;
     waitedTicks = 0;
     byte[] body =
         ClusterMemberAttrSetRequest.newBuilder()
@@ -105,10 +99,10 @@ final class MemberAttributesPublisher {
    * Whether the leader has to set the cluster version: there is none yet, a downgrade is under way,
    * or one was cancelled.
    */
-  private boolean mustChange(ClusterSnapshot facts, String wanted) {
-    boolean differs = !wanted.equals(facts.version());
-    lowered = facts.downgrade().enabled() || (lowered && differs);
-    return differs && (facts.version() == null || lowered);
+  private boolean mustChange(ClusterSnapshot snapshot, String wanted) {
+    boolean differs = !wanted.equals(snapshot.version());
+    lowered = snapshot.downgrade().enabled() || (lowered && differs);
+    return differs && (snapshot.version() == null || lowered);
   }
 
   private void attributesDone(CommandOutcome outcome) {
@@ -116,11 +110,11 @@ final class MemberAttributesPublisher {
       published = true;
       whenReady.run();
     }
-    underWay = false; // a refused or lost proposal is repeated at the next tick
+    inFlight = false; // a refused or lost proposal is repeated at the next tick
   }
 
-  private boolean isMember(ClusterSnapshot facts) {
-    for (MemberInfo member : facts.members()) {
+  private boolean isMember(ClusterSnapshot snapshot) {
+    for (MemberInfo member : snapshot.members()) {
       if (member.id() == memberId) {
         return true;
       }

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.function.Consumer;
 

@@ -83,11 +83,11 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
     return "--force-new-cluster: "
         + (isNothing()
             ? "this member is alone already"
-            : "all other members are forgotten, by "
+            : "removed all other members with  "
                 + appended.size()
                 + " entries from index "
                 + appended.get(0).index()
-                + " on; start without the flag from now on");
+                + " ; omit the flag at the next start");
   }
 
   private static List<Entry> kept(List<Entry> all, long committed) {

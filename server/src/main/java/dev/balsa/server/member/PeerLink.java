@@ -4,6 +4,8 @@ import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.node.Snapshot;
 import dev.balsa.raft.node.Transport;
+import dev.balsa.server.member.leases.LeaseForwarder;
+import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,7 +14,7 @@ import java.util.function.Consumer;
  * The connections to the other members: the Raft node's transport, and the queries between members.
  * No call blocks; the methods added here may be called from any thread.
  */
-public interface PeerLink extends Transport, AutoCloseable {
+public interface PeerLink extends Transport, LeaseForwarder, AutoCloseable {
 
   /**
    * Sends a snapshot of this member's store to the receiver of a SNAPSHOT message, together with
@@ -75,25 +77,25 @@ public interface PeerLink extends Transport, AutoCloseable {
     return PeerQueryService.UNREACHABLE;
   }
 
-  /** Calls {@link PeerQueryService#promote(long, Reply)} on the leader. */
+  /** Calls {@link PeerQueryService#promote(long, CommandReply)} on the leader. */
   default void promote(long leaderId, long learnerId, CommandReply reply) {
     queriesTo(leaderId).promote(learnerId, reply);
   }
 
   /**
-   * Calls {@link PeerQueryService#promote(long, String, Reply)} on the leader, which may require a
-   * token.
+   * Calls {@link PeerQueryService#promote(long, String, CommandReply)} on the leader, which may
+   * require a token.
    */
   default void promote(long leaderId, long learnerId, String token, CommandReply reply) {
     promote(leaderId, learnerId, reply);
   }
 
-  /** Calls {@link PeerQueryService#keepAlive} on the leader, for a client of this member. */
+  @Override
   default void keepAlive(long leaderId, long leaseId, LeaseReply reply) {
     queriesTo(leaderId).keepAlive(leaseId, reply);
   }
 
-  /** Calls {@link PeerQueryService#timeToLive} on the leader. */
+  @Override
   default void timeToLive(long leaderId, long leaseId, boolean withKeys, LeaseReply reply) {
     queriesTo(leaderId).timeToLive(leaseId, withKeys, reply);
   }

@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Message;
+import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.function.Consumer;

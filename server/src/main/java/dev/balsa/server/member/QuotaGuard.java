@@ -55,8 +55,8 @@ final class QuotaGuard {
   }
 
   /**
-   * Whether there is room for this many bytes; if not, an alarm is proposed through {@code
-   * replica}, one at a time.
+   * Whether there is room for this many bytes; if not, an alarm is proposed through {@code writes},
+   * one at a time.
    */
   boolean admits(long costBytes, ClusterView cluster, WriteApi writes) {
     if (quotaBytes <= 0 || costBytes == 0) {

@@ -112,7 +112,7 @@ final class SnapshotReceiver {
                 + mark.term()
                 + "/"
                 + mark.index()
-                + " and stands at "
+                + "  but is at  "
                 + snapshot.appliedTerm()
                 + "/"
                 + snapshot.appliedIndex());

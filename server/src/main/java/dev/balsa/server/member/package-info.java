@@ -16,5 +16,10 @@
  *   <li>{@link dev.balsa.server.member.MemberListener} logs changes of leader, and runs the {@link
  *       dev.balsa.server.member.PeriodicTask}s.
  * </ul>
+ *
+ * <p>Each interface of {@link dev.balsa.server.member.MemberApi} has one implementation, named
+ * {@code Local...}. Other members reach this one through {@link dev.balsa.server.member.PeerHost}.
+ * The subpackages {@code leases} and {@code membership} are used by this package and do not use it;
+ * {@code maintenance} has the periodic tasks, which bootstrap passes in.
  */
 package dev.balsa.server.member;

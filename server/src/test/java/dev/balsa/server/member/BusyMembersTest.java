@@ -9,6 +9,7 @@ import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.pages.HttpQuery;
 import dev.balsa.server.api.pages.HttpRequestIn;
+import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.CommandKind;

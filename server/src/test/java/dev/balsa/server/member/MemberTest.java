@@ -12,6 +12,7 @@ import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.leases.LeaseListReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.CommandKind;

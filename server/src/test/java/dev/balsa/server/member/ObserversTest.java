@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberIds;

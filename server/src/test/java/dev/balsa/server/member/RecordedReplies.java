@@ -1,6 +1,7 @@
 package dev.balsa.server.member;
 
 import dev.balsa.mvcc.View;
+import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.ArrayList;

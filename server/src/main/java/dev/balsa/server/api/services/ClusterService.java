@@ -17,7 +17,7 @@ import dev.balsa.server.api.calls.ReadPath;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.config.UrlList;
-import dev.balsa.server.member.MemberChange;
+import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberInfo;

@@ -6,7 +6,7 @@ import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.calls.StreamHandler;
 import dev.balsa.server.api.wire.LeaseResponse;
-import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.CallIdentity;

@@ -24,7 +24,7 @@ final class AutoCompactor implements PeriodicTask {
   private final CompactionRule rule;
 
   /** Whether a proposed compaction is pending; its result arrives on another thread. */
-  private volatile boolean underWay;
+  private volatile boolean inProgress;
 
   AutoCompactor(ReadApi reads, WriteApi writes, CompactionRule rule) {
     this.reads = reads;
@@ -35,10 +35,10 @@ final class AutoCompactor implements PeriodicTask {
   @Override
   public void tick(long nowNanos, boolean leads) {
     long revision = rule.sample(nowNanos, reads.view().revision());
-    if (revision <= 0 || !leads || underWay) {
+    if (revision <= 0 || !leads || inProgress) {
       return;
     }
-    underWay = true;
+    inProgress = true;
     byte[] body = CompactionRequest.newBuilder().setRevision(revision).build().toByteArray();
     writes.propose(
         CommandKind.COMPACTION, body, Caller.SERVER, outcome -> ended(nowNanos, revision, outcome));
@@ -52,6 +52,6 @@ final class AutoCompactor implements PeriodicTask {
       rule.compacted(startedNanos, revision);
       LOG.info("completed auto compaction", "revision", revision);
     }
-    underWay = false;
+    inProgress = false;
   }
 }

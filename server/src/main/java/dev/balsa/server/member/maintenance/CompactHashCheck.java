@@ -62,7 +62,7 @@ final class CompactHashCheck extends LeaderCheckTask {
     try {
       mine = view.hashKv(view.compactRevision());
     } catch (MvccException e) {
-      LOG.warn("failed to hash what is compacted; it is tried again", "error", e.getMessage());
+      LOG.warn("failed to hash what is compacted; will retry", "error", e.getMessage());
       ended();
       return;
     }
@@ -93,7 +93,7 @@ final class CompactHashCheck extends LeaderCheckTask {
       return;
     }
     LOG.error(
-        "members keep different data at a compacted revision",
+        "members have different data at a compacted revision",
         "revision",
         mine.hashRevision(),
         "members-by-hash",

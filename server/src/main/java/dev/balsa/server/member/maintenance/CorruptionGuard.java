@@ -47,10 +47,10 @@ final class CorruptionGuard extends LeaderCheckTask {
 
   @Override
   void begin() {
-    hash(memberApi.reads().view(), this::askOthers);
+    hash(memberApi.reads().view(), this::queryPeers);
   }
 
-  private void askOthers(HashKv mine) {
+  private void queryPeers(HashKv mine) {
     PeerHashRound.ask(
         peers,
         memberApi.cluster(),
@@ -81,12 +81,12 @@ final class CorruptionGuard extends LeaderCheckTask {
                   next.accept(hash);
                 });
     if (!taken) {
-      giveUp("too much else to do");
+      giveUp("too many background tasks");
     }
   }
 
   private void giveUp(String why) {
-    LOG.warn("failed to check the hashes of the members; it is tried again", "error", why);
+    LOG.warn("failed to check the hashes of the members; will retry", "error", why);
     ended();
   }
 
@@ -160,7 +160,7 @@ final class CorruptionGuard extends LeaderCheckTask {
   /** Proposes the alarm for a member. */
   static void raise(MemberApi memberApi, long id) {
     LOG.error(
-        "the data of a member differ from the others': raising the alarm CORRUPT",
+        "a member's data differ from the others'; raising the CORRUPT alarm",
         "member-id",
         Long.toHexString(id));
     memberApi
@@ -171,8 +171,7 @@ final class CorruptionGuard extends LeaderCheckTask {
             Caller.SERVER,
             outcome -> {
               if (outcome instanceof CommandOutcome.Failed failed) {
-                LOG.warn(
-                    "failed to raise an alarm; it is tried again", "error", failed.error().text());
+                LOG.warn("failed to raise an alarm; will retry", "error", failed.error().text());
               }
             });
   }

@@ -11,7 +11,7 @@ abstract class LeaderCheckTask implements PeriodicTask {
   final PeerLink peers;
   private final long intervalNanos;
   private long nextNanos;
-  private volatile boolean underWay;
+  private volatile boolean inProgress;
 
   /**
    * @param intervalNanos the time between two checks
@@ -29,8 +29,8 @@ abstract class LeaderCheckTask implements PeriodicTask {
       return;
     }
     nextNanos = nowNanos + intervalNanos;
-    if (leads && !underWay && isNeeded()) {
-      underWay = true;
+    if (leads && !inProgress && isNeeded()) {
+      inProgress = true;
       begin();
     }
   }
@@ -43,6 +43,6 @@ abstract class LeaderCheckTask implements PeriodicTask {
 
   /** Ends a check, so that the next one may start. */
   final void ended() {
-    underWay = false;
+    inProgress = false;
   }
 }

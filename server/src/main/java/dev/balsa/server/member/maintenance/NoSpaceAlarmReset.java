@@ -27,7 +27,7 @@ final class NoSpaceAlarmReset implements PeriodicTask {
   private long nextNanos;
 
   /** Whether a proposal is pending; its result arrives on another thread. */
-  private volatile boolean underWay;
+  private volatile boolean inProgress;
 
   NoSpaceAlarmReset(
       ClusterView cluster,
@@ -44,7 +44,7 @@ final class NoSpaceAlarmReset implements PeriodicTask {
 
   @Override
   public void tick(long nowNanos, boolean leads) {
-    if (underWay || nowNanos - nextNanos < 0) {
+    if (inProgress || nowNanos - nextNanos < 0) {
       return;
     }
     nextNanos = nowNanos + INTERVAL_NANOS;
@@ -53,17 +53,17 @@ final class NoSpaceAlarmReset implements PeriodicTask {
         || maintenance.storeSizeBytes() > quotaBytes - quotaBytes / FREE_PART) {
       return;
     }
-    underWay = true;
+    inProgress = true;
     writes.propose(
         CommandKind.ALARM, own.request(AlarmRequest.AlarmAction.DEACTIVATE), this::ended);
   }
 
   private void ended(CommandOutcome outcome) {
     if (outcome instanceof CommandOutcome.Failed failed) {
-      LOG.warn("the NOSPACE alarm could not be lifted yet", "error", failed.error().text());
+      LOG.warn("failed to disarm the NOSPACE alarm; will retry", "error", failed.error().text());
     } else {
-      LOG.info("there is space again: the NOSPACE alarm of this member is lifted");
+      LOG.info("the store is below its quota again; disarmed this member's NOSPACE alarm");
     }
-    underWay = false;
+    inProgress = false;
   }
 }

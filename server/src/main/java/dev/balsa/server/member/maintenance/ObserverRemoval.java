@@ -1,9 +1,9 @@
 package dev.balsa.server.member.maintenance;
 
 import dev.balsa.server.member.MemberApi;
-import dev.balsa.server.member.MemberChange;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberIds;
@@ -27,7 +27,7 @@ final class ObserverRemoval implements PeriodicTask {
   private long nextNanos;
 
   /** Whether a removal is pending; its result arrives on another thread. */
-  private volatile boolean underWay;
+  private volatile boolean inProgress;
 
   /**
    * @param timeoutNanos the time without a connection after which observers are removed
@@ -57,16 +57,16 @@ final class ObserverRemoval implements PeriodicTask {
         goneSinceNanos.remove(member.id());
       } else if (nowNanos - goneSinceNanos.computeIfAbsent(member.id(), id -> nowNanos)
               >= timeoutNanos
-          && !underWay) {
+          && !inProgress) {
         remove(member);
       }
     }
   }
 
   private void remove(MemberInfo observer) {
-    underWay = true;
+    inProgress = true;
     LOG.info(
-        "removes an observer that has been gone for too long",
+        "removing an observer that has been disconnected for too long",
         "member-id",
         Long.toHexString(observer.id()),
         "name",
@@ -76,8 +76,8 @@ final class ObserverRemoval implements PeriodicTask {
 
   private void ended(CommandOutcome outcome) {
     if (outcome instanceof CommandOutcome.Failed failed) {
-      LOG.warn("the observer could not be removed yet", "error", failed.error().text());
+      LOG.warn("failed to remove the observer; will retry", "error", failed.error().text());
     }
-    underWay = false;
+    inProgress = false;
   }
 }

@@ -13,7 +13,7 @@ import dev.balsa.raft.MessageType;
 import dev.balsa.server.client.Proxy;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.HashReply;
-import dev.balsa.server.member.LeaseReply;
+import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.errors.EtcdError;

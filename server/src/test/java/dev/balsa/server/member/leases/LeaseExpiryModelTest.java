@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.leases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -102,7 +102,7 @@ class LeaseExpiryModelTest {
       assertEquals(0, keeper.renewNow(id, clock()));
       assertEquals(expected, heard);
       lease.waiting.forEach(call -> expected.add(call + ": 0"));
-      keeper.answerRevoked(id);
+      keeper.notifyRevoked(id);
     }
   }
 

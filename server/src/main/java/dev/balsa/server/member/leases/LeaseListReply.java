@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.leases;
 
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;

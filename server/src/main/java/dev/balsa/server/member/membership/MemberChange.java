@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.membership;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.leases;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

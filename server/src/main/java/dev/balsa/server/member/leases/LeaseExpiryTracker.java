@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.leases;
 
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.LeaseRows;
@@ -27,7 +27,7 @@ import org.agrona.collections.LongHashSet;
  *   late     id -> renewals that wait for the end of a lease                  apply thread
  * </pre>
  */
-final class LeaseExpiryTracker {
+public final class LeaseExpiryTracker {
 
   /** A renewal that came after the lease expired, and the revision at which it was received. */
   private record Waiting(long revision, LeaseReply reply) {}
@@ -51,7 +51,7 @@ final class LeaseExpiryTracker {
   private static final long FOREVER = Long.MAX_VALUE;
 
   /** Attempts to get the lock before {@link #renewNow} gives up; the lock is held only briefly. */
-  private static final int LOOKS = 64;
+  private static final int MAX_LOCK_ATTEMPTS = 64;
 
   /** How far {@link #expiring} looks ahead. */
   private static final int FORECAST_SECONDS = 60;
@@ -62,7 +62,7 @@ final class LeaseExpiryTracker {
 
   /** Proposes that a lease be revoked because it has run out. */
   @FunctionalInterface
-  interface Revocation {
+  public interface Revocation {
     void revoke(long leaseId, long leaderTerm);
   }
 
@@ -82,7 +82,7 @@ final class LeaseExpiryTracker {
    * @param revokeRetryNanos the time after which a revocation that has not been applied is proposed
    *     again
    */
-  LeaseExpiryTracker(long revokeRetryNanos) {
+  public LeaseExpiryTracker(long revokeRetryNanos) {
     this.revokeRetryNanos = revokeRetryNanos;
   }
 
@@ -90,7 +90,7 @@ final class LeaseExpiryTracker {
    * Starts expiry, because this member now leads: every lease gets its full time, plus {@code
    * graceNanos} for clients to find the new leader.
    */
-  void promote(Iterable<Lease> leases, long nowNanos, long graceNanos, long newTerm) {
+  public void promote(Iterable<Lease> leases, long nowNanos, long graceNanos, long newTerm) {
     term = newTerm;
     nextScanNanos = nowNanos + SCAN_INTERVAL_NANOS;
     LeaseQueue wanted = new LeaseQueue();
@@ -136,7 +136,7 @@ final class LeaseExpiryTracker {
    * Stops expiry, because this member no longer leads. Clients that wait for a revocation must ask
    * the new leader.
    */
-  void demote() {
+  public void demote() {
     lock.lock();
     try {
       primary = false;
@@ -146,11 +146,11 @@ final class LeaseExpiryTracker {
     queue.clear();
     List<List<Waiting>> all = new ArrayList<>(late.values());
     late.clear();
-    all.forEach(LeaseExpiryTracker::answer);
+    all.forEach(LeaseExpiryTracker::replyGone);
   }
 
   /** The term in which this member leads; its decisions on expiry hold in no other term. */
-  long term() {
+  public long term() {
     return term;
   }
 
@@ -162,7 +162,7 @@ final class LeaseExpiryTracker {
    * Adopts the leases of a newer store that replaced the old one: some were granted or revoked in
    * between. Leases in both keep their deadlines.
    */
-  void replaced(Iterable<Lease> leases, long nowNanos) {
+  public void replaced(Iterable<Lease> leases, long nowNanos) {
     LongHashSet before = new LongHashSet();
     for (long id : ids()) {
       before.add(id);
@@ -174,7 +174,7 @@ final class LeaseExpiryTracker {
     }
     for (long id : before) {
       removeRevoked(id);
-      answerRevoked(id);
+      notifyRevoked(id);
     }
   }
 
@@ -197,7 +197,7 @@ final class LeaseExpiryTracker {
   }
 
   /** Adds a granted lease. */
-  void granted(long id, long ttlSeconds, long nowNanos) {
+  public void granted(long id, long ttlSeconds, long nowNanos) {
     lock.lock();
     try {
       rows.add(id);
@@ -213,9 +213,9 @@ final class LeaseExpiryTracker {
 
   /**
    * Removes a revoked lease just before readers see the revocation, so that it can no longer be
-   * renewed. Clients that wait for its end are answered by {@link #answerRevoked}.
+   * renewed. Clients that wait for its end are answered by {@link #notifyRevoked}.
    */
-  void removeRevoked(long id) {
+  public void removeRevoked(long id) {
     lock.lock();
     try {
       rows.remove(id);
@@ -228,10 +228,10 @@ final class LeaseExpiryTracker {
    * Answers clients that waited for a revocation, now that readers see it. A lease with the same id
    * may have been granted since.
    */
-  void answerRevoked(long id) {
+  public void notifyRevoked(long id) {
     List<Waiting> waiting = late.remove(id);
     if (waiting != null) {
-      answer(waiting);
+      replyGone(waiting);
     }
   }
 
@@ -264,8 +264,8 @@ final class LeaseExpiryTracker {
    * @return the renewed time in seconds; 0 if it was not renewed, and {@link #renew} has to say why
    */
   long renewNow(long id, Clock clock) {
-    for (int looks = 0; !lock.tryLock(); looks++) {
-      if (looks == LOOKS) {
+    for (int attempts = 0; !lock.tryLock(); attempts++) {
+      if (attempts == MAX_LOCK_ATTEMPTS) {
         return 0;
       }
     }
@@ -346,7 +346,7 @@ final class LeaseExpiryTracker {
   }
 
   /** When {@link #expired} should be called next. */
-  long deadlineNanos() {
+  public long deadlineNanos() {
     return queue.isEmpty() ? FOREVER : nextScanNanos;
   }
 
@@ -354,7 +354,7 @@ final class LeaseExpiryTracker {
    * The expired leases whose revocation must be proposed now; at most {@link
    * #MAX_EXPIRED_PER_SCAN}.
    */
-  List<Long> expired(long nowNanos) {
+  public List<Long> expired(long nowNanos) {
     if (queue.isEmpty() || nowNanos - nextScanNanos < 0) {
       return List.of();
     }
@@ -392,7 +392,7 @@ final class LeaseExpiryTracker {
     queue.add(atNanos, id);
   }
 
-  private static void answer(List<Waiting> waiting) {
+  private static void replyGone(List<Waiting> waiting) {
     for (Waiting each : waiting) {
       each.reply().lease(each.revision(), 0, 0, List.of());
     }

@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.membership;
 
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.MemberInfo;

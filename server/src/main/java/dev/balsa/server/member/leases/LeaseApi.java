@@ -1,10 +1,10 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.leases;
 
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Lease requests that do not go through the log. See {@link MemberApi} for the threading rules. */
+/** Lease requests that do not go through the log. Thread-safe; no method blocks. */
 public interface LeaseApi {
 
   /**

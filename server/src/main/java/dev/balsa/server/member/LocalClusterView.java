@@ -1,0 +1,61 @@
+package dev.balsa.server.member;
+
+import dev.balsa.raft.node.NodeStatus;
+import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.Downgrade;
+import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.util.List;
+
+/** The {@link ClusterView} of the running member. */
+record LocalClusterView(
+    long memberId, long clusterId, MemberConfig config, KvState state, RaftNode<?, ?> node)
+    implements ClusterView {
+
+  @Override
+  public ConsensusStatus status() {
+    // Applied is read before committed: committed never falls, so the pair keeps applied <=
+    // committed.
+    long applied = node.appliedIndex();
+    NodeStatus status = node.status();
+    return new ConsensusStatus(
+        status.term(),
+        status.leaderId(),
+        Math.max(applied, status.committedIndex()),
+        applied,
+        status.leader(),
+        status.learner(),
+        config.membership().observer());
+  }
+
+  @Override
+  public List<MemberInfo> members() {
+    return state.cluster().snapshot().members();
+  }
+
+  @Override
+  public List<Alarm> alarms() {
+    return state.cluster().snapshot().alarms();
+  }
+
+  @Override
+  public String clusterVersion() {
+    return state.cluster().snapshot().version();
+  }
+
+  @Override
+  public Downgrade downgrade() {
+    return state.cluster().snapshot().downgrade();
+  }
+
+  @Override
+  public String zone() {
+    return config.node().zone();
+  }
+
+  @Override
+  public EtcdMode etcdMode() {
+    return state.etcdMode();
+  }
+}

@@ -1,0 +1,181 @@
+package dev.balsa.server.member;
+
+import dev.balsa.raft.RaftRole;
+import dev.balsa.raft.RaftStatus;
+import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.member.membership.MemberChange;
+import dev.balsa.server.member.membership.MembershipEntries;
+import dev.balsa.server.member.membership.MembershipPolicy;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.state.apply.CommandOutcome;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Handles the membership changes that clients request: checks a change, then proposes it. Only the
+ * leader can decide on a promotion, because only it knows how far a learner has caught up; other
+ * members forward the request.
+ */
+final class LocalMembership implements MembershipApi {
+
+  private static final Log LOG = Log.of(LocalMembership.class);
+
+  private final RaftNode<?, ?> node;
+  private final LocalWrites writes;
+  private final PeerLink peers;
+  private final MembershipPolicy policy;
+  private final MembershipEntries entries;
+  private final Metrics metrics;
+
+  LocalMembership(
+      RaftNode<?, ?> node,
+      LocalWrites writes,
+      PeerLink peers,
+      MembershipPolicy policy,
+      MembershipEntries entries,
+      Metrics metrics) {
+    this.node = node;
+    this.writes = writes;
+    this.peers = peers;
+    this.policy = policy;
+    this.entries = entries;
+    this.metrics = metrics;
+  }
+
+  @Override
+  public void changeMembers(MemberChange change, CommandReply reply) {
+    if (node.isStopped()) {
+      reply.done(new CommandOutcome.Failed(EtcdError.STOPPED));
+    } else {
+      change(change, reply);
+    }
+  }
+
+  @Override
+  public EtcdError refusalOf(MemberChange change) {
+    EtcdError fault = change instanceof MemberChange.Promote ? null : policy.checkQuorum(change);
+    if (fault != null) {
+      logRefusal(change, fault);
+    }
+    return fault;
+  }
+
+  @Override
+  public void moveLeader(long target, Consumer<EtcdError> whenDone) {
+    node.transferLeadership(
+        target, failure -> whenDone.accept(failure == null ? null : NodeFailures.toError(failure)));
+  }
+
+  @Override
+  public PeerQueryService queriesTo(long otherId) {
+    return peers.queriesTo(otherId);
+  }
+
+  /** Promotes a learner to voter on this member, without forwarding the request. */
+  void promoteHere(long learnerId, CommandReply reply) {
+    if (node.isStopped()) {
+      reply.done(new CommandOutcome.Failed(EtcdError.STOPPED));
+    } else {
+      MemberChange.Promote promote = new MemberChange.Promote(learnerId);
+      whenProgressIsKnown(promote, status -> true, status -> decide(promote, status, reply));
+    }
+  }
+
+  private void change(MemberChange change, CommandReply reply) {
+    if (change instanceof MemberChange.Promote promote) {
+      whenProgressIsKnown(
+          promote,
+          status -> status.leaderId() != 0,
+          status -> {
+            if (status.role() == RaftRole.LEADER) {
+              decide(promote, status, reply);
+            } else if (status.leaderId() == 0) {
+              reply.done(new CommandOutcome.Failed(EtcdError.NO_LEADER));
+            } else {
+              peers.promote(status.leaderId(), promote.memberId(), promote.token(), reply);
+            }
+          });
+      return;
+    }
+    EtcdError fault = policy.checkQuorum(change);
+    if (fault == null && change instanceof MemberChange.Add) {
+      addWhenReachable(change, reply);
+    } else if (fault == null) {
+      propose(change, reply);
+    } else {
+      refuse(change, fault, reply);
+    }
+  }
+
+  /**
+   * Adds a member only if it can reach this one; otherwise a single-member cluster would lose its
+   * quorum to the new member. A single member opens its peer port first, and refuses the change if
+   * that fails.
+   */
+  private void addWhenReachable(MemberChange change, CommandReply reply) {
+    peers.makeReachable(
+        reachable -> {
+          if (reachable) {
+            propose(change, reply);
+          } else {
+            refuse(change, EtcdError.UNHEALTHY, reply);
+          }
+        });
+  }
+
+  /**
+   * Passes on the state of consensus. A new leader first waits until the learner reports how much
+   * of the log it has, unless there is no connection to it.
+   */
+  private void whenProgressIsKnown(
+      MemberChange.Promote promote, Predicate<RaftStatus> suffices, Consumer<RaftStatus> next) {
+    Predicate<RaftStatus> isProbed =
+        status ->
+            status.peers().stream()
+                .noneMatch(
+                    peer ->
+                        peer.memberId() == promote.memberId()
+                            && peer.matchIndex() == 0
+                            && peer.state() == RaftStatus.PeerState.PROBE
+                            && peers.isConnected(peer.memberId()));
+    node.awaitRaftStatus(suffices.and(isProbed), next);
+  }
+
+  private void decide(MemberChange.Promote promote, RaftStatus status, CommandReply caller) {
+    CommandReply reply =
+        caller.instead(
+            outcome -> {
+              countPromotion(outcome);
+              caller.done(outcome);
+            });
+    EtcdError fault = policy.checkPromotion(promote, status);
+    if (fault == null) {
+      propose(promote, reply);
+    } else {
+      refuse(promote, fault, reply);
+    }
+  }
+
+  private void countPromotion(CommandOutcome outcome) {
+    if (!(outcome instanceof CommandOutcome.Failed failed)) {
+      metrics.server.learnerPromoteSuccesses.inc();
+    } else if (failed.error() != EtcdError.NOT_LEADER) {
+      metrics.server.learnerPromoteFailures.labels(failed.error().text()).inc();
+    }
+  }
+
+  private static void refuse(MemberChange change, EtcdError fault, CommandReply reply) {
+    logRefusal(change, fault);
+    reply.done(new CommandOutcome.Failed(fault));
+  }
+
+  private static void logRefusal(MemberChange change, EtcdError fault) {
+    LOG.warn("rejected membership change", "change", change, "error", fault.text());
+  }
+
+  private void propose(MemberChange change, CommandReply reply) {
+    writes.proposeChange(entries.entryFor(change), reply);
+  }
+}

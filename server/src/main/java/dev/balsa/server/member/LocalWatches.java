@@ -1,0 +1,29 @@
+package dev.balsa.server.member;
+
+import dev.balsa.raft.node.RaftNode;
+import dev.balsa.watch.StreamReport;
+import dev.balsa.watch.WatchHub;
+import dev.balsa.watch.WatchSink;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The {@link WatchApi} of the running member; the watchers belong to the apply thread. */
+record LocalWatches(RaftNode<?, ?> node, WatchHub hub) implements WatchApi {
+
+  /** The most watchers in a report: about half a millisecond of the apply thread. */
+  private static final int MAX_REPORTED_WATCHERS = 10_000;
+
+  @Override
+  public WatchSession openWatch(WatchSink sink, Runnable overloaded) {
+    return new LocalWatchSession(hub, sink, overloaded, node);
+  }
+
+  @Override
+  public void watchReport(Consumer<List<StreamReport>> whenKnown) {
+    if (!node.tryExecute(
+        now ->
+            whenKnown.accept(node.isStopped() ? List.of() : hub.report(MAX_REPORTED_WATCHERS)))) {
+      whenKnown.accept(List.of());
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package dev.balsa.server.member;
+
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.View;
+import dev.balsa.raft.EntryType;
+import dev.balsa.raft.node.Proposal;
+import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.ConfChangeCodec;
+import dev.balsa.server.state.auth.Caller;
+
+/** Encodes commands as log entries and proposes them; refuses those that exceed a limit. */
+final class LocalWrites implements WriteApi {
+
+  private final RaftNode<CommandOutcome, View> node;
+  private final ClusterView cluster;
+  private final Store store;
+  private final NodeConfig config;
+  private final QuotaGuard quota;
+  private final OwnCommandListener ownCommands;
+
+  LocalWrites(
+      RaftNode<CommandOutcome, View> node,
+      ClusterView cluster,
+      Store store,
+      NodeConfig config,
+      QuotaGuard quota,
+      OwnCommandListener ownCommands) {
+    this.node = node;
+    this.cluster = cluster;
+    this.store = store;
+    this.config = config;
+    this.quota = quota;
+    this.ownCommands = ownCommands;
+  }
+
+  @Override
+  public long nextRequestId() {
+    return node.nextRequestId();
+  }
+
+  @Override
+  public boolean admits(long costBytes) {
+    return quota.admits(costBytes, cluster, this);
+  }
+
+  @Override
+  public void propose(CommandKind kind, byte[] body, Caller caller, CommandReply reply) {
+    propose(kind, body, caller, Proposal.ANY_TERM, reply);
+  }
+
+  /**
+   * Puts a command into the log if this member leads in the given term, without forwarding it.
+   *
+   * @param leaderTerm {@link Proposal#ANY_TERM} if any leader may do it
+   */
+  void propose(
+      CommandKind kind, byte[] body, Caller caller, long leaderTerm, CommandReply callback) {
+    CommandReply reply =
+        caller.equals(Caller.SERVER) ? ownCommands.wrap(kind, body, callback) : callback;
+    if (applyLag() > config.maxApplyLag()) {
+      reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+      return;
+    }
+    EtcdError fault = cluster.etcdMode().rules().faultOfRequest(kind, body, store.view());
+    if (fault != null) {
+      reply.done(new CommandOutcome.Failed(fault));
+      return;
+    }
+    long requestId = node.nextRequestId();
+    byte[] data = cluster.etcdMode().rules().encode(requestId, kind, body, caller);
+    if (data.length > config.maxRequestBytes()) {
+      reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
+      return;
+    }
+    reply.encoded(data);
+    submit(new Proposal(requestId, EntryType.NORMAL, data, leaderTerm), reply);
+  }
+
+  /** Puts a membership change into the log. */
+  void proposeChange(ConfChangeCodec.Decoded change, CommandReply reply) {
+    byte[] data = ConfChangeCodec.encode(change);
+    if (data.length > config.maxRequestBytes()) {
+      reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
+    } else {
+      submit(new Proposal(change.requestId(), EntryType.CONF_CHANGE, data), reply);
+    }
+  }
+
+  private long applyLag() {
+    return node.status().committedIndex() - node.appliedIndex();
+  }
+
+  /** Proposes an entry that all members can apply. */
+  private void submit(Proposal proposal, CommandReply reply) {
+    if (!cluster.etcdMode().rules().permits(proposal.type(), proposal.data())) {
+      throw new IllegalStateException("etcd members cannot apply this entry");
+    }
+    node.propose(proposal, reply);
+  }
+}

@@ -1,0 +1,207 @@
+package dev.balsa.server.member.leases;
+
+import dev.balsa.mvcc.Lease;
+import dev.balsa.mvcc.Store;
+import dev.balsa.raft.node.NodeStatus;
+import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.metrics.Metrics;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Handles lease requests: on the leader from the {@link LeaseExpiryTracker}, elsewhere by
+ * forwarding them.
+ */
+public final class LocalLeases implements LeaseApi {
+
+  /** Waits until this member has applied every acknowledged write. */
+  @FunctionalInterface
+  public interface ReadBarrier {
+
+    /** Calls exactly one of the two callbacks. */
+    void await(Runnable passed, Consumer<EtcdError> failed);
+  }
+
+  private final RaftNode<?, ?> node;
+  private final Store store;
+  private final LeaseExpiryTracker tracker;
+  private final ReadBarrier barrier;
+  private final LeaseForwarder peers;
+  private final Environment environment;
+  private final Metrics metrics;
+  private final long minTtlSeconds;
+
+  /** Creates the handler of one member. */
+  public LocalLeases(
+      RaftNode<?, ?> node,
+      Store store,
+      LeaseExpiryTracker tracker,
+      ReadBarrier barrier,
+      LeaseForwarder peers,
+      Environment environment,
+      Metrics metrics,
+      long minTtlSeconds) {
+    this.node = node;
+    this.store = store;
+    this.tracker = tracker;
+    this.barrier = barrier;
+    this.peers = peers;
+    this.environment = environment;
+    this.metrics = metrics;
+    this.minTtlSeconds = minTtlSeconds;
+  }
+
+  @Override
+  public long minLeaseTtlSeconds() {
+    return minTtlSeconds;
+  }
+
+  @Override
+  public void keepAlive(long leaseId, LeaseReply reply) {
+    long leaderId = remoteLeader();
+    if (leaderId == 0) {
+      keepAliveHere(leaseId, reply);
+    } else {
+      peers.keepAlive(leaderId, leaseId, reply);
+    }
+  }
+
+  @Override
+  public void timeToLive(long leaseId, boolean withKeys, LeaseReply reply) {
+    long leaderId = remoteLeader();
+    if (leaderId == 0) {
+      timeToLiveHere(leaseId, withKeys, reply);
+    } else {
+      peers.timeToLive(leaderId, leaseId, withKeys, reply);
+    }
+  }
+
+  /** The id of another member that leads; 0 if there is none, or if this member has stopped. */
+  private long remoteLeader() {
+    NodeStatus status = node.status();
+    return node.isStopped() || status.leader() ? 0 : status.leaderId();
+  }
+
+  /** Renews a lease on this member, without forwarding the request. */
+  public void keepAliveHere(long leaseId, LeaseReply reply) {
+    EtcdError error = checkLeader();
+    if (error != null) {
+      reply.failed(error);
+      return;
+    }
+    // Read before the renewal: the lease may be revoked right after it.
+    long revision = store.view().revision();
+    long seconds = tracker.renewNow(leaseId, environment.clock());
+    if (seconds > 0) {
+      metrics.lease.renewed.inc();
+      reply.lease(revision, seconds, seconds, List.of());
+      return;
+    }
+    onApply(
+        reply::failed,
+        now -> {
+          if (store.leases().contains(leaseId)) {
+            renew(leaseId, now, reply);
+          } else {
+            afterAllAcknowledged(reply, later -> renew(leaseId, later, reply));
+          }
+        });
+  }
+
+  private void renew(long leaseId, long nowNanos, LeaseReply reply) {
+    if (!tracker.isPrimary()) {
+      reply.failed(EtcdError.NO_LEADER);
+      return;
+    }
+    metrics.lease.renewed.inc();
+    tracker.renew(leaseId, store.view().revision(), nowNanos, reply);
+  }
+
+  /**
+   * Runs a task after this member has applied every acknowledged write. Needed before a client is
+   * told whether a lease exists, and which keys it has: another member may have applied and
+   * acknowledged a change of these earlier than this one, which may no longer be the leader.
+   */
+  private void afterAllAcknowledged(LeaseReply reply, LongConsumer task) {
+    barrier.await(() -> onApply(reply::failed, task), reply::failed);
+  }
+
+  /** Answers with a lease's remaining time from this member, without forwarding the request. */
+  public void timeToLiveHere(long leaseId, boolean withKeys, LeaseReply reply) {
+    EtcdError error = checkLeader();
+    if (error != null) {
+      reply.failed(error);
+      return;
+    }
+    afterAllAcknowledged(reply, now -> replyWithTimeToLive(leaseId, withKeys, now, reply));
+  }
+
+  private void replyWithTimeToLive(
+      long leaseId, boolean withKeys, long nowNanos, LeaseReply reply) {
+    Lease lease = store.leases().get(leaseId);
+    if (lease == null) {
+      reply.lease(store.view().revision(), -1, 0, List.of());
+      return;
+    } else if (!tracker.isPrimary()) {
+      reply.failed(EtcdError.NO_LEADER); // another member took over during the linearizable read
+      return;
+    }
+    long left = tracker.remainingSeconds(leaseId, nowNanos);
+    List<byte[]> keys = withKeys ? store.leases().keysOf(leaseId) : List.of();
+    reply.lease(store.view().revision(), left, lease.ttlSeconds(), keys);
+  }
+
+  /** Only the leader knows the remaining time of a lease. */
+  private EtcdError checkLeader() {
+    if (node.isStopped()) {
+      return EtcdError.STOPPED;
+    }
+    return node.status().leader() ? null : EtcdError.NO_LEADER;
+  }
+
+  @Override
+  public int[] expiringLeases() {
+    return tracker.expiring(environment.clock().nanoTime());
+  }
+
+  @Override
+  public void leases(LeaseListReply reply) {
+    onApply(
+        reply::failed,
+        now -> {
+          long revision = store.view().revision();
+          LeaseListing listing = tracker.listing();
+          inBackground(reply::failed, () -> reply.leases(revision, listing.inOrder()));
+        });
+  }
+
+  @Override
+  public void keysOfLeases(Consumer<List<byte[]>> keys, Consumer<EtcdError> failed) {
+    inBackground(failed, () -> keys.accept(store.view().attachedKeys()));
+  }
+
+  private void inBackground(Consumer<EtcdError> refuse, Runnable task) {
+    if (node.isStopped()) {
+      refuse.accept(EtcdError.STOPPED);
+    } else if (!environment.execute(task)) {
+      refuse.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+
+  private void onApply(Consumer<EtcdError> refuse, LongConsumer task) {
+    LongConsumer unlessStopped =
+        now -> {
+          if (node.isStopped()) {
+            refuse.accept(EtcdError.STOPPED);
+          } else {
+            task.accept(now);
+          }
+        };
+    if (!node.tryExecute(unlessStopped)) {
+      refuse.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package dev.balsa.server.member.membership;
+
+import dev.balsa.raft.ConfChangeType;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.server.state.apply.ConfChangeCodec;
+import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.MemberJson;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Builds the log entries of membership changes. Thread-safe. */
+public final class MembershipEntries {
+
+  private static final int NO_LIMIT = -1;
+
+  private final ClusterState cluster;
+  private final EtcdMode etcdMode;
+  private final int maxLearners;
+  private final Clock clock;
+  private final LongSupplier requestIds;
+
+  /** Creates the entries of one member. */
+  public MembershipEntries(
+      ClusterState cluster,
+      EtcdMode etcdMode,
+      int maxLearners,
+      Clock clock,
+      LongSupplier requestIds) {
+    this.cluster = cluster;
+    this.etcdMode = etcdMode;
+    this.maxLearners = maxLearners;
+    this.clock = clock;
+    this.requestIds = requestIds;
+  }
+
+  /** The entry for a change, with a new request ID. */
+  public ConfChangeCodec.Decoded entryFor(MemberChange change) {
+    if (change instanceof MemberChange.Add add) {
+      // A removed member's id cannot be used again, and the same URLs may come back within a
+      // second.
+      long now = clock.wallMillis();
+      long any = MemberIds.memberId(add.peerUrls(), "", now);
+      long id = add.observer() ? MemberIds.ofObserver(any) : MemberIds.ofOther(any);
+      MemberInfo member = new MemberInfo(id, "", add.peerUrls(), List.of(), add.learner());
+      return add.learner()
+          ? entry(ConfChangeType.ADD_LEARNER_NODE, member, false, learnerLimit(add))
+          : entry(ConfChangeType.ADD_NODE, member, false, NO_LIMIT);
+    } else if (change instanceof MemberChange.Update update) {
+      List<String> urls = update.peerUrls();
+      MemberInfo member = new MemberInfo(update.memberId(), "", urls, List.of(), false);
+      return entry(ConfChangeType.UPDATE_NODE, member, false, NO_LIMIT);
+    } else if (change instanceof MemberChange.Promote promote) {
+      MemberInfo member = new MemberInfo(promote.memberId(), "", List.of(), List.of(), false);
+      return entry(ConfChangeType.ADD_NODE, member, true, NO_LIMIT);
+    }
+    long id = ((MemberChange.Remove) change).memberId();
+    return new ConfChangeCodec.Decoded(
+        requestIds.getAsLong(), ConfChangeType.REMOVE_NODE, id, new byte[0]);
+  }
+
+  /**
+   * The limit of learners that the entry carries. Observers do not count, unless etcd members may
+   * be in the cluster: they apply their own limit to all learners.
+   */
+  private int learnerLimit(MemberChange.Add add) {
+    if (etcdMode.isOn()) {
+      return maxLearners;
+    } else if (add.observer()) {
+      return NO_LIMIT;
+    }
+    long observers =
+        cluster.snapshot().members().stream()
+            .filter(member -> member.learner() && MemberIds.isObserver(member.id()))
+            .count();
+    return Math.toIntExact(maxLearners + observers);
+  }
+
+  private ConfChangeCodec.Decoded entry(
+      ConfChangeType type, MemberInfo member, boolean promote, int limit) {
+    byte[] context = MemberJson.encode(new MemberJson.Context(member, promote, limit));
+    return new ConfChangeCodec.Decoded(requestIds.getAsLong(), type, member.id(), context);
+  }
+}

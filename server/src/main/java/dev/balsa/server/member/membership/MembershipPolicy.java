@@ -1,0 +1,84 @@
+package dev.balsa.server.member.membership;
+
+import dev.balsa.raft.RaftRole;
+import dev.balsa.raft.RaftStatus;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.ClusterState;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Checks a membership change before it is proposed. The final decision is made when it is applied,
+ * see {@link dev.balsa.server.state.apply.MembershipApplier}. Thread-safe.
+ */
+public final class MembershipPolicy {
+
+  /** How long a member must have been connected to count as healthy; etcd's number. */
+  private static final long HEALTHY_NANOS = 5_000_000_000L;
+
+  /**
+   * The percentage of the leader's log that a learner must have before it may vote; etcd's number.
+   */
+  private static final long READY_PERCENT = 90;
+
+  private final long memberId;
+  private final ClusterState cluster;
+  private final boolean strict;
+  private final long tickNanos;
+  private final LongUnaryOperator connectedTicks;
+
+  /**
+   * Creates the policy of one member.
+   *
+   * @param strict whether changes that endanger the quorum are refused
+   * @param connectedTicks for how many ticks a member has been connected; 0 if it is not
+   */
+  public MembershipPolicy(
+      long memberId,
+      ClusterState cluster,
+      boolean strict,
+      long tickNanos,
+      LongUnaryOperator connectedTicks) {
+    this.memberId = memberId;
+    this.cluster = cluster;
+    this.strict = strict;
+    this.tickNanos = tickNanos;
+    this.connectedTicks = connectedTicks;
+  }
+
+  /** The reason to refuse a promotion; null for none. */
+  public EtcdError checkPromotion(MemberChange.Promote promote, RaftStatus status) {
+    if (status.role() != RaftRole.LEADER) {
+      return EtcdError.NOT_LEADER;
+    }
+    boolean known = promote.memberId() == memberId;
+    for (RaftStatus.Peer peer : status.peers()) {
+      if (peer.memberId() == promote.memberId()) {
+        known = true;
+        if (peer.matchIndex() * 100 < status.persistedIndex() * READY_PERCENT) {
+          return EtcdError.LEARNER_NOT_READY;
+        }
+      }
+    }
+    if (!known) {
+      return EtcdError.MEMBER_NOT_FOUND;
+    }
+    boolean votes =
+        cluster.snapshot().members().stream()
+            .anyMatch(member -> member.id() == promote.memberId() && !member.learner());
+    return votes ? EtcdError.MEMBER_NOT_LEARNER : checkQuorum(promote);
+  }
+
+  /** The reason to refuse a change because it endangers the quorum; null for none. */
+  public EtcdError checkQuorum(MemberChange change) {
+    if (!strict) {
+      return null;
+    }
+    long healthyTicks = HEALTHY_NANOS / tickNanos;
+    return new ReconfigurationCheck(
+            memberId,
+            cluster.snapshot().members(),
+            id -> connectedTicks.applyAsLong(id) > 0,
+            id -> connectedTicks.applyAsLong(id) >= healthyTicks)
+        .fault(change);
+  }
+}
