@@ -211,7 +211,9 @@ class PeerTransportTest {
         knock(from, b);
       }
       List<String> lines =
-          log.lines.stream().filter(line -> line.matches("(two|.*another) process.*")).toList();
+          log.lines.stream()
+              .filter(line -> line.matches(".*(a second|another) process.*"))
+              .toList();
       assertEquals(2, lines.size(), () -> "one line on each side: " + String.join("\n", lines));
     }
     assertTrue(
