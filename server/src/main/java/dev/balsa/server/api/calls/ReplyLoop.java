@@ -100,7 +100,10 @@ public final class ReplyLoop {
     return known != null ? known : clientOf(call.getAttributes());
   }
 
-  /** The source of a connection's writes. */
+  /**
+   * The source of a connection's writes. Connections with the same certificate name, or without one
+   * from the same address, count as one client.
+   */
   static RequestSource sourceOf(Attributes connection) {
     ReplyLoop loop = of(connection);
     RequestSource known = loop.source;
