@@ -58,7 +58,7 @@ final class SlowCallsTest {
   @Test
   void theThreadThatEndsACallDoesNotFormatItsRequest() {
     List<Runnable> tasks = new ArrayList<>();
-    try (LogTap written = new LogTap("dev.balsa.server.api.services")) {
+    try (LogTap written = new LogTap("dev.balsa.server.api.calls")) {
       log(tasks::add);
       assertEquals(List.of(), written.lines, "it is the member's own thread, and others wait");
       tasks.forEach(Runnable::run);
