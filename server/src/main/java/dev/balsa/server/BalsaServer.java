@@ -217,7 +217,7 @@ public final class BalsaServer implements AutoCloseable {
       return;
     }
     try {
-      member.handOver().get(LEADER_TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
+      member.transferLeadership().get(LEADER_TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

@@ -29,9 +29,9 @@ final class GaugeBindings {
     metrics.server.clusterVersion.from(() -> clusterVersion(memberApi));
     metrics.server.featureEnabled.from(() -> features(config));
     metrics.server.alarms.from(() -> alarms(memberApi));
-    metrics.rocks.from(member::engineFigures);
+    metrics.rocks.from(member::engineStatistics);
     metrics.mvcc.dbOpenReadTransactions.from(
-        () -> member.engineFigures().getOrDefault("num-snapshots", 0L));
+        () -> member.engineStatistics().getOrDefault("num-snapshots", 0L));
     metrics.server.snapshotApplyInProgress.from(() -> member.isInstalling() ? 1 : 0);
     metrics.mvcc.dbTotalSizeBytes.from(store::sizeBytes);
     metrics.mvcc.dbTotalSizeInUseBytes.from(store::sizeInUseBytes);

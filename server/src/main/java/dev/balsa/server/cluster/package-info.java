@@ -1,2 +1,4 @@
-/** The other members: {@code discovery} finds them, and {@code peer} exchanges messages with them. */
+/**
+ * The other members: {@code discovery} finds them, and {@code peer} exchanges messages with them.
+ */
 package dev.balsa.server.cluster;

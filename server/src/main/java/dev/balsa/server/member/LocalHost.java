@@ -140,7 +140,7 @@ final class LocalHost implements PeerHost {
   }
 
   @Override
-  public void differs(String how) {
+  public void onDataMismatch(String how) {
     cluster
         .node()
         .fail(

@@ -308,7 +308,7 @@ public final class Member implements AutoCloseable {
   }
 
   /** The storage engine's statistics, under the engine's own names. */
-  public Map<String, Long> engineFigures() {
+  public Map<String, Long> engineStatistics() {
     return start.store().engineStatistics();
   }
 
@@ -328,7 +328,7 @@ public final class Member implements AutoCloseable {
    *
    * @return completes when another member leads, or when none can
    */
-  public CompletableFuture<Void> handOver() {
+  public CompletableFuture<Void> transferLeadership() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     node.transferLeadership(0, outcome -> done.complete(null));
     return done;

@@ -76,7 +76,7 @@ public interface PeerHost extends PeerQueryService {
    *
    * @param how the difference, for the operator
    */
-  default void differs(String how) {
+  default void onDataMismatch(String how) {
     removed();
   }
 

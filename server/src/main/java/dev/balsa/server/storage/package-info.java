@@ -1,2 +1,5 @@
-/** A member's files: the {@code store}, its {@code backup}s, the {@code archive} of the log, and their {@code encryption}. */
+/**
+ * A member's files: the {@code store}, its {@code backup}s, the {@code archive} of the log, and
+ * their {@code encryption}.
+ */
 package dev.balsa.server.storage;

@@ -157,7 +157,7 @@ class ClusterTest {
   void aLeaderThatStopsHandsOverFirst() throws Exception {
     int old = cluster.leader();
     long term = cluster.replica(old).cluster().status().term();
-    CompletableFuture<Void> done = cluster.machine(old).member.handOver();
+    CompletableFuture<Void> done = cluster.machine(old).member.transferLeadership();
     cluster.turnUntil(done::isDone, "somebody else leads");
     cluster.turnUntil(cluster::isUnited, "all follow");
     assertNotEquals(old, cluster.leader());

@@ -80,6 +80,8 @@ class PlantedViolationsTest {
     assertArrow(1, "server.member", "server.api.services.KvService");
     assertArrow(1, "server.platform.logging", "server.config.BalsaConfig");
     assertArrow(1, "server.state.apply", "server.member.Member");
+    assertArrow(1, "server.bootstrap", "server.BalsaServer");
+    assertArrow(0, "server.training", "server.BalsaServer");
     assertArrow(1, "server.mystery", "server.member.Member");
     assertArrow(0, "server.api.services", "server.member.Member");
     assertArrow(0, "server.api.services", "server.api.calls.UnaryCall");

@@ -43,14 +43,14 @@ public final class JsonLine {
   }
 
   /** Starts a new object. */
-  void clear() {
+  public void clear() {
     length = 0;
     if (bytes.length > MAX_KEPT_BYTES) {
       bytes = new byte[USUAL_BYTES];
     }
   }
 
-  int length() {
+  public int length() {
     return length;
   }
 

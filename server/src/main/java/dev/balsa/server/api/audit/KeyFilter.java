@@ -11,12 +11,12 @@ import java.util.List;
  * @param wanted prefixes to include; empty for all
  * @param unwanted prefixes to exclude; a range is excluded only if one of them contains all of it
  */
-record KeyFilter(List<byte[]> wanted, List<byte[]> unwanted) implements KeyVisitor {
+public record KeyFilter(List<byte[]> wanted, List<byte[]> unwanted) implements KeyVisitor {
 
   static final KeyFilter ALL = new KeyFilter(List.of(), List.of());
 
   /** Creates a filter from prefixes; an exclamation mark before a prefix excludes it. */
-  static KeyFilter of(List<String> words) {
+  public static KeyFilter of(List<String> words) {
     List<byte[]> wanted = new ArrayList<>();
     List<byte[]> unwanted = new ArrayList<>();
     for (String word : words) {

@@ -2,7 +2,7 @@ package dev.balsa.server.api.audit;
 
 /** Receives the keys of a request. */
 @FunctionalInterface
-interface KeyVisitor {
+public interface KeyVisitor {
 
   /**
    * Receives a key or a range.

@@ -20,7 +20,7 @@ import java.util.List;
  * them to the queue at once. Code and data of the log then stay in the processor's caches from line
  * to line, and threads do not wait for each other's caches with each one.
  */
-final class LineWriter {
+public final class LineWriter {
 
   private static final Log LOG = Log.of(LineWriter.class);
 
@@ -251,7 +251,7 @@ final class LineWriter {
   }
 
   /** Formats an address like {@code ss} and {@code netstat}. */
-  static String textOf(SocketAddress address) {
+  public static String textOf(SocketAddress address) {
     if (address instanceof InetSocketAddress inet) {
       String host = inet.getAddress().getHostAddress();
       return (host.contains(":") ? "[" + host + "]" : host) + ":" + inet.getPort();

@@ -52,7 +52,7 @@ import java.util.List;
  * Writes the loggable fields of a request into a line. Fields that are not named here, such as
  * values and passwords, are never logged. Not thread-safe.
  */
-final class RequestDescriber {
+public final class RequestDescriber {
 
   /** The length of a description from which on further operations are left out. */
   private static final int MAX_BYTES = 3 << 20;
@@ -94,7 +94,7 @@ final class RequestDescriber {
   private boolean matches;
   private boolean namesKeys;
 
-  RequestDescriber(JsonLine line, KeyVisitor keys) {
+  public RequestDescriber(JsonLine line, KeyVisitor keys) {
     this.line = line;
     this.keys = keys;
   }
@@ -104,7 +104,7 @@ final class RequestDescriber {
    *
    * @param method the name without the service
    */
-  void describe(String method, byte[] request) {
+  public void describe(String method, byte[] request) {
     endOfRoom = line.length() + MAX_BYTES;
     operations = 0;
     writes = false;
@@ -118,17 +118,17 @@ final class RequestDescriber {
   }
 
   /** The compares and operations of the last request, without nested ones. */
-  int operations() {
+  public int operations() {
     return operations;
   }
 
   /** Whether the last request was a transaction with writes. */
-  boolean writes() {
+  public boolean writes() {
     return writes;
   }
 
   /** Whether the last request refers to keys that pass the filter, or to no keys at all. */
-  boolean matches() {
+  public boolean matches() {
     return matches || !namesKeys;
   }
 

@@ -1,6 +1,6 @@
 package dev.balsa.server.api.calls;
 
-import dev.balsa.server.api.audit.UsageMeter;
+import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.api.wire.ResponseHeaderBytes;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.MaintenanceApi;

@@ -1,8 +1,8 @@
 package dev.balsa.server.api.calls;
 
 import dev.balsa.server.api.audit.MethodAudit;
-import dev.balsa.server.api.audit.UsageMeter;
-import dev.balsa.server.api.audit.UsageSample;
+import dev.balsa.server.api.top.UsageMeter;
+import dev.balsa.server.api.top.UsageSample;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.StatusNames;
 import dev.balsa.server.platform.metrics.KindMetrics;

@@ -5,7 +5,7 @@ import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.audit.AuditedCaller;
 import dev.balsa.server.api.audit.AuditedRequest;
 import dev.balsa.server.api.audit.MethodAudit;
-import dev.balsa.server.api.audit.UsageSample;
+import dev.balsa.server.api.top.UsageSample;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StatusNames;

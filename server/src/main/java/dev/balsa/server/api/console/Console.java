@@ -2,7 +2,7 @@ package dev.balsa.server.api.console;
 
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.api.audit.AuditLog;
-import dev.balsa.server.api.audit.UsageMeter;
+import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.Metrics;

@@ -1,6 +1,5 @@
 package dev.balsa.server.api.services;
 
-import dev.balsa.server.api.audit.UsageMeter;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
@@ -9,6 +8,7 @@ import dev.balsa.server.api.calls.MethodBinder;
 import dev.balsa.server.api.calls.OpenStreams;
 import dev.balsa.server.api.calls.UnknownMethods;
 import dev.balsa.server.api.calls.WaitingCalls;
+import dev.balsa.server.api.top.UsageMeter;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.metrics.Metrics;

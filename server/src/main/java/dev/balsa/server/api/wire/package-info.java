@@ -1,2 +1,4 @@
-/** Responses that write their own protobuf bytes, and the marshallers between gRPC and the services. */
+/**
+ * Responses that write their own protobuf bytes, and the marshallers between gRPC and the services.
+ */
 package dev.balsa.server.api.wire;

@@ -135,7 +135,7 @@ final class PeerHashCheck {
         return;
       }
       if (differences.size() > peers - differences.size()) {
-        link.host().differs(differences.get(0));
+        link.host().onDataMismatch(differences.get(0));
       } else {
         LOG.error("peer's data differs from the majority", "difference", differences.get(0));
       }

@@ -170,7 +170,7 @@ class PeerHashCheckTest {
     }
 
     @Override
-    public void differs(String how) {
+    public void onDataMismatch(String how) {
       differences.add(how);
     }
   }

@@ -7,6 +7,8 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.server.api.top.UsageMeter;
+import dev.balsa.server.api.top.UsageSample;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.server.state.auth.AuthState;

@@ -1,7 +1,8 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.mvcc.KeyRange;
+import dev.balsa.server.api.audit.KeyVisitor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 /**
  * Chooses which requests to measure: all at low rates, a sample at high rates, so that the cost of

@@ -1,4 +1,4 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +9,9 @@ import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.server.api.audit.JsonLine;
+import dev.balsa.server.api.audit.KeyFilter;
+import dev.balsa.server.api.audit.RequestDescriber;
 import dev.balsa.server.api.services.DirectReplica;
 import dev.balsa.server.state.auth.Credentials;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import dev.balsa.server.state.auth.Credentials;
 import java.net.SocketAddress;

@@ -1,8 +1,8 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import com.google.protobuf.ByteString;
-import dev.balsa.server.api.audit.HeavyHitters.Usage;
-import dev.balsa.server.api.audit.UsageMeter.Window;
+import dev.balsa.server.api.top.HeavyHitters.Usage;
+import dev.balsa.server.api.top.UsageMeter.Window;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

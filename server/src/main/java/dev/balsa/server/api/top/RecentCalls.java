@@ -1,4 +1,4 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;

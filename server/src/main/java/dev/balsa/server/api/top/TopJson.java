@@ -1,4 +1,4 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;

@@ -1,6 +1,10 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.server.api.audit.JsonLine;
+import dev.balsa.server.api.audit.KeyVisitor;
+import dev.balsa.server.api.audit.LineWriter;
+import dev.balsa.server.api.audit.RequestDescriber;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
 import dev.balsa.server.state.auth.Caller;

@@ -1,4 +1,4 @@
-package dev.balsa.server.api.audit;
+package dev.balsa.server.api.top;
 
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.watch.StreamReport;
