@@ -628,6 +628,22 @@
       </build>
     </profile>
     <profile>
+      <!--
+        The old stub generator's build for ARM Macs is an x86-64 program. The current one runs there; it writes the same code, and adds
+        BlockingV2 stubs, which Balsa does not use and which fail on an old gRPC. So build releases on another platform.
+      -->
+      <id>mac-on-arm</id>
+      <activation>
+        <os>
+          <family>mac</family>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <grpc.generator.version>${grpc.version}</grpc.generator.version>
+      </properties>
+    </profile>
+    <profile>
       <!-- Settings that newer JDKs need to behave like JDK 17. -->
       <id>jdk-21-and-newer</id>
       <activation>
