@@ -1,7 +1,6 @@
 package dev.balsa.client.tls;
 
 import dev.balsa.client.x509.UnknownAuthorityException;
-import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslCertificateException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -36,7 +35,7 @@ public final class CertificateAlerts {
 
   private record Refusal(String reason, CertificateException cause, int result) {
     private CertificateException exception() {
-      return OpenSsl.isAvailable()
+      return TlsLibrary.fastest() == TlsLibrary.BORING_SSL
           ? new OpenSslCertificateException(reason, cause, result)
           : new CertificateException(reason, cause);
     }

@@ -28,7 +28,7 @@ public enum TlsLibrary {
 
   /** Returns the library to use if the peer does not present a certificate. */
   public static TlsLibrary fastest() {
-    return OpenSsl.isAvailable() ? BORING_SSL : JDK;
+    return !Musl.IN_USE && OpenSsl.isAvailable() ? BORING_SSL : JDK;
   }
 
   /**

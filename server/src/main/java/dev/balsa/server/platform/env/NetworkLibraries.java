@@ -1,9 +1,9 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.mvcc.backend.ExecutableDirectory;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ public final class NetworkLibraries {
             "epoll",
             Epoll.isAvailable(),
             "boringssl",
-            OpenSsl.isAvailable());
+            TlsLibrary.fastest() == TlsLibrary.BORING_SSL);
       }
     } finally {
       delete(directory.get());

@@ -41,7 +41,7 @@ final class ClientLibraries {
     if (mentions(failure, "KEY_USAGE_BIT_INCORRECT")) {
       remember(address, new Choice(TlsLibrary.JDK, true));
     } else if (mentions(failure, "Failed to parse", "exceeds the maximum allowed")) {
-      remember(address, new Choice(TlsLibrary.BORING_SSL, true)); // these are errors of the JDK
+      remember(address, new Choice(TlsLibrary.fastest(), true)); // these are errors of the JDK
     } else if (last != null && !last.certain()) {
       choices.remove(address);
     } else if (mayBeForTheKeyType(failure)) {
