@@ -52,6 +52,15 @@ final class RocksLibrary {
       NativeLibraryLoader.getInstance()
           .loadLibrary(candidateDirectory.map(Path::toString).orElse("nowhere"));
     } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+      String file = Environment.getJniLibraryFileName("rocksdb");
+      if (RocksDB.class.getResource("/" + file) == null) {
+        throw new MvccException(
+            Kind.STORAGE,
+            "this installation has no storage engine for %s on %s (%s): use the archive for this"
+                    .formatted(System.getProperty("os.name"), System.getProperty("os.arch"), file)
+                + " platform, or build Balsa here",
+            e);
+      }
       throw new MvccException(
           Kind.STORAGE,
           "cannot load the storage engine's native library ("
