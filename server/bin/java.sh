@@ -88,7 +88,7 @@ done
 
 # Replaces the shell with a JVM that runs the main class. With the argument archive-classes, it runs the training class instead, and
 # writes the loaded classes to archives/NAME-BUILD.jsa (from Java 25 on, an ahead-of-time cache, .aot). The archive shortens later
-# starts and changes nothing else. It fits one build of the JVM and these jars, even if their directory is moved.
+# starts and changes nothing else. It fits one build of the JVM and these jars, on Linux even if their directory is moved.
 start_java() { # name training-class options main-class arguments...
   archive=$home/archives/$1-${build:-$version}$vendor
   training=$2
@@ -99,7 +99,7 @@ start_java() { # name training-class options main-class arguments...
 
   if [ "$version" -ge 25 ]; then
     # This JVM does not detect changed jars, so the name contains a checksum of their sizes and timestamps.
-    jars=$(cd "$home/lib" && stat -c '%n %s %Y' -- *.jar 2>/dev/null | cksum)
+    jars=$(cd "$home/lib" && { stat -c '%n %s %Y' -- *.jar || stat -f '%N %z %m' -- *.jar; } 2>/dev/null | cksum)
     archive=$archive-${jars%% *}.aot use=-XX:AOTCache create=-XX:AOTCacheOutput log='all=error,cds*=off,aot*=off'
   else
     archive=$archive.jsa use=-XX:SharedArchiveFile create=-XX:ArchiveClassesAtExit log='all=error,cds*=off'
@@ -119,8 +119,9 @@ start_java() { # name training-class options main-class arguments...
     mkdir "$work_dir" 2>/dev/null || fail "$work_dir exists: another process is creating the archive"
     trap 'rm -rf "$work_dir"' EXIT
     trap 'exit 1' HUP INT TERM
-    if [ "$version" -lt 25 ]; then
-      # Copies often get new timestamps, and the JVM does not check those of jars that were archived with timestamp 0.
+    if [ "$version" -lt 25 ] && [ -d /proc/self/fd ]; then
+      # Copies often get new timestamps, and the JVM does not check those of jars that were archived with timestamp 0. Without /proc,
+      # the archive would keep the path of this copy, so it is created from the jars in their place.
       cp -RL "$home/lib" "$work_dir/lib"
       TZ=UTC0 touch -t 197001010000 "$work_dir"/lib/*.jar
       jars=$work_dir
