@@ -1,0 +1,26 @@
+name: simulator
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  simulate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B -ntp -q -Dmaven.test.skip.exec package
+      - name: Simulate fresh seeds for an hour
+        run: jepsen-tests/bin/sim --minutes 60 --threads 2
