@@ -71,7 +71,7 @@
     </unzip>
 
     <copy todir="${folder}/bin">
-      <fileset dir="${root}/server/bin"/>
+      <fileset dir="${root}/server/bin" excludes="*.cmd"/>
       <fileset dir="${root}/tools/bin" includes="balsactl,balsautl,wal-dump,local-cluster,bench,launch.sh"/>
     </copy>
     <antcall target="commands-for-windows"/>
@@ -94,20 +94,11 @@
   <target name="commands-for-windows" if="windows">
     <delete><fileset dir="${folder}/bin"/></delete>
     <delete dir="${folder}/lib/bench"/>
-    <macrodef name="command">
-      <attribute name="name"/>
-      <attribute name="main"/>
-      <sequential>
-        <copy file="src/program.cmd" tofile="${folder}/bin/@{name}.cmd">
-          <filterset><filter token="main" value="@{main}"/></filterset>
-        </copy>
-        <fixcrlf file="${folder}/bin/@{name}.cmd" eol="crlf"/>
-      </sequential>
-    </macrodef>
-    <command name="balsa" main="dev.balsa.server.ServerMain"/>
-    <command name="balsactl" main="dev.balsa.tools.balsactl.BalsaCtl"/>
-    <command name="balsautl" main="dev.balsa.tools.balsautl.BalsaUtl"/>
-    <command name="wal-dump" main="dev.balsa.tools.waldump.WalDump"/>
+    <copy todir="${folder}/bin">
+      <fileset dir="${root}/server/bin" includes="*.cmd"/>
+      <fileset dir="${root}/tools/bin" includes="*.cmd"/>
+    </copy>
+    <fixcrlf srcdir="${folder}/bin" includes="*.cmd" eol="crlf"/>
   </target>
 
   <!-- A fixed timestamp and owner make the archive reproducible. -->

@@ -31,6 +31,12 @@ public final class RawArguments {
    * @param decoded the arguments of {@code main}
    */
   public static String[] of(String... decoded) {
+    // The Windows launchers pass the command line in a variable, because java.exe would change it.
+    String variable = System.getProperty("balsa.arguments.variable");
+    if (variable != null && decoded.length == 0) {
+      return WindowsCommandLine.split(System.getenv().getOrDefault(variable, ""))
+          .toArray(String[]::new);
+    }
     return List.of(decoded).stream().allMatch(word -> word.indexOf(REPLACED) < 0)
         ? decoded
         : of(Path.of("/proc/self/cmdline"), decoded);

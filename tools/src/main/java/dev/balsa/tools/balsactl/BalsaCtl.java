@@ -8,6 +8,7 @@ import dev.balsa.tools.output.FailureText;
 import dev.balsa.tools.output.LibraryMessages;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -62,13 +63,17 @@ final class BalsaCtl implements AutoCloseable {
   }
 
   /** Runs the command and ends the process with its exit code. */
+  @SuppressWarnings("SystemConsoleNull") // launch.cmd selects the console that can be null
   public static void main(String[] args) {
     LibraryMessages.configure();
     // Commands that keep running must find a restarted pod at its new address.
     System.getProperties().putIfAbsent("balsa.dns.bypassCache", "true");
     // The launcher passes this on: before version 22 the JVM cannot tell a terminal from a file.
     boolean screen = Boolean.getBoolean("balsa.terminal.out");
-    boolean typed = Boolean.getBoolean("balsa.terminal.in");
+    // The Windows launcher cannot; there, the JVM has a console if nothing is redirected.
+    boolean typed =
+        Boolean.getBoolean("balsa.terminal.in")
+            || (File.separatorChar == '\\' && System.console() != null);
     Terminal terminal =
         new Terminal(
             System.in,
