@@ -2,10 +2,15 @@
 #
 #   mvn -q -DskipTests package && docker build -f tools/deploy/Dockerfile -t balsa:0.1.0 .
 #
+# On macOS and Windows, add -Ddist.platform=linux-x86_64 or -Ddist.platform=linux-aarch_64 to the Maven command.
+#
 # Tags are semantic versions (balsa:0.1.0, balsa:0.1, never only "latest"), so that a deployment names the version it runs.
 FROM eclipse-temurin:25-jdk AS build
 
 ADD target/balsa-*.tar.gz /opt/
+RUN processor=$(uname -m | sed s/aarch64/aarch_64/) \
+ && ls /opt/balsa-*/native/*_epoll_$processor.so >/dev/null 2>&1 \
+ || { echo "The archive is for another platform: run mvn -q -DskipTests -Ddist.platform=linux-$processor package" >&2; exit 1; }
 RUN mv /opt/balsa-* /opt/balsa \
  && jlink --output /opt/balsa/java --no-header-files --no-man-pages \
       --add-modules java.logging,java.management,java.naming,java.net.http,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported

@@ -17,6 +17,8 @@
     <!-- Not a library, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
+    <!-- Whose native libraries the archive contains: linux-x86_64, linux-aarch_64, osx-x86_64, osx-aarch_64 or windows-x86_64. -->
+    <dist.platform>${os.detected.classifier}</dist.platform>
   </properties>
 
   <!-- The archive is assembled from the jars that these modules collect. -->
@@ -57,7 +59,7 @@
                 <ant antfile="${project.basedir}/archive.xml" inheritRefs="false">
                   <property name="root" location="${project.basedir}/../.."/>
                   <property name="version" value="${project.version}"/>
-                  <property name="platform" value="${os.detected.classifier}"/>
+                  <property name="platform" value="${dist.platform}"/>
                   <property name="time" value="${project.build.outputTimestamp}"/>
                 </ant>
               </target>
