@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Embedded servers, used as applications use them. */
@@ -117,6 +119,7 @@ class EmbeddedBalsaTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX file permissions")
   void aGeneratedCertificateOfInMemoryMembersIsPrivateAndDeletedOnClose() throws Exception {
     Path home;
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().flag("auto-tls", "true").start()) {

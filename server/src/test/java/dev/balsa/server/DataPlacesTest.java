@@ -22,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where a member's files may be, and when the first one is written. */
@@ -61,6 +63,7 @@ class DataPlacesTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
   void theLogMayBeASymlinkToAMountPointWithLostAndFound() throws IOException {
     Path other = Files.createDirectories(root.resolve("quick-disk"));
     Files.createDirectory(other.resolve("lost+found"));

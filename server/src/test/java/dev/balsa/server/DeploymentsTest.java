@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -153,6 +155,7 @@ class DeploymentsTest {
         "--experimental-initial-corrupt-check=true"
             + " --experimental-watch-progress-notify-interval=5s",
       })
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "listens on 127.0.0.2")
   void startsAsKubeadmStartsItWithItsCertificates(String ofTheVersion) throws Exception {
     TestAuthority authority = TestAuthority.in(directory.resolve("pki"), "etcd-ca");
     String[] names = {"node", "localhost", "127.0.0.1", "127.0.0.2"};

@@ -1,5 +1,6 @@
 package dev.balsa.programs;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -15,7 +16,7 @@ public final class OnPath {
     String path = System.getenv("PATH");
     return path == null
         ? Optional.empty()
-        : Arrays.stream(path.split(":", -1))
+        : Arrays.stream(path.split(File.pathSeparator, -1))
             .map(directory -> Path.of(directory, name))
             .filter(Files::isExecutable)
             .findFirst();

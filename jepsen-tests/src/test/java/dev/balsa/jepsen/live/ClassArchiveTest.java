@@ -24,9 +24,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The class archive from the build covers the first requests to a server. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux shows whether an archive is in use")
 class ClassArchiveTest {
 
   private static final Path PROGRAM =

@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher's JVM options, verified with a fake Java that prints its arguments. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "expects the JVM options for Linux")
 class LauncherTest {
 
   private static final Path PROGRAM =

@@ -20,6 +20,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>To save time, scenarios whose faults are part of another one, and those with etcds, only run
  * with {@code jepsen-tests/bin/live --scenario all} or {@code -Dlive.all=true}.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "finds the owners of sockets in /proc")
 class LiveTest {
   private static final long SEED = Long.getLong("live.seed", 20_260_101);
 

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The audit log contains keys and the names of users. */
@@ -30,11 +32,13 @@ class AuditLogFactoryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX file permissions")
   void onlyTheOwnerCanReadANewLog() throws IOException {
     assertEquals("rw-------", permissionsAfterStart(directory.resolve("audit.log")));
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX file permissions")
   void aLogThatTheOperatorHasCreatedKeepsItsPermissions() throws IOException {
     Path file = Files.createFile(directory.resolve("audit.log"));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));

@@ -21,6 +21,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that run until they are stopped, and output that has no counterpart in etcdctl. */
@@ -116,6 +118,7 @@ class BalsaCtlTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
   void aWatchRunsACommandForEachChange() throws IOException {
     ok("put", "run", "a b");
     Path file = directory.resolve("changes");
@@ -172,6 +175,7 @@ class BalsaCtlTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
   void aLockIsHeldWhileACommandRunsAndItsExitCodeIsPropagated() {
     Running holder = ctl.start(Map.of(), "", "lock", "door");
     awaitPrinted(holder, "door/");
@@ -223,6 +227,7 @@ class BalsaCtlTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX file permissions")
   void aSnapshotIsSavedCompletelyAndReadableOnlyByItsOwner() throws IOException {
     Path file = directory.resolve("backup.db");
     assertEquals("Snapshot saved at " + file + "\n", ok("snapshot", "save", file.toString()));

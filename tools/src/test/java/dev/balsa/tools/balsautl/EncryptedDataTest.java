@@ -33,6 +33,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** What clients store can be found in no file of an encrypted member, and in those of others. */
 class EncryptedDataTest extends OwnDirectory {
@@ -58,6 +60,7 @@ class EncryptedDataTest extends OwnDirectory {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
   void noFileOfAnEncryptedMemberContainsWhatClientsStored() throws Exception {
     System.out.println("-Dencryption.seed=" + SEED + " -Dencryption.rounds=" + ROUNDS);
     Path data = directory.resolve("data");

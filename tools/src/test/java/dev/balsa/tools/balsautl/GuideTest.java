@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The commands in the operator's guide work as described. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU tools and further loopback addresses")
 class GuideTest extends OwnDirectory {
 
   private static final Path GUIDE = Path.of("../server/operations.md");

@@ -37,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Creates data directories from snapshots, without an etcd. */
 class RestoreTest extends OwnDirectory {
@@ -312,6 +314,7 @@ class RestoreTest extends OwnDirectory {
 
   /** For example a mounted disk, or a link to a faster one. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
   void restoresIntoExistingDirectoriesWithUnrelatedFiles() throws Exception {
     Path data = Files.createDirectories(directory.resolve("disk"));
     Files.createDirectory(data.resolve("lost+found"));

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
@@ -24,6 +26,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
   void startsAllMembersPrintsTheirEndpointsAndStopsThemOnRequest() throws Exception {
     try (ClusterProcess cluster = start()) {
       cluster.awaitLine("cluster | all 3 members serve clients. In another terminal:");
@@ -69,6 +72,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
   void leavesNoMemberBehindHoweverItEnds() throws Exception {
     for (boolean forcibly : new boolean[] {false, true}) {
       try (ClusterProcess cluster = start("--fresh")) {

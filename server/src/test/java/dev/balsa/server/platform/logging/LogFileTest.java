@@ -18,6 +18,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Log files, their rotation, and several outputs at once. */
@@ -80,6 +83,7 @@ class LogFileTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX file permissions")
   void rotationKeepsRestrictivePermissions() throws IOException {
     Path log = Files.createFile(directory.resolve("balsa.log"));
     Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rw-r-----"));
@@ -138,6 +142,7 @@ class LogFileTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "writes to /dev/full")
   void severalTargetsGetEveryLineAndOneThatFailsIsLeftOut() throws IOException {
     Path one = directory.resolve("one.log");
     Path other = directory.resolve("other.log");

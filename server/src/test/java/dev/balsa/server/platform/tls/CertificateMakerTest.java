@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertificateMakerTest {
@@ -32,6 +34,7 @@ class CertificateMakerTest {
 
   /** These may be the first files in a data directory, which is created for them. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX file permissions")
   void keyDirectoriesAreOwnerOnly() throws Exception {
     Path data = directory.resolve("data");
     Path certificate = data.resolve("fixtures/cert.pem");

@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Ratios are computed within pairs, and the median counts. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
 final class ComparisonTest {
   private static final Row RATE = Row.ALONE.get(0);
   private static final Row PACED =

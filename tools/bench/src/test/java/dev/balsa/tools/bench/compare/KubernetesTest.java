@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All requests of a small cluster at once, during a compaction. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
 class KubernetesTest {
 
   @Test

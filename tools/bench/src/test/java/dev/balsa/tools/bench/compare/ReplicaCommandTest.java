@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The measurement of reads in an application that is an observer of a server process. */
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
 class ReplicaCommandTest {
 
   private static final Path SERVER = Path.of("../../server/bin/balsa").toAbsolutePath().normalize();

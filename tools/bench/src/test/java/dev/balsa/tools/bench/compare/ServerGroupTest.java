@@ -17,10 +17,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes end before their directory is deleted. */
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
 class ServerGroupTest {
 
   /** A process that reports to be healthy and creates files in its directory until it is killed. */
