@@ -58,6 +58,7 @@ class MemberMovesTest {
             names.toString(),
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
+            "-Dbalsa.dns.bypassCache=true",
             "-cp",
             System.getProperty("java.class.path"),
             MovingMember.class.getName(),

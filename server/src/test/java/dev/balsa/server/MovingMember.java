@@ -50,6 +50,13 @@ final class MovingMember {
   }
 
   public static void main(String[] args) throws Exception {
+    // The threads of the members would keep a failed run alive.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (thread, failure) -> {
+              failure.printStackTrace();
+              System.exit(1);
+            });
     try (DnsServer dns = new DnsServer(Map.of(), 53)) {
       new MovingMember(Path.of(args[0]), dns).run();
     }
