@@ -64,7 +64,7 @@ class GivenUpStartTest {
 
   private static void assertGivenUp(CompletableFuture<Void> start) {
     CompletionException end = assertThrows(CompletionException.class, start::join);
-    assertEquals("given up while starting", end.getCause().getMessage());
+    assertEquals("the start was cancelled", end.getCause().getMessage());
   }
 
   /** Starts a member that needs another one, and returns once it waits for a majority. */

@@ -34,7 +34,7 @@ class NothingIsLeftTest {
   private static final int POLL_MILLIS = 20;
   private static final Path OPEN_FILES = Path.of("/proc/self/fd");
   private static final Path MEMORY = Path.of("/proc/self/smaps");
-  private static final long MAX_NATIVE_BYTES_A_SERVER = 2 << 20;
+  private static final long MAX_NATIVE_BYTES_PER_SERVER = 2 << 20;
   private static final long HEAP_ADDRESSES_END = 32L << 30;
 
   @TempDir private Path directory;
@@ -98,7 +98,7 @@ class NothingIsLeftTest {
     startUseAndStopTogether();
     startUseAndStopTogether();
     long grown = (residentOutsideTheHeap() - before) / (2 * SERVERS);
-    assertTrue(grown < MAX_NATIVE_BYTES_A_SERVER, () -> grown + " bytes a server stay behind");
+    assertTrue(grown < MAX_NATIVE_BYTES_PER_SERVER, () -> grown + " bytes a server stay behind");
   }
 
   /** Returns the resident memory outside the Java heap, which the JVM places below 32 GiB. */

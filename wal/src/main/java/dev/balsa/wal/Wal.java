@@ -139,7 +139,8 @@ public final class Wal implements Closeable {
       Disk disk, Path directory, WalConfig config, byte[] metadata, RestoredState first)
       throws IOException {
     if (exists(disk, directory)) {
-      throw new FileAlreadyExistsException(directory.toString(), null, "there is a log in there");
+      throw new FileAlreadyExistsException(
+          directory.toString(), null, "directory already contains a log");
     }
     Path prepared = LogDirectory.prepareCreation(disk, directory);
     // The file is only as long as its content, because opening it reads to the end and then extends
@@ -357,7 +358,7 @@ public final class Wal implements Closeable {
 
   private void checkUsable() throws IOException {
     if (failure != null) {
-      throw new IOException("the log failed before and must not be used: " + failure, failure);
+      throw new IOException("the log is unusable after an earlier failure: " + failure, failure);
     }
     if (closed) {
       throw new IOException("the log is closed: " + directory);
@@ -366,7 +367,7 @@ public final class Wal implements Closeable {
 
   private void checkFit(HardState after, List<Entry> entries) {
     if (after.term() < state.term() || after.commit() < state.commit()) {
-      throw new IllegalArgumentException("hard state goes back: " + after + " after " + state);
+      throw new IllegalArgumentException("hard state regressed: " + after + " after " + state);
     }
     if (entries.isEmpty()) {
       return;

@@ -76,7 +76,7 @@ final class StartupMonitor {
       throw new StartException("cannot start: " + cause.getMessage(), cause);
     }
     if (!member.ready().isDone()) {
-      throw new StartException("given up while starting");
+      throw new StartException("the start was cancelled");
     }
     addresses.whenReady();
   }
@@ -94,7 +94,7 @@ final class StartupMonitor {
       CompletableFuture<List<Long>> compared = StartupHashCheck.of(member.api(), member.peers());
       CompletableFuture.anyOf(compared, cancelled).get();
       if (!compared.isDone()) {
-        throw new StartException("given up while starting");
+        throw new StartException("the start was cancelled");
       }
       different = compared.get();
     } catch (InterruptedException e) {

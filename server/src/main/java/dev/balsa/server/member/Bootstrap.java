@@ -203,7 +203,7 @@ record Bootstrap(
             .anyMatch(entry -> entry.index() <= applied && entry.type() != EntryType.NORMAL);
     if (!mark.isEmpty() && !changedSince && !mark.members().equals(members)) {
       repairs.add(
-          "the log's mark at index %d names the members %s; the member list counts, and says %s"
+          "the log's mark at index %d names the members %s, but the member list takes precedence and has %s"
               .formatted(mark.index(), text(mark.members()), text(members)));
     }
   }

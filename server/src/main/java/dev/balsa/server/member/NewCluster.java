@@ -82,7 +82,7 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
   public String toString() {
     return "--force-new-cluster: "
         + (isNothing()
-            ? "this member is alone already"
+            ? "this member is already the only one"
             : "removed all other members with  "
                 + appended.size()
                 + " entries from index "

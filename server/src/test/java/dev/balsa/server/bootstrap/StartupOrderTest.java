@@ -101,7 +101,7 @@ class StartupOrderTest {
     } finally {
       cancel.complete(null);
     }
-    assertEquals("given up while starting", start.get().getMessage());
+    assertEquals("the start was cancelled", start.get().getMessage());
   }
 
   @Test

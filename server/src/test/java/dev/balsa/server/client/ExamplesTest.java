@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class ExamplesTest extends OnEachServer {
 
-  private static final int LINES_MAX = 35;
+  private static final int MAX_LINES = 35;
 
   /** What a reader of the Javadoc looks up first. */
   private static final List<String> MAIN_TYPES =
@@ -66,7 +66,7 @@ class ExamplesTest extends OnEachServer {
 
   private static void assertPrinted(String exampleClass) throws IOException {
     List<String> lines = shown(exampleClass);
-    assertTrue(!lines.isEmpty() && lines.size() < LINES_MAX, exampleClass + ": " + lines.size());
+    assertTrue(!lines.isEmpty() && lines.size() < MAX_LINES, exampleClass + ": " + lines.size());
     String readme = Files.readString(root().resolve("client/README.md"), StandardCharsets.UTF_8);
     assertTrue(
         readme.contains(String.join("\n", lines)),

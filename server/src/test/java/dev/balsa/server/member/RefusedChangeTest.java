@@ -124,7 +124,7 @@ class RefusedChangeTest {
         List.of(
             "the log's mark at index "
                 + index
-                + " names the members [7, bad]; the member list counts, and says [7]"),
+                + " names the members [7, bad], but the member list takes precedence and has [7]"),
         machine.member.repairs());
     restartAndServe();
   }
@@ -139,7 +139,8 @@ class RefusedChangeTest {
     machine.start();
     serves();
     assertEquals(
-        List.of("--force-new-cluster: this member is alone already"), machine.member.repairs());
+        List.of("--force-new-cluster: this member is already the only one"),
+        machine.member.repairs());
     machine.membership = MemberConfig.Membership.DEFAULT;
     restartAndServe();
   }

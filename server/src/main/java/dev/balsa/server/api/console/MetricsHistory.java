@@ -143,7 +143,7 @@ final class MetricsHistory implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
-    LOG.error("the console gets no more figures", cause);
+    LOG.error("failed to sample metrics for the console; its charts stop updating", cause);
   }
 
   @Override

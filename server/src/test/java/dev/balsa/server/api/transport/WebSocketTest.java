@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The gateway over WebSocket. */
 class WebSocketTest {
 
-  private static final int SECONDS_MAX = 30;
+  private static final int MAX_SECONDS = 30;
 
   @AutoClose private final ServerFixture server = new ServerFixture();
   private final HttpClient http = HttpClient.newHttpClient();
@@ -53,7 +53,7 @@ class WebSocketTest {
     }
 
     String next() throws InterruptedException {
-      return String.valueOf(lines.poll(SECONDS_MAX, TimeUnit.SECONDS));
+      return String.valueOf(lines.poll(MAX_SECONDS, TimeUnit.SECONDS));
     }
   }
 
