@@ -36,9 +36,14 @@ final class Client implements RequestGenerator.Knowledge {
     final int place;
     final long sentNanos = world.schedule.nowNanos();
     final boolean hadLeader = world.counts.containsKey(Invariants.LED_TERMS);
+
+    /** Also noted now, because an observer that has just restarted does not know its role yet. */
+    final boolean sentToVoter;
+
     boolean done;
 
     Call(Request request, int place) {
+      this.sentToVoter = !world.machine(place).observes();
       this.request = request;
       this.place = place;
       this.record = world.recorder.invoke(number, "m" + (place + 1), request);
@@ -149,6 +154,7 @@ final class Client implements RequestGenerator.Knowledge {
     asked.done = true;
     long nanos = world.schedule.nowNanos() - asked.sentNanos;
     if (asked.hadLeader
+        && asked.sentToVoter
         && nanos > world.settings.electionNanos()
         && !world.machine(asked.place).observes()) {
       world.count(SLOW_AT_VOTERS);

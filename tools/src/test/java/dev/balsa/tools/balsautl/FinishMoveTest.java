@@ -66,7 +66,7 @@ class FinishMoveTest extends OwnDirectory {
       assertContains("this endpoint runs etcd", cluster.refused("c", "finish-move", "--yes"));
       cluster.stop("c");
       awaitLeader(cluster, "a");
-      assertContains("(c) does not answer", cluster.refused("a", "finish-move", "--yes"));
+      assertContains("(c) does not respond", cluster.refused("a", "finish-move", "--yes"));
       cluster.startBalsa("c");
 
       assertContains("move from etcd is unfinished", cluster.run("c", "endpoint", "status").err());
