@@ -12,7 +12,8 @@ public final class Versions {
 
   /** Returns the version of Balsa that the build recorded. */
   public static String balsa() {
-    try (InputStream in = Versions.class.getResourceAsStream("/dev/balsa/server/version.properties")) {
+    try (InputStream in =
+        Versions.class.getResourceAsStream("/dev/balsa/server/version.properties")) {
       Properties properties = new Properties();
       properties.load(in);
       return properties.getProperty("balsa");

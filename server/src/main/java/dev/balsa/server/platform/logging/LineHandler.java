@@ -70,7 +70,9 @@ final class LineHandler extends Handler {
     return level.intValue() >= Level.INFO.intValue() ? "info" : "debug";
   }
 
-  /** Returns a class with its package, such as {@code member/Member}, in the form of zap's callers. */
+  /**
+   * Returns a class with its package, such as {@code member/Member}, in the form of zap's callers.
+   */
   private static String callerOf(String logger) {
     if (logger == null) {
       return "";
