@@ -10,6 +10,7 @@ import dev.balsa.api.LeaseKeepAliveResponse;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.mvcc.HashKv;
+import dev.balsa.server.config.UrlList;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.MoveReadiness;
@@ -22,6 +23,7 @@ import dev.balsa.server.state.apply.MemberJson;
 import dev.balsa.server.state.command.LeaseInternalRequest;
 import dev.balsa.server.state.command.LeaseInternalResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.timeout.ReadTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,6 +39,12 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long timeoutMillis) implements
 
   /** Less than the default timeout of commands, so that the operator learns who is silent. */
   private static final long READINESS_MILLIS = 3_000;
+
+  /**
+   * With some kinds of keys, such as those of etcd's {@code --peer-auto-tls}, each side learns from
+   * a failed handshake which TLS library to use.
+   */
+  private static final int TLS_ATTEMPTS = 3;
 
   private static final Log LOG = Log.of(PeerRequests.class);
 
@@ -54,7 +62,33 @@ record PeerRequests(EtcdLink link, EtcdPeer peer, long timeoutMillis) implements
 
   private void send(
       PeerHttpClient.OutboundRequest request, Consumer<PeerHttpClient.Response> whenDone) {
-    link.loop().execute(() -> link.calls().send(peer.url(), request, whenDone));
+    boolean repeatable = request.method().equals(HttpMethod.GET) && UrlList.isSecure(peer.url());
+    link.loop().execute(() -> attempt(request, whenDone, repeatable ? TLS_ATTEMPTS : 1));
+  }
+
+  private void attempt(
+      PeerHttpClient.OutboundRequest request,
+      Consumer<PeerHttpClient.Response> whenDone,
+      int attempts) {
+    link.calls()
+        .send(
+            peer.url(),
+            request,
+            new PeerHttpClient.ResponseHandler() {
+              @Override
+              public void onResponse(PeerHttpClient.Response response) {
+                whenDone.accept(response);
+              }
+
+              @Override
+              public void failed(Throwable cause, boolean connected) {
+                if (attempts > 1 && connected && !(cause instanceof ReadTimeoutException)) {
+                  attempt(request, whenDone, attempts - 1);
+                } else {
+                  whenDone.accept(null);
+                }
+              }
+            });
   }
 
   @Override
