@@ -75,7 +75,7 @@ public final class LiveWatcher {
   }
 
   private synchronized void arrived(Arrivals from, WatchResponse response) {
-    if (stopped || from != current) {
+    if (stopped || from != current || from.over) {
       return;
     }
     from.log.onResponse(response);
@@ -97,7 +97,9 @@ public final class LiveWatcher {
   private void canceled(Arrivals from, WatchResponse response) {
     if (isTokenRejected(response)) {
       connections.discardToken(member);
-      from.stream.onCompleted(); // the watch restarts when the member has closed the stream
+      // As in etcd, a member keeps a watch stream open after the client has half-closed it.
+      from.stream.onCompleted();
+      ended(from, response.getCancelReason());
       return;
     }
     if (response.getCompactRevision() <= lastRevision) {
@@ -119,9 +121,10 @@ public final class LiveWatcher {
   }
 
   private synchronized void ended(Arrivals from, String reason) {
-    if (stopped || from != current) {
+    if (stopped || from != current || from.over) {
       return;
     }
+    from.over = true;
     from.log.ended(reason);
     resumed++;
     if (++attempts % ATTEMPTS_BEFORE_MOVING == 0) {
@@ -156,7 +159,7 @@ public final class LiveWatcher {
     if (!stopped) {
       stopped = true;
       timer.cancel();
-      if (current.stream != null) {
+      if (current.stream != null && !current.over) {
         current.stream.onCompleted();
       }
     }
@@ -165,6 +168,7 @@ public final class LiveWatcher {
   private final class Arrivals implements StreamObserver<WatchResponse> {
     private final WatchLog log;
     private StreamObserver<WatchRequest> stream;
+    private boolean over;
 
     private Arrivals(WatchLog log) {
       this.log = log;
