@@ -169,7 +169,10 @@ final class IdentityResolver {
                 .formatted(clusterId, memberId));
       }
     } else if (!self.clientUrls().isEmpty()) {
-      throw bootstrapped(running.members(), self);
+      // With another token it is a member of another cluster: it starts, as in etcd.
+      if (self.id() == memberId || running.clusterId() == clusterId) {
+        throw bootstrapped(running.members(), self);
+      }
     } else if (self.id() != memberId) {
       throw new StartException(
           "cluster %x is running and expects this member under the ID %x, not %x: start it with --initial-cluster-state existing"
