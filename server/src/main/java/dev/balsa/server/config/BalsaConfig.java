@@ -64,6 +64,13 @@ public final class BalsaConfig {
     return new Builder();
   }
 
+  /** Returns a builder with the settings that were given for this configuration. */
+  public Builder toBuilder() {
+    Builder builder = new Builder();
+    builder.given.putAll(given);
+    return builder;
+  }
+
   /** Returns the value of a setting, given or default. */
   @SuppressWarnings("unchecked") // Builder.set ties the value to the type of the setting
   public <T> T get(Setting<T> setting) {

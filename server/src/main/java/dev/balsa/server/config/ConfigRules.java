@@ -33,6 +33,7 @@ final class ConfigRules {
     rules.checkUrls();
     DiscoverySettings.check(config);
     rules.checkElection();
+    rules.warnings.addAll(JoinSettings.check(config));
     rules.checkApiVersion();
     rules.warnAboutUnusualSizes();
     rules.checkIntervals();

@@ -13,6 +13,7 @@ public final class Settings {
         FileSettings.group(),
         MemberSettings.group(),
         ClusterSettings.group(),
+        JoinSettings.group(),
         DiscoverySettings.group(),
         LimitSettings.group(),
         HttpSettings.group(),

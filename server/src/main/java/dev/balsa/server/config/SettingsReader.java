@@ -187,7 +187,8 @@ final class SettingsReader {
 
   private static boolean advertisesByDefault(BalsaConfig config) {
     return config.isGiven(MemberSettings.LISTEN_CLIENT_URLS)
-        && !config.isGiven(ClusterSettings.ADVERTISE_CLIENT_URLS);
+        && !config.isGiven(ClusterSettings.ADVERTISE_CLIENT_URLS)
+        && !JoinSettings.isOn(config);
   }
 
   /** Adds the name that the operator probably meant to the message. */

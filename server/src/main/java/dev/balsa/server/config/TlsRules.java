@@ -106,7 +106,7 @@ final class TlsRules {
   private void checkClientUrls() {
     boolean given = has(ClientTlsSettings.CERT_FILE, ClientTlsSettings.AUTO_TLS);
     boolean auth = config.get(ClientTlsSettings.CLIENT_CERT_AUTH);
-    List<URI> urls = new ArrayList<>(config.listenClientUrls());
+    List<URI> urls = new ArrayList<>(listenUrls(MemberSettings.LISTEN_CLIENT_URLS));
     urls.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
     for (URI url : urls) {
       if (UrlList.isSecure(url) && !given) {
@@ -129,7 +129,7 @@ final class TlsRules {
   private void checkPeerUrls() {
     boolean given = has(PeerTlsSettings.PEER_CERT_FILE, PeerTlsSettings.PEER_AUTO_TLS);
     boolean auth = config.get(PeerTlsSettings.PEER_CLIENT_CERT_AUTH);
-    for (URI url : config.listenPeerUrls()) {
+    for (URI url : listenUrls(MemberSettings.LISTEN_PEER_URLS)) {
       if (UrlList.isSecure(url) && !given) {
         throw new ConfigException(
             "cannot listen on TLS for "
@@ -138,6 +138,11 @@ final class TlsRules {
       }
       warnAboutPlaintext(url, "HTTP", given, auth ? "--peer-client-cert-auth" : "");
     }
+  }
+
+  /** With {@code --balsa-join}, the default is replaced by a URL that fits the certificates. */
+  private List<URI> listenUrls(Setting<List<URI>> setting) {
+    return JoinSettings.isOn(config) && !config.isGiven(setting) ? List.of() : config.get(setting);
   }
 
   private void warnAboutPlaintext(

@@ -47,14 +47,20 @@ class SettingsTest {
       balsa-backup-lag 10s
       balsa-backup-recipient ""
       balsa-backup-retention 7
+      balsa-bootstrap true
       balsa-console on
       balsa-discovery-dns ""
       balsa-encryption-command ""
       balsa-encryption-key-file ""
       balsa-encryption-previous-command ""
       balsa-encryption-previous-key-file ""
+      balsa-ephemeral false
+      balsa-join ""
+      balsa-join-secret-file ""
       balsa-observer false
       balsa-observer-timeout 72h
+      balsa-voter-timeout 30s
+      balsa-voters 3
       balsa-warm-up true
       balsa-zone ""
       experimental-initial-corrupt-check false
@@ -84,6 +90,7 @@ class SettingsTest {
             FileSettings.class,
             MemberSettings.class,
             ClusterSettings.class,
+            JoinSettings.class,
             DiscoverySettings.class,
             LimitSettings.class,
             HttpSettings.class,

@@ -1,0 +1,183 @@
+package dev.balsa.server.config;
+
+import dev.balsa.client.dns.HostPort;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Settings of a cluster that manages its own membership. */
+public final class JoinSettings {
+
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?i)(?:https?://)?([\\w.-]+|\\[[0-9a-f:.]+\\])(?::([0-9]{1,5}))?/?");
+  private static final Pattern BARE_IPV6 = Pattern.compile("(?i)[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*");
+
+  private JoinSettings() {}
+
+  /** Empty for off; read it through {@link #addresses}. */
+  public static final Setting<String> JOIN =
+      Setting.text(
+          "balsa-join",
+          "HOST[:PORT],...",
+          "Let the cluster manage its own membership. Members look for each other at these"
+              + " addresses or DNS names, by default on this member's peer port.");
+
+  public static final Setting<Long> VOTERS =
+      Setting.of(
+          "balsa-voters",
+          ValueTypes.number("N", 1, 9),
+          "3",
+          "Number of members that vote; all others are observers. Stored in the cluster when it"
+              + " is founded.");
+
+  public static final Setting<Duration> VOTER_TIMEOUT =
+      Setting.of(
+          "balsa-voter-timeout",
+          ValueTypes.duration(),
+          "30s",
+          "Time that a voter may be unreachable before an observer takes its vote.");
+
+  public static final Setting<String> SECRET_FILE =
+      Setting.text(
+          "balsa-join-secret-file",
+          "FILE",
+          "File with a secret of at least 16 bytes that all members share; proves membership"
+              + " where there are no peer certificates.");
+
+  public static final Setting<Boolean> BOOTSTRAP =
+      Setting.of(
+          "balsa-bootstrap",
+          ValueTypes.bool(),
+          "true",
+          "Whether this member may found a cluster; if false, it only joins one.");
+
+  public static final Setting<Boolean> EPHEMERAL =
+      Setting.off(
+          "balsa-ephemeral",
+          "The data of this member end with its process, so it leaves the cluster when it stops.");
+
+  static SettingGroup group() {
+    return new SettingGroup(
+        "Self-managing cluster",
+        List.of(JOIN, VOTERS, VOTER_TIMEOUT, SECRET_FILE, BOOTSTRAP, EPHEMERAL));
+  }
+
+  /** Whether the member takes part in a self-managing cluster. */
+  public static boolean isOn(BalsaConfig config) {
+    return !config.get(JOIN).isBlank();
+  }
+
+  /** Returns the join list, each entry once and with a port; empty if it is off. */
+  public static List<HostPort> addresses(BalsaConfig config) {
+    return config.words(JOIN).stream()
+        .map(text -> parse(text, peerPort(config)))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the port of the peer URL that is given, or else the default one. */
+  public static int peerPort(BalsaConfig config) {
+    return HostPort.of(peerUrl(config)).port();
+  }
+
+  /** Whether members call each other with TLS: as the peer URLs say, or else the certificates. */
+  public static boolean usesTls(BalsaConfig config) {
+    if (config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)
+        || config.isGiven(MemberSettings.LISTEN_PEER_URLS)) {
+      return UrlList.isSecure(peerUrl(config));
+    }
+    return !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
+        || config.get(PeerTlsSettings.PEER_AUTO_TLS);
+  }
+
+  private static URI peerUrl(BalsaConfig config) {
+    return config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)
+            || config.listenPeerUrls().isEmpty()
+        ? config.initialAdvertisePeerUrls().get(0)
+        : config.listenPeerUrls().get(0);
+  }
+
+  private static HostPort parse(String text, int defaultPort) {
+    Matcher address = ADDRESS.matcher(BARE_IPV6.matcher(text).matches() ? "[" + text + "]" : text);
+    if (address.matches()) {
+      int port = address.group(2) == null ? defaultPort : Integer.parseInt(address.group(2));
+      if (port > 0 && port <= 65_535) {
+        return new HostPort(address.group(1), port);
+      }
+    }
+    throw new ConfigException(
+        "--balsa-join: \"" + text + "\" is not an address such as balsa.internal or 10.0.0.1:2380");
+  }
+
+  /**
+   * Checks these settings against the others.
+   *
+   * @return warnings about settings that are allowed but doubtful
+   * @throws ConfigException at the first violation
+   */
+  static List<String> check(BalsaConfig config) {
+    if (!isOn(config)) {
+      return group().settings().stream()
+          .filter(setting -> !setting.equals(JOIN) && config.isGiven(setting))
+          .map(setting -> setting + " has no effect without --balsa-join")
+          .toList();
+    }
+    if (DiscoverySettings.isAskedFor(config)) {
+      throw new ConfigException(
+          "--balsa-join finds the members by itself: remove --discovery-srv and"
+              + " --discovery-endpoints");
+    }
+    if (peerUrl(config).getScheme().startsWith("unix") || peerPort(config) == 0) {
+      throw new ConfigException(
+          "--balsa-join needs a peer URL with a host and a fixed port, not " + peerUrl(config));
+    }
+    if (addresses(config).isEmpty()) {
+      throw new ConfigException("--balsa-join must have at least one address");
+    }
+    if (!usesTls(config) && config.words(JOIN).stream().anyMatch(at -> at.startsWith("https:"))) {
+      throw new ConfigException(
+          "--balsa-join has an https address, but this member's peer URL has no TLS: set"
+              + " --peer-cert-file and --peer-key-file, and use https in the peer URLs");
+    }
+    if (config.get(VOTER_TIMEOUT).compareTo(config.electionTimeout()) < 0) {
+      throw new ConfigException(
+          "--balsa-voter-timeout must be at least the election timeout of "
+              + config.electionTimeout().toMillis()
+              + "ms");
+    }
+    long voters = config.get(VOTERS);
+    return voters % 2 == 0
+        ? List.of(
+            "--balsa-voters=%d survives no more failures than %d; use an odd number"
+                .formatted(voters, voters - 1))
+        : List.of();
+  }
+
+  /**
+   * Checks the settings of a member without data. With data, the flags for a first start are
+   * ignored as always, so that an existing cluster can add {@code --balsa-join} to its command.
+   *
+   * @throws ConfigException if they describe another way to form the cluster
+   */
+  public static void checkFirstStart(BalsaConfig config) {
+    if (config.isGiven(ClusterSettings.INITIAL_CLUSTER)
+        && !config.get(ClusterSettings.INITIAL_CLUSTER).isEmpty()) {
+      throw new ConfigException(
+          "--initial-cluster contradicts --balsa-join, which finds the members by itself: remove"
+              + " one of them");
+    }
+    if (config.get(UnsafeSettings.FORCE_NEW_CLUSTER)) {
+      throw new ConfigException(
+          "--force-new-cluster needs a member with data, and " + config.dataDir() + " has none");
+    }
+  }
+
+  /** Whether the member may take part in founding a cluster. */
+  public static boolean mayFound(BalsaConfig config) {
+    return config.get(BOOTSTRAP)
+        && !config.get(ClusterSettings.OBSERVER)
+        && config.get(ClusterSettings.INITIAL_CLUSTER_STATE).equals("new");
+  }
+}

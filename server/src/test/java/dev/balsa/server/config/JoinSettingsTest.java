@@ -1,0 +1,62 @@
+package dev.balsa.server.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class JoinSettingsTest {
+
+  private static BalsaConfig parse(String... flags) {
+    return CommandLine.parse(List.of(flags), Map.of()).config();
+  }
+
+  private static void assertRefused(String expected, String... flags) {
+    String message =
+        assertThrows(ConfigException.class, () -> JoinSettings.checkFirstStart(parse(flags)))
+            .getMessage();
+    assertTrue(message.contains(expected), message);
+  }
+
+  @Test
+  void addressesAreAcceptedAsPeopleTypeThem() {
+    BalsaConfig config =
+        parse(
+            "--balsa-join=a_1.internal, 10.0.0.1:7,http://b:8/,fd00::1,[fd00::2]:9,a_1.internal,",
+            "--listen-peer-urls=http://0.0.0.0:2390");
+    assertEquals(
+        "[a_1.internal:2390, 10.0.0.1:7, b:8, [fd00::1]:2390, [fd00::2]:9]",
+        JoinSettings.addresses(config).toString());
+  }
+
+  @Test
+  void contradictionsNameTheirCause() {
+    assertRefused("\"a=http://a:2380\" is not an address", "--balsa-join=a=http://a:2380");
+    assertRefused("\"a:99999\" is not an address", "--balsa-join=a:99999");
+    assertRefused("at least one address", "--balsa-join=,");
+    assertRefused("has no TLS", "--balsa-join=https://a");
+    assertRefused("remove --discovery-srv", "--balsa-join=a", "--discovery-srv=b");
+    assertRefused("at least the election timeout", "--balsa-join=a", "--balsa-voter-timeout=0s");
+    assertRefused(
+        "--initial-cluster contradicts", "--balsa-join=a", "--initial-cluster=a=http://a:1");
+    assertRefused("needs a member with data", "--balsa-join=a", "--force-new-cluster");
+  }
+
+  @Test
+  void settingsWithoutTheJoinListAreReported() {
+    assertEquals(
+        List.of("--balsa-voters has no effect without --balsa-join"),
+        parse("--balsa-voters=5").notices());
+  }
+
+  @Test
+  void certificatesAloneTurnOnTlsWithoutAWarning() {
+    BalsaConfig config =
+        parse("--balsa-join=a", "--peer-cert-file=a", "--peer-key-file=b", "--auto-tls");
+    assertTrue(JoinSettings.usesTls(config));
+    assertEquals(List.of(), config.notices());
+  }
+}
