@@ -48,8 +48,8 @@ class ReadmeTest {
         examples(root().resolve("server/src/test/java/dev/balsa/testkit/ReadmeExampleTest.java"));
     assertEquals(2, examples.size());
     assertPrints("README.md", examples.get(0));
-    assertPrints("server/embedded.md", examples.get(0));
-    assertPrints("server/embedded.md", examples.get(1));
+    assertPrints("server/docs/testing.md", examples.get(0));
+    assertPrints("server/docs/testing.md", examples.get(1));
   }
 
   private static void assertPrints(String page, String example) throws IOException {

@@ -106,7 +106,8 @@ class PagesTest {
   @Test
   void theReadReplicaOnTheEmbeddedPageCompiles() {
     Examples examples = new Examples(IMPORTS, "");
-    examples.addBlocks(ROOT.resolve("server/embedded.md"), "A read replica in your application");
+    examples.addBlocks(
+        ROOT.resolve("server/docs/testing.md"), "A read replica in your application");
     assertCompile(examples, 1);
   }
 

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU tools and further loopback addresses")
 class GuideTest extends OwnDirectory {
 
-  private static final Path GUIDE = Path.of("../server/operations.md");
+  private static final Path GUIDE = Path.of("../server/docs/operations.md");
 
-  private static final Path ENCRYPTION = Path.of("../server/encryption.md");
+  private static final Path ENCRYPTION = Path.of("../server/docs/encryption.md");
   private static final long TIMEOUT_SECONDS = 480;
 
   /** How often the output contains the value of the first key. */

@@ -1,0 +1,49 @@
+package dev.balsa.tools.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the links between the project's pages. Links to other sites are not followed. */
+class LinksTest {
+
+  @Test
+  void everyLinkLeadsToAnExistingFileAndHeading() throws IOException {
+    List<Page> pages = Page.below(Page.ROOT);
+    assertTrue(pages.size() > 20, "the pages were not found");
+    List<String> broken = new ArrayList<>();
+    for (Page page : pages) {
+      page.brokenLinks()
+          .forEach(link -> broken.add(Page.ROOT.relativize(page.file()) + ": " + link));
+    }
+    assertEquals("", String.join("\n", broken));
+  }
+
+  @Test
+  void missingFilesAndHeadingsAreFound(@TempDir Path directory) throws IOException {
+    Files.writeString(
+        directory.resolve("b.md"), "# Who, `me`?\n## Twice\n## Twice\n```sh\n# comment\n```\n");
+    String links =
+        """
+        # Top
+        [a](b.md#who-me) [b](b.md#twice-1) [c](#top) [d](https://example.com/x) `[e](code.md)`
+        [f](c.md) ![g](c.png) [h](b.md#comment) [i](#twice)
+        """;
+    Page page = Page.read(Files.writeString(directory.resolve("a.md"), links));
+    assertEquals(List.of("c.md", "c.png", "b.md#comment", "#twice"), page.brokenLinks());
+  }
+
+  /** Released servers log "see 'Change the addresses of all members' in operations.md". */
+  @Test
+  void theSectionThatServersNameInTheirLogExists() {
+    String text = Page.read(Page.MANUAL.resolve("operations.md")).text();
+    assertTrue(text.contains("\n## Change the addresses of all members\n"));
+  }
+}
