@@ -55,6 +55,7 @@ class LostDisksTest extends ServerTrio {
       }
       for (ServerProcess etcd : etcds) {
         etcd.awaitReady();
+        etcd.awaitClusterVersion();
       }
       for (int i = 0; i < SIZE; i++) {
         etcds.get(i).close();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * A server in its own process, with loopback ports and a data directory that outlive the process:
@@ -20,6 +21,10 @@ public final class ServerProcess implements AutoCloseable {
   /** Log messages of a server that is ready for clients: Balsa and etcd since 3.5, and etcd 3.4. */
   private static final List<String> READY =
       List.of("ready to serve client requests", "serving client traffic");
+
+  /** etcd logs this with each cluster version; 3.0 stands for "not all members have answered". */
+  private static final Pattern CLUSTER_VERSION =
+      Pattern.compile("enabled capabilities for version.*\"cluster-version\":\"3\\.[1-9]");
 
   private static final int MAX_START_SECONDS = 120;
   private static final int LAST_LINES_KEPT = 40;
@@ -32,6 +37,7 @@ public final class ServerProcess implements AutoCloseable {
   private final Thread killer = new Thread(this::kill, "server-killer");
   private volatile Process process;
   private volatile CountDownLatch readyOrGone = new CountDownLatch(1);
+  private volatile CountDownLatch hasClusterVersion = new CountDownLatch(1);
   private volatile boolean ready;
   private volatile Runnable afterKill = () -> {};
 
@@ -193,6 +199,8 @@ public final class ServerProcess implements AutoCloseable {
     output.clear();
     ready = false;
     readyOrGone = latch;
+    CountDownLatch versioned = new CountDownLatch(1);
+    hasClusterVersion = versioned;
     process = started;
     output.follow(
         started,
@@ -201,6 +209,8 @@ public final class ServerProcess implements AutoCloseable {
           if (READY.stream().anyMatch(line::contains)) {
             ready = true;
             latch.countDown();
+          } else if (versioned.getCount() > 0 && CLUSTER_VERSION.matcher(line).find()) {
+            versioned.countDown();
           }
         },
         latch::countDown);
@@ -216,6 +226,18 @@ public final class ServerProcess implements AutoCloseable {
     if (!signalled || !ready) {
       kill();
       throw new IOException("the server did not start: " + command + "\n" + log());
+    }
+  }
+
+  /**
+   * Waits until an etcd has learned the version of its cluster, without which Balsa does not take
+   * over its data. That can take some seconds after all members are ready. Returns at once for
+   * Balsa.
+   */
+  public void awaitClusterVersion() throws IOException, InterruptedException {
+    if (Path.of(command.get(0)).endsWith("etcd")
+        && !hasClusterVersion.await(MAX_START_SECONDS, TimeUnit.SECONDS)) {
+      throw new IOException("etcd has no cluster version: " + command + "\n" + log());
     }
   }
 

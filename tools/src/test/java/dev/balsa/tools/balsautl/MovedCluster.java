@@ -71,6 +71,7 @@ final class MovedCluster implements AutoCloseable {
     }
     for (String name : names) {
       etcds.get(name).awaitReady();
+      etcds.get(name).awaitClusterVersion();
     }
   }
 

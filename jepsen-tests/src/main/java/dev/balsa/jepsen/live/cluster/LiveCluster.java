@@ -175,6 +175,7 @@ public final class LiveCluster implements AutoCloseable {
     }
     for (Member member : members) {
       member.process().awaitReady();
+      member.process().awaitClusterVersion();
     }
   }
 

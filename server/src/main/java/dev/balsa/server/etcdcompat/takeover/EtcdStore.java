@@ -21,6 +21,7 @@ import java.util.function.LongConsumer;
 /** Reads the store of a stopped etcd. */
 final class EtcdStore implements Closeable {
 
+  private static final String UNDECIDED_VERSION = "3.0.0";
   private static final int OLDEST_MINOR = 4;
 
   /** Progress is reported in steps of this many pages. */
@@ -78,6 +79,13 @@ final class EtcdStore implements Closeable {
     version = version == null ? text("meta", "storageVersion") : version;
     if (version == null) {
       return get("meta", "confState") == null ? OLDEST_MINOR : OLDEST_MINOR + 1;
+    }
+    if (version.equals(UNDECIDED_VERSION)) {
+      throw new StartException(
+          path
+              + " has the cluster version 3.0.0, which etcd uses until all members have been up"
+              + " together: start etcd again, and wait until /version shows a newer \"etcdcluster\";"
+              + " if that etcd is older than 3.4, upgrade it first");
     }
     if (!EtcdRelease.isSupported(version)) {
       boolean isOlder = version.matches("[0-2]\\..*|3\\.[0-3]\\..*");

@@ -374,7 +374,9 @@ class EtcdTakeoverTest {
 
   @Test
   void theAdviceForAnUnknownVersionDependsOnWhetherItIsOlderOrNewer() throws IOException {
-    Map<String, String> advice = Map.of("3.3.0", ": upgrade", "3.8.0", ": use a newer release");
+    Map<String, String> advice =
+        Map.of(
+            "3.0.0", ": start etcd again", "3.3.0", ": upgrade", "3.8.0", ": use a newer release");
     for (String version : advice.keySet()) {
       Message set = ClusterVersionSetRequest.newBuilder().setVer(version).build();
       Scratch.delete(data);
