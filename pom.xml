@@ -124,6 +124,10 @@
       -Dinterop.seed=random to look for new failures.
     -->
     <interop.seed>20261221</interop.seed>
+    <!-- The number of random requests in those tests. -->
+    <interop.requests>4000</interop.requests>
+    <!-- Tests that take long have this tag, and only run with -Pextended. -->
+    <test.excluded.tags>extended</test.excluded.tags>
     <!-- The number of JVMs that run a module's tests. Modules raise it if they are built alone or if their tests mostly wait. -->
     <test.jvms>1</test.jvms>
     <!-- The phase in which the dependency rules are enforced. -->
@@ -375,9 +379,11 @@
           <configuration>
             <!-- Each test JVM needs its own file for failed seeds. -->
             <argLine>${test.jvm.compiler} ${test.jvm.args} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
+            <excludedGroups>${test.excluded.tags}</excludedGroups>
             <forkCount>${test.jvms}</forkCount>
             <systemPropertyVariables>
               <interop.seed>${interop.seed}</interop.seed>
+              <interop.requests>${interop.requests}</interop.requests>
             </systemPropertyVariables>
             <environmentVariables>
               <BALSA_JAVA_OPTS>${test.jvm.compiler}</BALSA_JAVA_OPTS>
@@ -520,6 +526,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- All tests, also those that take long: mvn verify -Pextended. -->
+      <id>extended</id>
+      <properties>
+        <test.excluded.tags/>
+        <interop.requests>12000</interop.requests>
+      </properties>
     </profile>
     <profile>
       <!-- The quick build, mvn -DskipTests package: it does not even compile the tests. -->

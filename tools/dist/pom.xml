@@ -86,7 +86,7 @@
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
-                <id>test-packages</id>
+                <id>test-archive</id>
                 <phase>verify</phase>
                 <goals>
                   <goal>run</goal>
@@ -94,6 +94,30 @@
                 <configuration>
                   <target>
                     <exec executable="${project.basedir}/test/archive" osfamily="unix" failonerror="true"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- See the root pom.xml. -->
+      <id>extended</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-debian-package</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
                     <exec executable="${project.basedir}/test/deb" osfamily="unix" failonerror="true"/>
                   </target>
                 </configuration>

@@ -22,9 +22,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three members that authenticate each other and their clients with certificates. */
+@Tag("extended")
 class SecuredClusterTest extends ServerTrio {
 
   private static final Clock CLOCK = new SystemEnvironment("test").clock();

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,6 +47,7 @@ class LiveTest {
    */
   private static final Set<LiveScenario> LEFT_OUT =
       EnumSet.of(
+          LiveScenario.ALL_KILLED,
           LiveScenario.LEADER_KILLED,
           LiveScenario.CATCH_UP_BY_SNAPSHOT,
           LiveScenario.LEADER_PAUSED,
@@ -90,6 +92,7 @@ class LiveTest {
 
   @ParameterizedTest
   @EnumSource(LiveScenario.class)
+  @Tag("extended")
   void nothingAcknowledgedIsLostAndNothingStaleIsReadWhen(
       LiveScenario scenario, @TempDir Path directory) throws IOException, InterruptedException {
     assumeTrue(
@@ -102,6 +105,12 @@ class LiveTest {
   }
 
   @Test
+  void nothingAcknowledgedIsLostWhenAllMembersAreKilledAtOnce(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    assertKept(LiveScenario.ALL_KILLED.play(setup(directory)));
+  }
+
+  @Test
   void aSingleMemberLosesNoAcknowledgedWriteWhenKilledRepeatedly(@TempDir Path directory)
       throws IOException, InterruptedException {
     new Soak(1, 0, 0, KILLS, List.of(LiveWorkload.PUT), List.of(Nemesis.KILL_ALL), WRITERS, 0)
@@ -109,6 +118,7 @@ class LiveTest {
   }
 
   @Test
+  @Tag("extended")
   void neitherASecondProcessNorWipedDisksDestroyTheDataOfAClusterWithManyFeatures(
       @TempDir Path directory) throws IOException, InterruptedException {
     assertSurvives(
@@ -118,6 +128,7 @@ class LiveTest {
   }
 
   @Test
+  @Tag("extended")
   void wipedMembersOfAClusterFromEtcdWithTlsDoNotFoundAnother(@TempDir Path directory)
       throws IOException, InterruptedException {
     assertSurvives(

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -22,8 +24,18 @@ class SelfTest {
   }
 
   @ParameterizedTest
-  @EnumSource(PlantedBug.class)
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "VOTE_NOT_SYNCED")
   void aPlantedBugIsFound(PlantedBug plant) {
+    assertFound(plant);
+  }
+
+  @Test
+  @Tag("extended")
+  void theRarestPlantedBugIsFound() {
+    assertFound(PlantedBug.VOTE_NOT_SYNCED);
+  }
+
+  private static void assertFound(PlantedBug plant) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       SeedResult result =
           new SeedRun(seed, plant.settings(seed), plant.injectionPoints(), TraceFilter.NOTHING)

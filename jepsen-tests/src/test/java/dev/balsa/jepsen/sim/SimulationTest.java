@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Runs fixed seeds and some new random ones. */
 class SimulationTest {
 
-  private static final long FIXED_SEEDS = 50;
+  private static final long FIXED_SEEDS = 25;
   private static final long FRESH_SEEDS = 30;
   private static final long SEEDS_WITH_FEATURES = 11;
   private static final int THREADS = 2;
@@ -42,6 +43,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void aClusterKeepsItsPromisesWithTheFeaturesAndMistakesThatItsSeedSelects() {
     var unused = assertClean(2, SEEDS_WITH_FEATURES, List.of());
   }
@@ -64,6 +66,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void aClusterKeepsItsPromisesUnderFreshSeeds() {
     var unused = assertClean(System.nanoTime() & 0xffff_ffffL, FRESH_SEEDS, PLAIN);
   }

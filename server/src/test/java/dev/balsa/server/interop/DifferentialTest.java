@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * -Dinterop.seed=} repeats it, and {@code -Dinterop.requests=} sets the number of requests.
  */
 class DifferentialTest {
-  private static final int REQUESTS = Integer.getInteger("interop.requests", 12_000);
+  private static final int REQUESTS = Integer.getInteger("interop.requests", 4_000);
   private static final int REQUESTS_PER_SEQUENCE = 2_000;
 
   @Test

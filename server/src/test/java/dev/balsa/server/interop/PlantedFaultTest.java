@@ -12,9 +12,11 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.programs.OnPath;
 import io.grpc.Status;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The differential test finds planted faults, and no difference between two etcds. */
+@Tag("extended")
 class PlantedFaultTest {
   private static final long SEED = 20_260_101;
   private static final int STEPS = 800;

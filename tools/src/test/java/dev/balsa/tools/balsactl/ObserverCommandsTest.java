@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -198,6 +199,7 @@ class ObserverCommandsTest {
   }
 
   @Test
+  @Tag("extended")
   void withoutAQuorumTheRemainingMemberStillListsTheOthers() {
     startVoters();
     lose("m0");

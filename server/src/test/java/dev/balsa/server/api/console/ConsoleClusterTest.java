@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void transfersLeadership() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().start()) {
       EmbeddedMember leader = balsa.leader().orElseThrow();
@@ -113,6 +115,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void addsAndRemovesAMember() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       open(balsa);
@@ -148,6 +151,7 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void everyPageSaysThatBackupsFail(@TempDir Path data, @TempDir Path backups) throws Exception {
     try (EmbeddedBalsa balsa =
         EmbeddedBalsa.builder()

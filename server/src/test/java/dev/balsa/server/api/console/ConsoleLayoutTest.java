@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long names leave room for figures and buttons, in narrow and in wide windows. */
+@Tag("extended")
 class ConsoleLayoutTest extends ConsoleFixture {
 
   private static final String LONG_NAME =

@@ -1,9 +1,11 @@
 package dev.balsa.server.api.console;
 
 import dev.balsa.client.Watch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page that shows who causes the load, in a real browser. */
+@Tag("extended")
 class ConsoleLoadTest extends ConsoleFixture {
 
   @Test

@@ -16,6 +16,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -76,6 +77,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void keysAreCreatedDuplicatedAndDeletedAndAPrefixIsCopiedAndDeleted() throws Exception {
     open("keys");
     browser.click("button", "Create the first key");
@@ -109,6 +111,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void aPastTimeShowsItsValuesAndAllowsOnlyRestoring() throws Exception {
     balsa.client().kv().put("shop/limit", "5").await();
     balsa.client().kv().put("shop/name", "corner").await();
@@ -169,6 +172,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void asksBeforeDiscardingUnsavedEdits() throws Exception {
     balsa.client().kv().put("a", "one").await();
     balsa.client().kv().put("b", "two").await();
@@ -196,6 +200,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void keysOfOtherClientsAppearAndAreFoundByAnyPartOfTheirName() throws Exception {
     balsa.client().kv().put("/config/shop/limit", "5").await();
     balsa.client().kv().put("/config/mail", "5").await();
@@ -237,6 +242,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void formatsValuesByType() throws Exception {
     byte[] type = message(1, "v1", 2, "Pod");
     byte[] meta = message(1, "web-1", 3, "shop");
@@ -302,6 +308,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void aSmallChangeInALongLineIsMarkedAlone() throws Exception {
     balsa.client().kv().put("long", "x".repeat(300_000) + "a" + "y".repeat(300_000)).await();
     balsa.client().kv().put("long", "x".repeat(300_000) + "b" + "y".repeat(300_000)).await();
@@ -325,6 +332,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void exportAndImportPreserveEveryByte() throws Exception {
     byte[] bytes = {0, 1, (byte) 0xff, '"', '\n'};
     balsa.client().kv().put("x/text", "grüße\n\"<b>\u2028").await();
@@ -416,6 +424,7 @@ class ConsolePagesTest extends ConsoleFixture {
   }
 
   @Test
+  @Tag("extended")
   void itWorksByKeyboardAndFitsAPhone() throws Exception {
     balsa.client().kv().put("/a/" + "long/".repeat(40) + "x", "1".repeat(500)).await();
     balsa.client().kv().put("/b/c", "found").await();

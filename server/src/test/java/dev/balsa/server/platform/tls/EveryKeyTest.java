@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests every type of key with every type of authority, in each place where a certificate is
  * presented. A cell contains the number of the first successful call.
  */
+@Tag("extended")
 class EveryKeyTest {
 
   private static final String HEAD = "          RSA P256 P384 P521 ED25519";

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** All requests of a small cluster at once, during a compaction. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
+@Tag("extended")
 class KubernetesTest {
 
   @Test

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -17,6 +18,7 @@ import picocli.CommandLine;
 /** The measurement of reads in an application that is an observer of a server process. */
 @Timeout(120)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
+@Tag("extended")
 class ReplicaCommandTest {
 
   private static final Path SERVER = Path.of("../../server/bin/balsa").toAbsolutePath().normalize();

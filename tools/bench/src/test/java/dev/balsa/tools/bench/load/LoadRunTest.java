@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The load generator against a bare grpc-java server, which follows the HTTP/2 specification. */
@@ -126,6 +127,7 @@ final class LoadRunTest {
   }
 
   @Test
+  @Tag("extended")
   void withARateTheLatencyCountsFromTheMomentARequestWasDue() throws Exception {
     // One slot cannot send a million requests per second: the backlog grows and with it the
     // latency, although each request is answered within a fraction of a millisecond.
