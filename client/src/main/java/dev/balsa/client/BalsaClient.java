@@ -39,6 +39,7 @@ public final class BalsaClient implements AutoCloseable {
   private final Auth auth;
   private final RawCalls raw;
   private final MemberSync memberSync;
+  private final Optional<LocalFailover> failover;
 
   private BalsaClient(ClientSettings settings) {
     calls = new ClientRuntime(settings);
@@ -60,6 +61,9 @@ public final class BalsaClient implements AutoCloseable {
     memberSync = new MemberSync(calls, cluster);
     memberSync.begin();
     new ZonePreference(calls, watchStreams).begin();
+    failover =
+        settings.local().map(local -> new LocalFailover(local, calls, watchStreams, memberSync));
+    failover.ifPresent(LocalFailover::begin);
   }
 
   /**
@@ -163,6 +167,7 @@ public final class BalsaClient implements AutoCloseable {
    */
   @Override
   public void close() {
+    failover.ifPresent(LocalFailover::close);
     watchStreams.close();
     leaseRenewer.close();
     calls.close();

@@ -67,7 +67,8 @@ final class ChannelBuilder implements AutoCloseable {
   }
 
   private ManagedChannelBuilder<?> builder(String endpoint) {
-    if (settings.channels().isPresent()) {
+    if (settings.channels().isPresent()
+        && settings.local().map(local -> local.handles(endpoint)).orElse(true)) {
       return settings.channels().get().builderFor(endpoint);
     }
     Address address = Address.parse(endpoint);

@@ -16,6 +16,10 @@ import java.util.function.Function;
 final class ClientRuntime {
 
   private final ClientSettings settings;
+
+  /** Null unless the server runs in this JVM. */
+  private final LocalChannelFactory local;
+
   private final ClientTimer timer;
   private final DeadlineMonitor deadlines;
   private final EndpointPool endpoints;
@@ -28,6 +32,7 @@ final class ClientRuntime {
 
   ClientRuntime(ClientSettings settings) {
     this.settings = settings;
+    local = settings.local().orElse(null);
     timer = new ClientTimer();
     deadlines = new DeadlineMonitor(timer);
     ownedExecutor = settings.executor().isPresent() ? null : new CallbackExecutor(timer);
@@ -185,6 +190,17 @@ final class ClientRuntime {
       // The executor is shut down, but the caller still needs the result.
       delivery.run();
     }
+  }
+
+  /**
+   * Returns the exception for requests if the server in this JVM is down for good and no other
+   * member can be used; otherwise null.
+   */
+  UnavailableException permanentOutage() {
+    LocalChannelFactory.Outage outage = local == null ? null : local.outage().orElse(null);
+    return outage != null && outage.permanent() && outage.fallback().isEmpty()
+        ? new UnavailableException(outage.reason(), outage.cause().orElse(null))
+        : null;
   }
 
   boolean isClosed() {

@@ -34,4 +34,12 @@ record ClientSettings(
     Optional<ChannelFactory> channels,
     List<ClientInterceptor> interceptors,
     String zone,
-    boolean refuseWhenBusy) {}
+    boolean refuseWhenBusy) {
+
+  /** Returns the channel factory if the server runs in this JVM. */
+  Optional<LocalChannelFactory> local() {
+    return channels
+        .filter(LocalChannelFactory.class::isInstance)
+        .map(LocalChannelFactory.class::cast);
+  }
+}

@@ -159,7 +159,12 @@ final class EndpointPool {
 
   /** Why no server is connected: the address and the error of each. */
   ConnectionError connectionError() {
+    var outage = settings.local().flatMap(LocalChannelFactory::outage);
+    if (outage.isPresent() && outage.get().fallback().isEmpty()) {
+      return new ConnectionError(outage.get().reason(), outage.get().cause().orElse(null));
+    }
     List<String> texts = new ArrayList<>();
+    outage.ifPresent(local -> texts.add(local.reason()));
     Throwable cause = null;
     for (Endpoint each : all) {
       ConnectionError its = each.connectionError();
@@ -214,7 +219,8 @@ final class EndpointPool {
     }
   }
 
-  private void wakeAll() {
+  /** Lets the requests that wait for a connection try again. */
+  void wakeAll() {
     for (Waiter each = waiters.poll(); each != null; each = waiters.poll()) {
       if (each.leave()) {
         each.go.run();

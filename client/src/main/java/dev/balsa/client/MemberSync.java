@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Keeps the client's endpoints in sync with the members' client URLs. */
 record MemberSync(ClientRuntime calls, Cluster cluster) {
@@ -8,13 +9,18 @@ record MemberSync(ClientRuntime calls, Cluster cluster) {
   void begin() {
     if (!calls.settings().syncInterval().isZero()) {
       ClientTimer.Alarm ignored =
-          calls.timer().every(calls.settings().syncInterval().toNanos(), this::syncQuietly);
+          calls
+              .timer()
+              .every(
+                  calls.settings().syncInterval().toNanos(),
+                  () -> syncQuietly(calls.endpoints()::replace));
     }
   }
 
-  private void syncQuietly() {
+  /** Passes the members' client URLs to {@code replace}, unless there are none. */
+  void syncQuietly(Consumer<List<String>> replace) {
     var unused =
-        sync()
+        sync(replace)
             .exceptionally(
                 failure -> {
                   System.getLogger(MemberSync.class.getName())
@@ -31,6 +37,10 @@ record MemberSync(ClientRuntime calls, Cluster cluster) {
    * result is ignored.
    */
   Reply<List<String>> sync() {
+    return sync(calls.endpoints()::replace);
+  }
+
+  private Reply<List<String>> sync(Consumer<List<String>> replace) {
     return (Reply<List<String>>)
         cluster
             .members()
@@ -43,7 +53,7 @@ record MemberSync(ClientRuntime calls, Cluster cluster) {
                           .distinct()
                           .toList();
                   if (!urls.isEmpty()) {
-                    calls.endpoints().replace(urls);
+                    replace.accept(urls);
                   }
                   return urls;
                 });

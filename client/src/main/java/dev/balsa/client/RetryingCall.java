@@ -149,8 +149,14 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       return;
     }
     long leftNanos = endNanos - System.nanoTime();
+    UnavailableException outage = calls.permanentOutage();
     if (calls.isClosed()) {
       fail(new ClientClosedException("the client is closed", failure));
+    } else if (outage != null) {
+      fail(
+          outcomeUnknown && safety != RetrySafety.READ
+              ? new OutcomeUnknownException(outage.getMessage(), outage.reason())
+              : outage);
     } else if (leftNanos <= 0) {
       onTimeout();
     } else {
@@ -188,6 +194,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
           outcomeUnknown && safety != RetrySafety.READ
               ? new OutcomeUnknownException(text, failure)
               : new RetryLaterException(text, failure));
+    } else if (calls.permanentOutage() != null) { // began just before this request was added
+      calls.endpoints().wakeAll();
     }
   }
 

@@ -42,10 +42,18 @@ final class WatchStreamPool extends StreamOpener {
     if (closed) {
       throw new ClientClosedException("the client is closed", null);
     }
-    if (!watcher.hasEnded()) {
+    UnavailableException outage = calls.permanentOutage();
+    if (outage != null) {
+      watcher.end(outage);
+    } else if (!watcher.hasEnded()) {
       all.add(watcher);
       assign(watcher);
     }
+  }
+
+  /** Ends all watches, because no server will answer any more. */
+  synchronized void endAll(UnavailableException reason) {
+    List.copyOf(all).forEach(each -> each.end(reason));
   }
 
   void forget(Watcher watcher) {

@@ -10,10 +10,12 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.node.Replica;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.Metrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -177,6 +179,19 @@ public final class BalsaServer implements AutoCloseable {
    */
   public MemberApi memberApi() {
     return member.api();
+  }
+
+  /** Returns the member's metrics, for Balsa's own packages; they may change in any release. */
+  public Metrics metrics() {
+    return components.metrics();
+  }
+
+  /**
+   * Completes with the cause when the server stops by itself, because its member has failed or was
+   * removed from the cluster.
+   */
+  public CompletionStage<Throwable> failure() {
+    return member.failure().minimalCompletionStage();
   }
 
   /** Blocks until the server has stopped, through {@link #close()} or because it failed. */

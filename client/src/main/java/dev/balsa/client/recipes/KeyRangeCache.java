@@ -38,7 +38,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>When the connection is lost, the cache keeps its content and catches up afterwards. If the
  * history that it needs for that has been compacted, or the cluster was restored, it loads the
- * range again and reports the differences to listeners.
+ * range again and reports the differences to listeners. If the client's embedded member is down for
+ * good and there is no other, the cache ends, and {@link #get} and {@link #snapshot} throw {@link
+ * UnavailableException} instead of returning old values.
  */
 public final class KeyRangeCache implements AutoCloseable {
 
@@ -69,6 +71,9 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /** Why the cache is no longer updated; null while it is. */
   private Throwable endReason;
+
+  /** Why the content may no longer be read; null while it may. */
+  private UnavailableException outage;
 
   /**
    * Receives changes in order, on the client's executor. If it throws an exception, the cache is no
@@ -124,12 +129,20 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /** Returns the cached value of a key; empty if the key does not exist. */
   public synchronized Optional<KeyValue> get(Bytes key) {
+    requireAvailable();
     return Optional.ofNullable(content.get(key));
   }
 
   /** Returns a copy of the whole range, as of one revision. */
   public synchronized NavigableMap<Bytes, KeyValue> snapshot() {
+    requireAvailable();
     return Collections.unmodifiableNavigableMap(new TreeMap<>(content));
+  }
+
+  private void requireAvailable() {
+    if (outage != null) {
+      throw outage;
+    }
   }
 
   /** Returns the revision that the cache shows. */
@@ -328,6 +341,11 @@ public final class KeyRangeCache implements AutoCloseable {
             if (reason instanceof CompactedException) {
               load();
             } else {
+              if (reason instanceof UnavailableException unavailable) {
+                synchronized (KeyRangeCache.this) {
+                  outage = unavailable;
+                }
+              }
               end(reason);
             }
           }
