@@ -1,32 +1,36 @@
 package dev.balsa.mvcc;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
 /**
- * A cache entry with the versions of all keys of one leaf of the key index, framed for a list and
- * in key order. It is valid as long as its revision is the leaf's newest. Immutable except for one
- * flag.
+ * A cache entry with the versions of all existing keys of one leaf of the key index, framed for a
+ * list and in key order. It is valid as long as its revision is the leaf's newest. Immutable except
+ * for one flag.
  *
  * <pre>
- *   12 LEN stored bytes | 12 LEN stored bytes |               | 12 LEN stored bytes
- *   ^ offset 0            ^ offset 1            ^ offset 2      ^ offset 3            ^ offset 4
- *                                               a deleted key: offsets 2 and 3 are equal
+ *   12 LEN stored bytes | 12 LEN stored bytes | 12 LEN stored bytes
+ *   ^ offset 0            ^ offset 1            ^ offset 2          ^ offset 3
  * </pre>
  */
 final class CachedLeafVersions {
 
   /** Marks a leaf whose versions are too large to be cached. */
-  static final CachedLeafVersions TOO_LARGE =
-      new CachedLeafVersions(null, 0, new byte[0], new int[1]);
+  static final CachedLeafVersions TOO_LARGE = new CachedLeafVersions(null, 0, List.of(), 0);
 
-  /**
-   * Memory of two array headers and this object, and of the replaced leaf that the cache keeps from
-   * being collected.
-   */
-  private static final int OBJECT_BYTES = 350;
+  /** Memory of the array headers and of this object. */
+  private static final int OBJECT_BYTES = 250;
 
-  private final IndexNode leaf;
+  private final IndexLeaf leaf;
   private final long revision;
   private final byte[] bytes;
   private final int[] offsets;
+
+  /** Where the key of each version starts and ends in {@link #bytes}. */
+  private final int[] keyStarts;
+
+  private final int[] keyEnds;
 
   /**
    * Whether a list has read this entry since the last eviction check. A lost write only costs a
@@ -34,41 +38,43 @@ final class CachedLeafVersions {
    */
   private volatile boolean used;
 
-  private CachedLeafVersions(IndexNode leaf, long revision, byte[] bytes, int[] offsets) {
+  private CachedLeafVersions(IndexLeaf leaf, long revision, List<KeyValue> kvs, int framedBytes) {
     this.leaf = leaf;
     this.revision = revision;
-    this.bytes = bytes;
-    this.offsets = offsets;
+    this.bytes = new byte[framedBytes];
+    this.offsets = new int[kvs.size() + 1];
+    this.keyStarts = new int[kvs.size()];
+    this.keyEnds = new int[kvs.size()];
+    for (int i = 0; i < kvs.size(); i++) {
+      KeyValue kv = kvs.get(i);
+      offsets[i + 1] = ListParts.putFramed(bytes, offsets[i], kv.wire());
+      keyStarts[i] = offsets[i + 1] - kv.wire().length + kv.keyOffset();
+      keyEnds[i] = keyStarts[i] + kv.keyLength();
+    }
   }
 
   /**
-   * Reads all versions of a published leaf at a revision.
+   * Reads all versions of a leaf at a published revision.
    *
    * @param maxBytes the maximum size; if it is exceeded, the result is {@link #TOO_LARGE}
    * @throws MissingVersionException if a compaction has removed a version; the newest index then
    *     has another leaf
    */
-  static CachedLeafVersions of(IndexNode leaf, long revision, ValueSource values, int maxBytes) {
-    KeyValue[] kvs = new KeyValue[leaf.count];
-    int[] offsets = new int[leaf.count + 1];
+  static CachedLeafVersions of(IndexLeaf leaf, long revision, ValueSource values, int maxBytes) {
+    List<KeyValue> kvs = new ArrayList<>();
     long size = 0;
-    for (int i = 0; i < leaf.count; i++) {
-      KeyHistory history = leaf.history(i);
-      int position = history.visible(revision);
+    for (IndexEntry entry : leaf.entries(null, null)) {
+      int position = entry.history().visible(revision);
       if (position >= 0) {
-        kvs[i] = values.value(leaf.key(i), history, position);
-        size += ListParts.framedSize(kvs[i].wire().length);
+        KeyValue kv = values.value(entry, position);
+        kvs.add(kv);
+        size += ListParts.framedSize(kv.wire().length);
         if (size > maxBytes) {
           return TOO_LARGE;
         }
       }
-      offsets[i + 1] = (int) size;
     }
-    byte[] bytes = new byte[(int) size];
-    for (int i = 0, at = 0; i < kvs.length; i++) {
-      at = kvs[i] == null ? at : ListParts.putFramed(bytes, at, kvs[i].wire());
-    }
-    return new CachedLeafVersions(leaf, revision, bytes, offsets);
+    return new CachedLeafVersions(leaf, revision, kvs, (int) size);
   }
 
   /** The revision of the versions. */
@@ -78,37 +84,43 @@ final class CachedLeafVersions {
 
   /** Removes this entry from its leaf, unless a newer one has replaced it. */
   void detach() {
-    if (leaf.records == this) {
-      leaf.records = null;
+    if (leaf.cached == this) {
+      leaf.cached = null;
     }
   }
 
-  /** The number of existing keys at positions {@code from} to {@code to}. */
-  int live(int from, int to) {
-    int live = 0;
-    for (int i = from; i < to; i++) {
-      live += offsets[i + 1] > offsets[i] ? 1 : 0;
-    }
-    return live;
+  /** The number of versions. */
+  int count() {
+    return keyStarts.length;
   }
 
-  /** The position after the next {@code wanted} existing keys; there must be that many. */
-  int behind(int from, long wanted) {
-    int at = from;
-    for (long left = wanted; left > 0; at++) {
-      left -= offsets[at + 1] > offsets[at] ? 1 : 0;
+  /** The number of versions whose key is below this one. */
+  int countBelow(byte[] key) {
+    int low = 0;
+    int high = count();
+    while (low < high) {
+      int at = (low + high) >>> 1;
+      if (Arrays.compareUnsigned(bytes, keyStarts[at], keyEnds[at], key, 0, key.length) < 0) {
+        low = at + 1;
+      } else {
+        high = at;
+      }
     }
-    return at;
+    return low;
   }
 
-  /** Adds the versions of the keys at positions {@code from} to {@code to}. */
+  byte[] key(int at) {
+    return Arrays.copyOfRange(bytes, keyStarts[at], keyEnds[at]);
+  }
+
+  /** Adds the versions at positions {@code from} to {@code to}. */
   void addTo(ListParts parts, int from, int to) {
     parts.add(bytes, offsets[from], offsets[to] - offsets[from]);
   }
 
-  /** Approximate size in memory. */
+  /** Approximate size in memory, with the leaf, which this entry keeps after it is replaced. */
   int sizeBytes() {
-    return OBJECT_BYTES + bytes.length + offsets.length * Integer.BYTES;
+    return OBJECT_BYTES + leaf.sizeBytes() + bytes.length + 3 * count() * Integer.BYTES;
   }
 
   void use() {

@@ -1,5 +1,6 @@
 package dev.balsa.mvcc;
 
+import dev.balsa.mvcc.KeyIndex.Cut;
 import dev.balsa.mvcc.MvccException.Kind;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Batch;
@@ -87,9 +88,6 @@ final class Compactor {
     return finished >= scheduled;
   }
 
-  /** The oldest entries of a key's history that a step removes. */
-  private record Cut(byte[] key, KeyHistory history, int count) {}
-
   /**
    * Examines keys and removes entries, in total at most {@code maxWork}, but at least two; returns
    * how many. Changes the index without publishing it.
@@ -99,11 +97,11 @@ final class Compactor {
       return 0;
     }
     Selection selection = new Selection(Math.max(WORK_PER_CUT, maxWork));
-    index.current().ascendUnsettled(cursor, selection::offer);
+    index.snapshot().ascendUnsettled(cursor, selection::offer);
     write(selection);
+    index.remove(selection.cuts);
     for (Cut cut : selection.cuts) {
-      index.compacted(cut.key, cut.history.compacted(cut.count), cut.count);
-      removed += cut.count;
+      removed += cut.count();
     }
     if (selection.next == null) {
       finished = scheduled;
@@ -117,8 +115,8 @@ final class Compactor {
   private void write(Selection selection) {
     batch.clear();
     for (Cut cut : selection.cuts) {
-      KeyHistory history = cut.history;
-      for (int i = 0; i < cut.count; i++) {
+      KeyHistory history = cut.entry().history();
+      for (int i = 0; i < cut.count(); i++) {
         batch.delete(
             Space.KEY, RevisionKey.of(history.main(i), history.sub(i), history.isTombstone(i)));
       }
@@ -149,20 +147,20 @@ final class Compactor {
       this.maxWork = maxWork;
     }
 
-    boolean offer(byte[] key, KeyHistory history) {
+    boolean offer(IndexEntry entry) {
       if (work > maxWork - WORK_PER_CUT) {
-        next = key;
+        next = entry.key();
         return false;
       }
       work++;
-      int removable = history.removableAt(scheduled);
+      int removable = entry.history().removableAt(scheduled);
       int count = Math.min(removable, maxWork - work);
       if (count > 0) {
-        cuts.add(new Cut(key, history, count));
+        cuts.add(new Cut(entry, count));
         work += count;
       }
       if (count < removable) {
-        next = key;
+        next = entry.key();
         return false;
       }
       return true;

@@ -47,7 +47,8 @@ final class CompareEvaluator {
         .index()
         .ascend(
             compare.range(),
-            (key, history) -> {
+            entry -> {
+              KeyHistory history = entry.history();
               int position = history.visible(reader.revision());
               if (position >= 0) {
                 judgement.add(compare.holds(signOf(history, position, compare)));

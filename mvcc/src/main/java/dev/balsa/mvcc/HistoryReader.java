@@ -75,8 +75,8 @@ final class HistoryReader {
     index.ascendChanged(
         range,
         from,
-        (key, history) -> {
-          addChanges(key, history, changes);
+        entry -> {
+          addChanges(entry.key(), entry.history(), changes);
           return ++keys[0] <= MAX_INDEXED_KEYS && !isDense(keys[0], changes);
         });
     if (keys[0] > MAX_INDEXED_KEYS || isDense(keys[0], changes)) {

@@ -22,14 +22,6 @@ final class ImageFormat {
   static final byte LEASES = 'L';
   static final byte END = 'E';
 
-  /** Flag in the header of a history: its entries have sub revisions. */
-  static final int HAS_SUBS = 1;
-
-  /** Flag in the header of a history: it does not begin with the key's first put. */
-  static final int HAS_EARLIER_VERSIONS = 2;
-
-  static final int FLAG_BITS = 2;
-
   private ImageFormat() {}
 
   /** The checksum includes the block's number, so that swapped blocks are detected. */

@@ -33,11 +33,9 @@ final class ImageReader {
   private long blocks;
 
   private byte[] block = {};
-  private int at;
-  private int end;
-  private byte[] lastKey = {};
+  private IndexDecoder payload;
 
-  /** The last key of all previous blocks; null before the first key. */
+  /** The last key so far; null before the first key. */
   private byte[] greatestKey;
 
   private ImageReader(ReadableByteChannel in, long finishedCompactRevision) {
@@ -55,22 +53,31 @@ final class ImageReader {
   static LoadedIndex read(ReadableByteChannel in, long finishedCompactRevision) throws IOException {
     ImageReader reader = new ImageReader(in, finishedCompactRevision);
     reader.header();
-    byte kind = reader.nextBlock();
-    while (kind != ImageFormat.END) {
-      if (kind == ImageFormat.KEYS) {
-        reader.keys();
-      } else {
-        reader.attachments();
-      }
-      kind = reader.nextBlock();
-    }
-    if (reader.number() != reader.keys
-        || reader.number() != reader.attachments.size()
-        || reader.at != reader.end
-        || in.read(ByteBuffer.allocate(1)) > 0) {
-      throw reader.damaged("the trailer");
+    try {
+      reader.blocks();
+    } catch (IndexDecoder.MalformedException e) {
+      throw reader.damaged(e.getMessage() + " in block " + reader.blocks);
     }
     return new LoadedIndex(reader.revision, reader.index.build(), reader.attachments);
+  }
+
+  private void blocks() throws IOException {
+    for (byte kind = nextBlock(); kind != ImageFormat.END; kind = nextBlock()) {
+      while (payload.hasMore()) {
+        payload.nextKey();
+        if (kind == ImageFormat.KEYS) {
+          add(payload.key(), payload.history());
+        } else {
+          attachments.add(new LeaseTable.Attachment(payload.key(), payload.number()));
+        }
+      }
+    }
+    if (payload.number() != keys
+        || payload.number() != attachments.size()
+        || payload.hasMore()
+        || in.read(ByteBuffer.allocate(1)) > 0) {
+      throw damaged("the trailer");
+    }
   }
 
   private void header() throws IOException {
@@ -110,9 +117,7 @@ final class ImageReader {
       throw damaged("block " + blocks);
     }
     following += (long) ImageFormat.BLOCK_HEADER_BYTES + length + Integer.BYTES;
-    at = 0;
-    end = length;
-    lastKey = new byte[0];
+    payload = new IndexDecoder(block, 0, length);
     return kind;
   }
 
@@ -128,85 +133,19 @@ final class ImageReader {
     }
   }
 
-  private void keys() throws IOException {
-    while (at < end) {
-      byte[] key = name();
-      if (greatestKey != null && Arrays.compareUnsigned(greatestKey, key) >= 0) {
-        throw damaged("the key order in block " + blocks);
-      }
-      greatestKey = key;
-      keys++;
-      KeyHistory history = history();
-      if (!history.isSettled()) {
-        history = history.withoutOldest(history.removableAt(finishedCompactRevision));
-      }
-      if (history != null) {
-        index.add(key, history);
-      }
+  private void add(byte[] key, KeyHistory history) throws IOException {
+    if (greatestKey != null && Arrays.compareUnsigned(greatestKey, key) >= 0) {
+      throw damaged("the key order in block " + blocks);
     }
-  }
-
-  private void attachments() throws IOException {
-    while (at < end) {
-      byte[] key = name();
-      attachments.add(new LeaseTable.Attachment(key, number()));
-    }
-  }
-
-  private byte[] name() throws IOException {
-    long shared = number();
-    long own = number();
-    if (shared < 0 || shared > lastKey.length || own < 0 || own > end - at) {
-      throw damaged("a key in block " + blocks);
-    }
-    byte[] key = Arrays.copyOf(lastKey, (int) (shared + own));
-    System.arraycopy(block, at, key, (int) shared, (int) own);
-    at += (int) own;
-    lastKey = key;
-    return key;
-  }
-
-  private KeyHistory history() throws IOException {
-    long head = number();
-    long size = head >>> ImageFormat.FLAG_BITS;
-    if (size < 1 || size > end - at) {
+    if (history.main(0) < 1 || history.main(history.last()) > revision) {
       throw damaged("a key history in block " + blocks);
     }
-    boolean earlierVersions = (head & ImageFormat.HAS_EARLIER_VERSIONS) != 0;
-    long create = earlierVersions ? number() : 0;
-    long version = earlierVersions ? number() : 1;
-    long[] mains = new long[(int) size];
-    boolean[] tombstones = new boolean[(int) size];
-    int[] subs = (head & ImageFormat.HAS_SUBS) == 0 ? null : new int[(int) size];
-    long main = 0;
-    for (int i = 0; i < size; i++) {
-      long step = number();
-      main += step >>> 1;
-      mains[i] = main;
-      tombstones[i] = (step & 1) != 0;
-      if (subs != null) {
-        subs[i] = (int) number();
-      }
+    greatestKey = key;
+    keys++;
+    KeyHistory kept = history.withoutOldest(history.removableAt(finishedCompactRevision));
+    if (kept != null) {
+      index.add(key, kept);
     }
-    if (mains[0] < 1 || main > revision) {
-      throw damaged("a key history in block " + blocks);
-    }
-    return KeyHistory.restored(
-        mains, tombstones, subs, earlierVersions ? create : mains[0], version);
-  }
-
-  private long number() throws IOException {
-    long value = 0;
-    int shift = 0;
-    while (at < end && shift < Long.SIZE) {
-      byte next = block[at++];
-      value |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return value;
-      }
-      shift += 7;
-    }
-    throw damaged("a number in block " + blocks);
   }
 
   private IOException damaged(String what) {

@@ -104,7 +104,7 @@ final class IndexLoader {
               + recorded
               + " was written");
     }
-    if (recorded == revision && meta.liveSum() != rebuild.liveSum()) {
+    if (recorded == revision && meta.liveSum() != rebuild.index().liveSum()) {
       throw new MvccException(
           Kind.CORRUPT,
           "the history up to revision "

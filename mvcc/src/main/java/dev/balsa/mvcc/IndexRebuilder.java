@@ -31,7 +31,6 @@ final class IndexRebuilder {
   private long lastMain;
   private long lastSub;
   private long records;
-  private long liveSum;
 
   /** Rebuilds from the whole history. */
   IndexRebuilder(long compactRevision, LongConsumer progress) {
@@ -64,7 +63,6 @@ final class IndexRebuilder {
       leases.attach(attachment.key(), attachment.leaseId());
     }
     backend.scan(Space.KEY, from, null, this::addRecord);
-    index.current().ascend(KeyRange.from(new byte[0]), this::addToLiveSum);
     progress.accept(records);
   }
 
@@ -79,16 +77,6 @@ final class IndexRebuilder {
   /** The store's current revision: the compaction revision if the last changes are compacted. */
   long revision() {
     return lastMain;
-  }
-
-  /** See {@link Writer#liveSum()}. */
-  long liveSum() {
-    return liveSum;
-  }
-
-  private boolean addToLiveSum(byte[] key, KeyHistory history) {
-    liveSum += history.isLive() ? history.entryHash(history.last()) : 0;
-    return true;
   }
 
   private boolean addLease(byte[] key, byte[] value) {

@@ -5,38 +5,10 @@ package dev.balsa.mvcc;
  * the apply thread may add entries while other threads read. Those must therefore {@link #find}
  * their entry by a published revision; {@link #last} and {@link #isLive} may be ahead of it.
  *
- * <p>Entries are addressed by position, 0 to {@code size() - 1}, so that lookups allocate nothing.
- * Three subclasses keep the memory per key small:
- *
- * <pre>
- *   Fresh      32 bytes   one put, the key's first; most keys stay like this
- *   Survivor   48 bytes   one entry whose predecessors were compacted: a later version, or a lone tombstone
- *   Versions   64 bytes + 8 a version (12 if transactions wrote it) + 4 a generation after the first
- * </pre>
+ * <p>Entries are addressed by position, 0 to {@code size() - 1}. Most histories are decoded from an
+ * {@link IndexLeaf} for one operation; only long ones stay in memory as objects.
  */
 abstract sealed class KeyHistory permits KeyHistory.Single, KeyVersions {
-
-  /** Location of the last version in the {@link ValueRing}; 0 if the version has not been read. */
-  private volatile long location;
-
-  /** The location of a version in the {@link ValueRing}; 0 if it has none. Any thread. */
-  final long location(int position) {
-    long ofLast = location; // read first: an append clears it before it adds its entry
-    return position == last() ? ofLast : 0;
-  }
-
-  /** Records the location of a version, unless a newer one has replaced it. Any thread. */
-  final synchronized void setLocation(int position, long newLocation) {
-    if (position == last()) {
-      location = newLocation;
-    }
-  }
-
-  final void clearLocation() {
-    if (location != 0) {
-      location = 0;
-    }
-  }
 
   /** The number of entries, at least 1. */
   abstract int size();
@@ -55,22 +27,13 @@ abstract sealed class KeyHistory permits KeyHistory.Single, KeyVersions {
   /** The number of puts in the generation up to this entry; undefined for a tombstone. */
   abstract long version(int position);
 
-  /** Adds a put and returns the history with it: this one, or its replacement. */
-  abstract KeyHistory put(long main, int sub);
-
-  /** Adds a tombstone like {@link #put}. The key must exist. */
-  abstract KeyHistory tombstone(long main, int sub);
+  /**
+   * Adds a put, or a tombstone if the key exists, and returns the history with it: this one, or its
+   * replacement.
+   */
+  abstract KeyHistory append(long main, int sub, boolean tombstone);
 
   /** Returns the history without its {@code count} oldest entries; null if none are left. */
-  final KeyHistory compacted(int count) {
-    KeyHistory rest = withoutOldest(count);
-    if (rest != null && rest != this) {
-      rest.location = location;
-    }
-    return rest;
-  }
-
-  /** As {@link #compacted}, but without copying {@link #location}. */
   abstract KeyHistory withoutOldest(int count);
 
   /** The position of the newest entry at or below a main revision; -1 if there is none. */
@@ -105,6 +68,16 @@ abstract sealed class KeyHistory permits KeyHistory.Single, KeyVersions {
     return mixed ^ (mixed >>> 31);
   }
 
+  /** The hash of the current version; 0 if the key does not exist. */
+  final long liveHash() {
+    return isLive() ? entryHash(last()) : 0;
+  }
+
+  /** The last main revision at which the key was created or deleted. */
+  final long lastCreatedOrDeleted() {
+    return isLive() ? createRevision(last()) : main(last());
+  }
+
   /** The revision of an entry as an object. */
   final Revision revision(int position) {
     return new Revision(main(position), sub(position));
@@ -129,115 +102,45 @@ abstract sealed class KeyHistory permits KeyHistory.Single, KeyVersions {
    * entries were compacted.
    */
   static KeyHistory of(long main, int sub, boolean tombstone, long createRevision, long version) {
-    if (!tombstone && createRevision == main && version == 1) {
-      return new Fresh(main, sub);
-    }
-    return new Survivor(main, sub, tombstone, createRevision, version);
+    return new Single(
+        main, sub, tombstone ? 0 : createRevision, tombstone ? 0 : version, tombstone);
   }
 
-  /**
-   * Restores a saved history from its entries. Keeps the arrays without a copy.
-   *
-   * @param subs null if all are 0
-   * @param firstCreate create revision of the first entry; 0 for a tombstone
-   * @param firstVersion version of the first entry; 0 for a tombstone
-   */
-  static KeyHistory restored(
-      long[] mains, boolean[] tombstones, int[] subs, long firstCreate, long firstVersion) {
-    if (mains.length == 1) {
-      int sub = subs == null ? 0 : subs[0];
-      return of(mains[0], sub, tombstones[0], firstCreate, firstVersion);
-    }
-    return KeyVersions.restored(mains, tombstones, subs, firstCreate, firstVersion);
-  }
-
-  /** A history with one entry. */
-  abstract static sealed class Single extends KeyHistory {
+  /** A history with one entry, as most are. */
+  static final class Single extends KeyHistory {
 
     private final long main;
     private final int sub;
+    private final long createRevision;
+    private final long version;
+    private final boolean tombstone;
 
-    Single(long main, int sub) {
+    private Single(long main, int sub, long createRevision, long version, boolean tombstone) {
       this.main = main;
       this.sub = sub;
+      this.createRevision = createRevision;
+      this.version = version;
+      this.tombstone = tombstone;
     }
 
     @Override
-    final int size() {
+    int size() {
       return 1;
     }
 
     @Override
-    final long main(int position) {
+    long main(int position) {
       return main;
     }
 
     @Override
-    final int sub(int position) {
+    int sub(int position) {
       return sub;
     }
 
     @Override
-    final KeyHistory put(long nextMain, int nextSub) {
-      return KeyVersions.pair(this, nextMain, nextSub, false);
-    }
-
-    @Override
-    final KeyHistory tombstone(long nextMain, int nextSub) {
-      return KeyVersions.pair(this, nextMain, nextSub, true);
-    }
-
-    @Override
-    final KeyHistory withoutOldest(int count) {
-      return count == 0 ? this : null;
-    }
-
-    @Override
-    final int find(long revision) {
-      return main <= revision ? 0 : -1;
-    }
-  }
-
-  /** A single put that created the key. */
-  static final class Fresh extends Single {
-
-    Fresh(long main, int sub) {
-      super(main, sub);
-    }
-
-    @Override
     boolean isTombstone(int position) {
-      return false;
-    }
-
-    @Override
-    long createRevision(int position) {
-      return main(position);
-    }
-
-    @Override
-    long version(int position) {
-      return 1;
-    }
-  }
-
-  /** A single entry whose predecessors were compacted. */
-  static final class Survivor extends Single {
-
-    private final long createRevision;
-
-    /** 0 for a tombstone: no put has version 0. */
-    private final long version;
-
-    Survivor(long main, int sub, boolean tombstone, long createRevision, long version) {
-      super(main, sub);
-      this.createRevision = tombstone ? 0 : createRevision;
-      this.version = tombstone ? 0 : version;
-    }
-
-    @Override
-    boolean isTombstone(int position) {
-      return version == 0;
+      return tombstone;
     }
 
     @Override
@@ -248,6 +151,27 @@ abstract sealed class KeyHistory permits KeyHistory.Single, KeyVersions {
     @Override
     long version(int position) {
       return version;
+    }
+
+    @Override
+    KeyHistory append(long nextMain, int nextSub, boolean nextIsTombstone) {
+      long[] mains = {
+        tombstone ? main | KeyVersions.TOMBSTONE : main,
+        nextIsTombstone ? nextMain | KeyVersions.TOMBSTONE : nextMain,
+        0
+      };
+      int[] subs = sub == 0 && nextSub == 0 ? null : new int[] {sub, nextSub, 0};
+      return KeyVersions.of(mains, subs, 2, createRevision, version);
+    }
+
+    @Override
+    KeyHistory withoutOldest(int count) {
+      return count == 0 ? this : null;
+    }
+
+    @Override
+    int find(long revision) {
+      return main <= revision ? 0 : -1;
     }
   }
 }

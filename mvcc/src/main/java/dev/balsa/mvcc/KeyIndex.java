@@ -1,50 +1,62 @@
 package dev.balsa.mvcc;
 
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 
 /**
- * The key index: a copy-on-write B-tree from key to {@link KeyHistory}, changed only by the apply
- * thread. {@link #publish()} freezes the current state and returns it to readers; the next change
- * of a frozen node copies it, and the path to it, once. So a batch copies every changed node once,
- * and readers traverse the tree without locks.
+ * The key index: a B-tree from key to {@link KeyHistory}, changed only by the apply thread and read
+ * by any thread without locks.
  *
- * <p>The most common change copies nothing: another put of a key that has several versions only
- * appends to its history, where readers of earlier revisions ignore it.
+ * <p>Most changes are appended to their leaf, where readers of earlier revisions ignore them. If
+ * the leaf has no space left, or a compaction removes entries, it is replaced together with the
+ * path to it (copy on write), so that snapshots keep what they had.
  *
  * <p>Keys stay in the tree after their deletion until a compaction removes their last entry.
  */
 final class KeyIndex {
 
+  /** The oldest entries of a key's history that a compaction removes. */
+  record Cut(IndexEntry entry, int count) {}
+
+  /** No deeper tree fits into memory. */
+  private static final int MAX_DEPTH = 32;
+
   private IndexNode root;
-  private long edit;
 
-  /** The nodes from the root to the leaf being changed. No tree of 64 levels fits into memory. */
-  private final IndexNode[] path = new IndexNode[64];
+  /** The branches from the root to the leaf being changed, and the child taken in each. */
+  private final IndexBranch[] path = new IndexBranch[MAX_DEPTH];
 
+  private final int[] taken = new int[MAX_DEPTH];
   private int depth;
 
-  /** The total number of entries of all histories. */
   private long entries;
+  private long liveSum;
 
   KeyIndex() {
-    this(new IndexNode(true, 0), 0, 0);
+    this(List.of(), 0, 0);
   }
 
-  /** An index on a tree whose nodes all belong to {@code edit} and are not shared. */
-  KeyIndex(IndexNode root, long edit, long entries) {
+  /** An index with these leaves, which are in key order, and their sums. */
+  KeyIndex(List<IndexNode> leaves, long entries, long liveSum) {
+    this.root = rootOf(leaves);
     this.entries = entries;
-    this.root = root;
-    this.edit = edit;
+    this.liveSum = liveSum;
   }
 
-  /** The current tree, for the apply thread only. */
-  IndexSnapshot current() {
-    return new IndexSnapshot(root);
+  private static IndexNode rootOf(List<IndexNode> nodes) {
+    List<IndexNode> level = nodes;
+    while (level.size() > 1) {
+      level = IndexBranch.parentsOf(level);
+    }
+    IndexNode top = level.isEmpty() ? new IndexLeaf(List.of()) : level.get(0);
+    while (top instanceof IndexBranch branch && branch.size() == 1) {
+      top = branch.child(0);
+    }
+    return top;
   }
 
-  /** Freezes the tree and returns it, for any thread. */
-  IndexSnapshot publish() {
-    edit++;
+  /** The tree as it is now. Other threads may read it at the revisions that it has so far. */
+  IndexSnapshot snapshot() {
     return new IndexSnapshot(root);
   }
 
@@ -53,17 +65,22 @@ final class KeyIndex {
     return entries;
   }
 
+  /**
+   * A checksum over the current version of every live key, which each batch stores and a rebuilt
+   * index must match. It detects a change that is missing at the end of a key's history, where no
+   * later entry would reveal it.
+   */
+  long liveSum() {
+    return liveSum;
+  }
+
+  /** The history of a key, or null. */
   KeyHistory get(byte[] key) {
-    return IndexSnapshot.get(root, key);
+    return snapshot().get(key);
   }
 
   /** Adds a put and returns the key's history, which ends with the put. */
   KeyHistory put(byte[] key, long main, int sub) {
-    if (find(key) instanceof KeyVersions versions && versions.isLive()) {
-      entries++;
-      account(0, 0, main);
-      return versions.put(main, sub);
-    }
     return change(key, main, sub, false);
   }
 
@@ -74,163 +91,103 @@ final class KeyIndex {
 
   /** Adds a key that is not in the index, with the one entry that is known of it. */
   void add(byte[] key, KeyHistory history) {
-    IndexNode leaf = ownedLeaf(key);
-    leaf.insert(-leaf.search(key) - 1, key, history);
+    add(leafFor(key), key, history);
+  }
+
+  private void add(IndexLeaf leaf, byte[] key, KeyHistory history) {
     entries++;
-    account(history.isLive() ? 1 : 0, history.isSettled() ? 0 : 1, history.main(0));
+    liveSum += history.liveHash();
+    if (leaf.tryAdd(key, history)) {
+      account(leaf, history.isLive() ? 1 : 0, history.isSettled() ? 0 : 1, history.main(0));
+      return;
+    }
+    IndexEntry added = new IndexEntry(key, history);
+    List<IndexEntry> all = leaf.entries(null, null);
+    int at = -Collections.binarySearch(all, added, IndexEntry.BY_KEY) - 1;
+    all.add(at, added);
+    // Splitting just before the new key leaves full leaves behind if keys ascend.
+    replaceLeaf(
+        all.size() > IndexNode.MAX_SIZE
+            ? IndexLeaf.split(all, Math.max(all.size() / 2, at - 1))
+            : IndexLeaf.pack(all));
   }
 
   private KeyHistory change(byte[] key, long main, int sub, boolean tombstone) {
-    IndexNode leaf = ownedLeaf(key);
-    int at = leaf.search(key);
-    entries++;
-    if (at < 0) {
-      KeyHistory fresh = new KeyHistory.Fresh(main, sub);
-      leaf.insert(-at - 1, key, fresh);
-      account(1, 0, main);
-      return fresh;
+    IndexLeaf leaf = leafFor(key);
+    IndexEntry entry = leaf.find(key);
+    if (entry == null) {
+      KeyHistory created = KeyHistory.of(main, sub, false, main, 1);
+      add(leaf, key, created);
+      return created;
     }
-    KeyHistory before = leaf.history(at);
-    account((tombstone ? 0 : 1) - (before.isLive() ? 1 : 0), before.isSettled() ? 1 : 0, main);
-    KeyHistory after = tombstone ? before.tombstone(main, sub) : before.put(main, sub);
-    leaf.items[at] = after;
+    KeyHistory before = entry.history();
+    int liveDelta = (tombstone ? 0 : 1) - (before.isLive() ? 1 : 0);
+    int unsettledDelta = before.isSettled() ? 1 : 0;
+    liveSum -= before.liveHash();
+    KeyHistory after = before.append(main, sub, tombstone);
+    liveSum += after.liveHash();
+    entries++;
+    if (leaf.tryAppend(entry.slot(), main, sub, tombstone)) {
+      account(leaf, liveDelta, unsettledDelta, main);
+    } else {
+      List<IndexEntry> all = leaf.entries(null, null);
+      all.set(Collections.binarySearch(all, entry, IndexEntry.BY_KEY), entry.with(after));
+      replaceLeaf(IndexLeaf.pack(all));
+    }
     return after;
   }
 
-  /** The history of a key, or null. {@link #path} then leads to its leaf. */
-  private KeyHistory find(byte[] key) {
+  /** Removes entries, and keys that have none left. The cuts are in key order. */
+  void remove(List<Cut> cuts) {
+    for (int next = 0; next < cuts.size(); ) {
+      List<IndexEntry> all = leafFor(cuts.get(next).entry.key()).entries(null, null);
+      int first = next;
+      for (int at = 0; at < all.size() && next < cuts.size(); at++) {
+        Cut cut = cuts.get(next);
+        IndexEntry entry = all.get(at);
+        if (IndexEntry.BY_KEY.compare(entry, cut.entry) == 0) {
+          all.set(at, entry.with(entry.history().withoutOldest(cut.count)));
+          entries -= cut.count;
+          next++;
+        }
+      }
+      if (next == first) {
+        throw new IllegalArgumentException(
+            "the index has no key " + PrintableBytes.of(cuts.get(next).entry.key()));
+      }
+      all.removeIf(entry -> entry.history() == null);
+      replaceLeaf(IndexLeaf.pack(all));
+    }
+  }
+
+  /** The leaf for a key; {@link #path} then leads to it. */
+  private IndexLeaf leafFor(byte[] key) {
     depth = 0;
     IndexNode node = root;
-    while (!node.leaf) {
-      path[depth++] = node;
-      node = node.child(node.childFor(key));
+    while (node instanceof IndexBranch branch) {
+      int at = branch.childFor(key);
+      path[depth] = branch;
+      taken[depth++] = at;
+      node = branch.child(at);
     }
-    path[depth++] = node;
-    int at = node.search(key);
-    return at < 0 ? null : node.history(at);
+    return (IndexLeaf) node;
   }
 
-  /**
-   * The leaf for a key, with room for one more key. The leaf and the path to it are owned, and
-   * {@link #path} holds that path.
-   */
-  private IndexNode ownedLeaf(byte[] key) {
-    if (root.isFull()) {
-      growRoot();
+  /** Adds one change to the sums of a leaf and of the {@link #path} to it. */
+  private void account(IndexLeaf leaf, int liveDelta, int unsettledDelta, long main) {
+    for (int level = 0; level < depth; level++) {
+      path[level].account(liveDelta, unsettledDelta, main);
     }
-    root = own(root);
-    depth = 0;
-    IndexNode node = root;
-    while (!node.leaf) {
-      path[depth++] = node;
-      node = descend(node, key);
-    }
-    path[depth++] = node;
-    return node;
+    leaf.account(liveDelta, unsettledDelta, main);
   }
 
-  /** Adds one change to the sums of the nodes on the {@link #path}. */
-  private void account(int live, int unsettled, long main) {
-    for (int i = 0; i < depth; i++) {
-      path[i].account(live, unsettled, main);
+  /** Replaces the leaf at the end of the {@link #path} by any number of leaves. */
+  private void replaceLeaf(List<IndexNode> leaves) {
+    List<IndexNode> nodes = leaves;
+    for (int level = depth - 1; level >= 0; level--) {
+      nodes = path[level].replace(taken[level], nodes);
+      path[level] = null; // it would keep the replaced tree from being collected
     }
-  }
-
-  /**
-   * The owned child for {@code key}, split beforehand if it is full, so that an insertion never has
-   * to split its parents.
-   */
-  private IndexNode descend(IndexNode node, byte[] key) {
-    int at = node.childFor(key);
-    IndexNode child = own(node.child(at));
-    node.items[at] = child;
-    if (child.isFull()) {
-      IndexNode right = splitForInsertOf(child, key);
-      byte[] bound = right.key(0);
-      node.insert(at + 1, bound, right);
-      if (Arrays.compareUnsigned(bound, key) <= 0) {
-        return right;
-      }
-    }
-    return child;
-  }
-
-  /**
-   * Splits at the end for ascending keys, which leaves full nodes behind instead of half-full ones.
-   */
-  private static IndexNode splitForInsertOf(IndexNode node, byte[] key) {
-    boolean atEnd = Arrays.compareUnsigned(node.key(node.count - 1), key) <= 0;
-    return node.splitAt(atEnd ? node.count - 1 : node.count / 2);
-  }
-
-  private void growRoot() {
-    IndexNode left = own(root);
-    IndexNode right = left.splitAt(left.count / 2);
-    IndexNode grown = new IndexNode(false, edit);
-    grown.append(null, left);
-    grown.append(right.key(0), right);
-    grown.finish();
-    root = grown;
-  }
-
-  private IndexNode own(IndexNode node) {
-    return node.owner == edit ? node : node.copyFor(edit);
-  }
-
-  /**
-   * Replaces a key's history by its compacted one, or removes the key if that is null.
-   *
-   * @param removed how many entries the compaction removed
-   */
-  void compacted(byte[] key, KeyHistory after, int removed) {
-    entries -= removed;
-    root = own(root);
-    compact(root, key, after);
-    while (!root.leaf && root.count == 1) {
-      root = root.child(0);
-    }
-    if (root.count == 0) {
-      root = new IndexNode(true, edit);
-    }
-  }
-
-  private void compact(IndexNode node, byte[] key, KeyHistory after) {
-    if (node.leaf) {
-      int at = node.search(key);
-      if (after == null) {
-        node.remove(at);
-      } else {
-        node.items[at] = after;
-      }
-    } else {
-      int at = node.childFor(key);
-      IndexNode child = own(node.child(at));
-      node.items[at] = child;
-      compact(child, key, after);
-      rebalance(node, at);
-    }
-    node.sum();
-  }
-
-  /**
-   * Removes the child if it is empty, or merges it with a sibling if both fit well into one node.
-   */
-  private void rebalance(IndexNode node, int at) {
-    IndexNode child = node.child(at);
-    if (child.count == 0) {
-      node.remove(at);
-      return;
-    }
-    if (!child.isSparse() || node.count == 1) {
-      return;
-    }
-    int left = at > 0 ? at - 1 : at;
-    IndexNode neighbour = node.child(at > 0 ? left : at + 1);
-    if (child.fitsWith(neighbour)) {
-      IndexNode merged = own(node.child(left));
-      merged.absorb(node.child(left + 1), node.key(left + 1));
-      node.items[left] = merged;
-      node.remove(left + 1);
-    }
+    root = rootOf(nodes);
   }
 }

@@ -13,10 +13,10 @@ import java.util.Arrays;
  */
 final class KeyVersions extends KeyHistory {
 
-  private static final long TOMBSTONE = Long.MIN_VALUE;
-  private static final int INITIAL_CAPACITY = 3;
+  /** The bit that marks a main revision as a tombstone. */
+  static final long TOMBSTONE = Long.MIN_VALUE;
 
-  /** Main revisions in ascending order; the sign bit marks a tombstone. */
+  /** Main revisions in ascending order. */
   private volatile long[] mains;
 
   /** Sub revisions, parallel to mains; null while all are 0. */
@@ -49,50 +49,35 @@ final class KeyVersions extends KeyHistory {
       long firstCreate,
       long firstVersion) {
     this.mains = mains;
-    this.subs = subs;
-    this.starts = starts;
-    this.startCount = startCount;
+    // Writing a volatile field is slow, and most histories need none of these.
+    if (subs != null) {
+      this.subs = subs;
+    }
+    if (starts != null) {
+      this.starts = starts;
+      this.startCount = startCount;
+    }
     this.from = from;
     this.to = to;
     this.firstCreate = firstCreate;
     this.firstVersion = firstVersion;
   }
 
-  /** Extends a one-entry history by one entry. */
-  static KeyVersions pair(KeyHistory first, long main, int sub, boolean tombstone) {
-    long[] mains = new long[INITIAL_CAPACITY];
-    mains[0] = first.isTombstone(0) ? first.main(0) | TOMBSTONE : first.main(0);
-    int[] subs = null;
-    if (first.sub(0) != 0) {
-      subs = new int[INITIAL_CAPACITY];
-      subs[0] = first.sub(0);
-    }
-    return new KeyVersions(mains, subs, null, 0, 0, 1, first.createRevision(0), first.version(0))
-        .append(main, sub, tombstone);
-  }
-
-  /** See {@link KeyHistory#restored}. */
-  static KeyVersions restored(
-      long[] mains, boolean[] tombstones, int[] subs, long firstCreate, long firstVersion) {
-    int[] starts = new int[mains.length];
-    int startCount = 0;
-    for (int i = 0; i < mains.length; i++) {
-      if (i > 0 && tombstones[i - 1]) {
-        starts[startCount++] = i;
-      }
-      if (tombstones[i]) {
-        mains[i] |= TOMBSTONE;
+  /**
+   * A history with the first {@code size} elements of these arrays, which it keeps without a copy.
+   *
+   * @param subs null if all are 0
+   * @param firstCreate create revision of the first entry; 0 for a tombstone
+   * @param firstVersion version of the first entry; 0 for a tombstone
+   */
+  static KeyVersions of(long[] mains, int[] subs, int size, long firstCreate, long firstVersion) {
+    KeyVersions history = new KeyVersions(mains, subs, null, 0, 0, size, firstCreate, firstVersion);
+    for (int i = 1; i < size; i++) {
+      if (mains[i - 1] < 0) {
+        history.startGeneration(i);
       }
     }
-    return new KeyVersions(
-        mains,
-        subs,
-        startCount == 0 ? null : Arrays.copyOf(starts, startCount),
-        startCount,
-        0,
-        mains.length,
-        firstCreate,
-        firstVersion);
+    return history;
   }
 
   @Override
@@ -143,17 +128,7 @@ final class KeyVersions extends KeyHistory {
   }
 
   @Override
-  KeyHistory put(long main, int sub) {
-    return append(main, sub, false);
-  }
-
-  @Override
-  KeyHistory tombstone(long main, int sub) {
-    return append(main, sub, true);
-  }
-
-  /** Synchronized against {@link #setLocation}, which must not record a replaced version. */
-  private synchronized KeyVersions append(long main, int sub, boolean tombstone) {
+  KeyHistory append(long main, int sub, boolean tombstone) {
     int at = to;
     if (at == mains.length) {
       grow(at + size() / 2 + 1);
@@ -168,7 +143,6 @@ final class KeyVersions extends KeyHistory {
       startGeneration(at);
     }
     mains[at] = tombstone ? main | TOMBSTONE : main;
-    clearLocation();
     to = at + 1;
     return this;
   }

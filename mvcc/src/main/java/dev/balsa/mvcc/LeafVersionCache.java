@@ -35,23 +35,23 @@ final class LeafVersionCache {
   }
 
   /** Called when a list has found that a leaf's versions are too large for the cache. */
-  void tooLarge(IndexNode leaf) {
-    if (leaf.records == null) {
+  void tooLarge(IndexLeaf leaf) {
+    if (leaf.cached == null) {
       leaf.listed = true;
-      leaf.records = CachedLeafVersions.TOO_LARGE;
+      leaf.cached = CachedLeafVersions.TOO_LARGE;
     }
   }
 
   /**
-   * The cached versions of a published leaf; null if they are not cached and should not be yet, or
-   * if the leaf has changed since the revision.
+   * The cached versions of a leaf; null if they are not cached and should not be yet, or if the
+   * leaf has changed since the revision.
    *
    * @param at a published revision
    * @throws MissingVersionException as {@link CachedLeafVersions#of}
    */
-  CachedLeafVersions of(IndexNode leaf, long at, ValueSource values) {
+  CachedLeafVersions of(IndexLeaf leaf, long at, ValueSource values) {
     long revision = leaf.newest;
-    CachedLeafVersions ready = leaf.records;
+    CachedLeafVersions ready = leaf.cached;
     if (revision > at || ready == CachedLeafVersions.TOO_LARGE) {
       return null;
     }
@@ -62,7 +62,7 @@ final class LeafVersionCache {
       }
       ready = CachedLeafVersions.of(leaf, revision, values, maxLeafBytes);
       if (ready == CachedLeafVersions.TOO_LARGE || ready.sizeBytes() > maxBytes) {
-        leaf.records = CachedLeafVersions.TOO_LARGE;
+        leaf.cached = CachedLeafVersions.TOO_LARGE;
         return null;
       }
       keep(leaf, ready);
@@ -71,13 +71,13 @@ final class LeafVersionCache {
     return ready;
   }
 
-  private void keep(IndexNode leaf, CachedLeafVersions ready) {
+  private void keep(IndexLeaf leaf, CachedLeafVersions ready) {
     synchronized (leaves) {
-      CachedLeafVersions other = leaf.records;
+      CachedLeafVersions other = leaf.cached;
       if (other != null && other.revision() >= ready.revision()) {
         return; // another list has already cached it
       }
-      leaf.records = ready;
+      leaf.cached = ready;
       leaves.add(ready);
       bytes += ready.sizeBytes();
       while (bytes > maxBytes) {

@@ -11,7 +11,7 @@ final class LeafVersions {
    * If a leaf needs more reads than this, all its versions are written to the ring again, next to
    * each other.
    */
-  private static final int MAX_READS = 4;
+  private static final int MAX_READS = 10;
 
   /** Versions are collected up to about this length. */
   private static final int MAX_BYTES = 1 << 20;
@@ -20,18 +20,17 @@ final class LeafVersions {
   private final ValueRing ring;
   private final ListParts parts;
 
-  private final byte[][] keys = new byte[IndexNode.MAX_KEYS][];
-  private final KeyHistory[] histories = new KeyHistory[IndexNode.MAX_KEYS];
-  private final int[] positions = new int[IndexNode.MAX_KEYS];
+  private final IndexEntry[] entries = new IndexEntry[IndexNode.MAX_SIZE];
+  private final int[] positions = new int[IndexNode.MAX_SIZE];
 
   /** Location of a version in the ring; 0 if it was read from the backend. */
-  private final long[] places = new long[IndexNode.MAX_KEYS];
+  private final long[] places = new long[IndexNode.MAX_SIZE];
 
-  private final KeyValue[] read = new KeyValue[IndexNode.MAX_KEYS];
-  private final int[] lengths = new int[IndexNode.MAX_KEYS];
+  private final KeyValue[] read = new KeyValue[IndexNode.MAX_SIZE];
+  private final int[] lengths = new int[IndexNode.MAX_SIZE];
 
   /** End offset of each framed version. */
-  private final int[] ends = new int[IndexNode.MAX_KEYS];
+  private final int[] ends = new int[IndexNode.MAX_SIZE];
 
   private int count;
 
@@ -42,10 +41,9 @@ final class LeafVersions {
   }
 
   /** Adds a version of the next key. */
-  void add(byte[] key, KeyHistory history, int position) {
-    long place = ring.locationOf(history, position);
-    KeyValue kv =
-        place == 0 ? values.value(key, history.main(position), history.sub(position)) : null;
+  void add(IndexEntry entry, int position) {
+    long place = ring.locationOf(entry, position);
+    KeyValue kv = place == 0 ? stored(entry, position) : null;
     int length = kv == null ? ValueRing.lengthAt(place) : kv.wire().length;
     if (length > ValueRing.MAX_LENGTH) {
       end();
@@ -55,14 +53,17 @@ final class LeafVersions {
     if (bytes() > MAX_BYTES) {
       end();
     }
-    keys[count] = key;
-    histories[count] = history;
+    entries[count] = entry;
     positions[count] = position;
     places[count] = place;
     read[count] = kv;
     lengths[count] = length;
     ends[count] = bytes() + ListParts.framedSize(length);
     count++;
+  }
+
+  private KeyValue stored(IndexEntry entry, int position) {
+    return values.value(entry.key(), entry.history().main(position), entry.history().sub(position));
   }
 
   private int bytes() {
@@ -105,8 +106,7 @@ final class LeafVersions {
     }
     if (!ring.readFramed(places, from, to, framed, begin(from))) {
       for (int i = from; i < to; i++) {
-        KeyHistory history = histories[i];
-        read[i] = values.value(keys[i], history.main(positions[i]), history.sub(positions[i]));
+        read[i] = stored(entries[i], positions[i]);
         ListParts.putFramed(framed, begin(i), read[i].wire());
       }
     }
@@ -118,13 +118,13 @@ final class LeafVersions {
     int from = 0;
     for (int i = 0; i <= count; i++) {
       if (i == count || !isToBeKept(i, isScattered)) {
-        ring.cache(histories, positions, lengths, ends, from, i, framed);
+        ring.cache(entries, positions, lengths, ends, from, i, framed);
         from = i + 1;
       }
     }
   }
 
   private boolean isToBeKept(int i, boolean isScattered) {
-    return read[i] == null ? isScattered : ring.shouldCache(histories[i], positions[i], lengths[i]);
+    return read[i] == null ? isScattered : ring.shouldCache(entries[i], positions[i], lengths[i]);
   }
 }

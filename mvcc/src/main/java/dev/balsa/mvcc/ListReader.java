@@ -43,10 +43,10 @@ final class ListReader {
     return parts.end(keys, next, count, revision);
   }
 
-  private boolean visit(IndexNode leaf, int from, int to) {
+  private boolean visit(IndexLeaf leaf, byte[] from, byte[] to) {
     CachedLeafVersions ready = leaves.of(leaf, at, values);
     if (ready != null) {
-      return take(ready, leaf, from, to);
+      return take(ready, from, to);
     }
     if (versions == null) {
       versions = new LeafVersions(values, parts);
@@ -60,29 +60,27 @@ final class ListReader {
     return hasMore;
   }
 
-  private boolean take(CachedLeafVersions ready, IndexNode leaf, int from, int to) {
-    long left = limit - keys;
-    int live = ready.live(from, to);
-    int end = to;
-    if (live > left) {
-      end = ready.behind(from, left);
-      next = leaf.key(end);
+  private boolean take(CachedLeafVersions ready, byte[] from, byte[] to) {
+    int first = from == null ? 0 : ready.countBelow(from);
+    int end = to == null ? ready.count() : ready.countBelow(to);
+    if (end - first > limit - keys) {
+      end = first + (int) (limit - keys);
+      next = ready.key(end);
     }
-    ready.addTo(parts, from, end);
-    keys += Math.min(live, left);
+    ready.addTo(parts, first, end);
+    keys += end - first;
     return next == null;
   }
 
-  private boolean gather(IndexNode leaf, int from, int to) {
-    for (int i = from; i < to; i++) {
-      KeyHistory history = leaf.history(i);
-      int position = history.visible(at);
+  private boolean gather(IndexLeaf leaf, byte[] from, byte[] to) {
+    for (IndexEntry entry : leaf.entries(from, to)) {
+      int position = entry.history().visible(at);
       if (position >= 0) {
         if (keys == limit) {
-          next = leaf.key(i);
+          next = entry.key();
           return false;
         }
-        versions.add(leaf.key(i), history, position);
+        versions.add(entry, position);
         keys++;
       }
     }

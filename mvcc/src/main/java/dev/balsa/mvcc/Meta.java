@@ -112,7 +112,7 @@ final class Meta {
     return state(Long.BYTES);
   }
 
-  /** See {@link Writer#liveSum()}. */
+  /** See {@link KeyIndex#liveSum()}. */
   long liveSum() {
     return state(2 * Long.BYTES);
   }

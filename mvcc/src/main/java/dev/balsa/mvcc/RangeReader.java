@@ -2,7 +2,6 @@ package dev.balsa.mvcc;
 
 import dev.balsa.mvcc.MvccException.Kind;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -41,18 +40,18 @@ final class RangeReader {
   }
 
   /** A key of the range at the requested revision. The value is set only if the sort needed it. */
-  private record Hit(byte[] key, KeyHistory history, int position, KeyValue value) {
+  private record Hit(IndexEntry entry, int position, KeyValue value) {
 
     long main() {
-      return history.main(position);
+      return entry.history().main(position);
     }
 
     long create() {
-      return history.createRevision(position);
+      return entry.history().createRevision(position);
     }
 
     long version() {
-      return history.version(position);
+      return entry.history().version(position);
     }
   }
 
@@ -94,12 +93,12 @@ final class RangeReader {
   }
 
   private OpResult.RangeResult single(Op.Range op, long at) {
-    KeyHistory history = index.get(op.range().key());
-    int position = history == null ? -1 : history.visible(at);
+    IndexEntry entry = index.find(op.range().key());
+    int position = entry == null ? -1 : entry.history().visible(at);
     if (position < 0) {
       return new OpResult.RangeResult(List.of(), false, 0, revision);
     }
-    Hit hit = hit(op.range().key(), history, position, op);
+    Hit hit = hit(entry, position, op);
     List<KeyValue> kvs =
         op.passes(hit.create(), hit.main()) ? List.of(version(hit, op)) : List.of();
     return new OpResult.RangeResult(kvs, false, 1, revision);
@@ -125,11 +124,12 @@ final class RangeReader {
     long stopAt = stopEarly && !(op.hasRevisionFilters() && !byKey) ? wanted : Long.MAX_VALUE;
     List<Hit> hits = new ArrayList<>();
     IndexSnapshot.Visitor collect =
-        (key, history) -> {
+        entry -> {
+          KeyHistory history = entry.history();
           int position = history.visible(at);
           if (position >= 0
               && op.passes(history.createRevision(position), history.main(position))) {
-            hits.add(hit(key, history, position, op));
+            hits.add(hit(entry, position, op));
           }
           return hits.size() < stopAt;
         };
@@ -145,17 +145,17 @@ final class RangeReader {
     return hits;
   }
 
-  private Hit hit(byte[] key, KeyHistory history, int position, Op.Range op) {
+  private Hit hit(IndexEntry entry, int position, Op.Range op) {
     KeyValue value = null;
     if (op.target() == SortTarget.VALUE) {
-      value = values.value(key, history, position);
+      value = values.value(entry, position);
     }
-    return new Hit(key, history, position, value);
+    return new Hit(entry, position, value);
   }
 
   private static Comparator<Hit> comparator(SortTarget target) {
     return switch (target) {
-      case KEY -> (a, b) -> Arrays.compareUnsigned(a.key, b.key);
+      case KEY -> Comparator.comparing(Hit::entry, IndexEntry.BY_KEY);
       case VERSION -> Comparator.comparingLong(Hit::version);
       case CREATE -> Comparator.comparingLong(Hit::create);
       case MOD -> Comparator.comparingLong(Hit::main);
@@ -174,15 +174,15 @@ final class RangeReader {
   private KeyValue version(Hit hit, Op.Range op) {
     if (op.keysOnly()) {
       long lease = hit.value == null ? 0 : hit.value.lease();
-      return KeyValue.of(hit.key, hit.create(), hit.main(), hit.version(), NOTHING, lease);
+      return KeyValue.of(hit.entry.key(), hit.create(), hit.main(), hit.version(), NOTHING, lease);
     }
-    return hit.value != null ? hit.value : values.value(hit.key, hit.history, hit.position);
+    return hit.value != null ? hit.value : values.value(hit.entry, hit.position);
   }
 
   /** The current version of a key; null if it does not exist. */
   KeyValue current(byte[] key) {
-    KeyHistory history = index.get(key);
-    int position = history == null ? -1 : history.visible(revision);
-    return position < 0 ? null : values.value(key, history, position);
+    IndexEntry entry = index.find(key);
+    int position = entry == null ? -1 : entry.history().visible(revision);
+    return position < 0 ? null : values.value(entry, position);
   }
 }

@@ -145,8 +145,7 @@ public final class Store implements AutoCloseable {
   public void publishBatch(long appliedIndex, long appliedTerm) {
     checkInBatch();
     Meta.putApplied(batch, appliedIndex, appliedTerm);
-    Writer writer = contents.writer;
-    Meta.putState(batch, writer.revision(), contents.hash.value(), writer.liveSum());
+    Meta.putState(batch, revision(), contents.hash.value(), contents.index.liveSum());
     if (!contents.formatStored) {
       Meta.putFormat(batch);
       contents.formatStored = true;
@@ -185,7 +184,7 @@ public final class Store implements AutoCloseable {
   private void publish(long appliedIndex, long appliedTerm) {
     RangeReader reader =
         new RangeReader(
-            contents.index.publish(),
+            contents.index.snapshot(),
             contents.writer.revision(),
             contents.writer.compactRevision(),
             contents.values);

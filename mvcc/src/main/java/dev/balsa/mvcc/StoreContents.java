@@ -49,9 +49,8 @@ final class StoreContents {
                 config.recentBytesMax()),
             new LeafVersionCache(
                 config.listedBytesMax(),
-                (int) Math.min(MAX_LEAF_BYTES, (long) IndexNode.MAX_KEYS * largeMin)));
-    this.writer =
-        new Writer(index, values, leases, hash, rebuild.revision(), scheduled, rebuild.liveSum());
+                (int) Math.min(MAX_LEAF_BYTES, (long) IndexNode.MAX_SIZE * largeMin)));
+    this.writer = new Writer(index, values, leases, hash, rebuild.revision(), scheduled);
     this.compactor =
         new Compactor(index, backend, scheduled, finished, meta.removingCompactRevision());
     this.auxiliary = new AuxiliarySpaces(backend);

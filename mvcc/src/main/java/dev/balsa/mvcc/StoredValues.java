@@ -47,14 +47,14 @@ final class StoredValues implements ValueSource {
   }
 
   @Override
-  public KeyValue value(byte[] key, KeyHistory history, int position) {
-    KeyValue kept = ring.read(history, position);
+  public KeyValue value(IndexEntry entry, int position) {
+    KeyValue kept = ring.read(entry, position);
     if (kept != null) {
       return kept;
     }
-    KeyValue kv = value(key, history.main(position), history.sub(position));
-    if (ring.shouldCache(history, position, kv.wire().length)) {
-      ring.cache(history, position, kv.wire());
+    KeyValue kv = ValueSource.super.value(entry, position);
+    if (ring.shouldCache(entry, position, kv.wire().length)) {
+      ring.cache(entry, position, kv.wire());
     }
     return kv;
   }

@@ -2,14 +2,17 @@ package dev.balsa.mvcc;
 
 import dev.balsa.mvcc.backend.ScratchSpace;
 import java.nio.ByteBuffer;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.zip.CRC32C;
 
 /**
  * A ring buffer that caches the current versions of keys that were read more than once. They are
  * stored in key order, so that one read returns many versions of a list; the backend stores them by
- * revision, scattered. A key's history holds the location of its last version ({@link
- * KeyHistory#location}) and clears it when the key changes, so no cached version is ever stale. New
- * versions overwrite the oldest.
+ * revision, scattered. A leaf of the key index holds the location of each key's last version
+ * ({@link IndexEntry#location}), valid for that version alone, so no cached version is ever stale.
+ * New versions overwrite the oldest.
  *
  * <pre>
  *   a record     checksum, 4 B | a version as it is stored | up to 7 B of padding
@@ -35,6 +38,9 @@ final class ValueRing {
   /** Room for the largest record, and for a whole leaf of versions of some KiB. */
   private static final int BUFFER_BYTES = MAX_LENGTH + 1 + ALIGNMENT;
 
+  /** Readers share this many direct buffers; any more at the same time use the heap. */
+  private static final int MAX_BUFFERS = 4;
+
   /** The ring checks the available space each time it has written this many bytes. */
   private static final long SPACE_CHECK_BYTES = 16L << 20;
 
@@ -50,8 +56,8 @@ final class ValueRing {
   private record Extent(long base, long bytes) {}
 
   private final ScratchSpace scratch;
-  private final ThreadLocal<ByteBuffer> buffers =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_BYTES));
+  private final Queue<ByteBuffer> idleBuffers = new ConcurrentLinkedQueue<>();
+  private final Semaphore newBuffers = new Semaphore(MAX_BUFFERS);
 
   /** Null while there is no space. Written holding this object's lock. */
   private volatile Extent extent;
@@ -69,8 +75,8 @@ final class ValueRing {
   }
 
   /** The location of a version; 0 if it is not in the ring. */
-  long locationOf(KeyHistory history, int entry) {
-    long place = history.location(entry);
+  long locationOf(IndexEntry key, int entry) {
+    long place = key.location(entry);
     return place > READ_ONCE && isPresent(positionOf(place)) ? place : 0;
   }
 
@@ -97,14 +103,33 @@ final class ValueRing {
   }
 
   /** A version of a key; null if it is not in the ring. */
-  KeyValue read(KeyHistory history, int entry) {
-    long place = locationOf(history, entry);
+  KeyValue read(IndexEntry key, int entry) {
+    long place = locationOf(key, entry);
     if (place == 0) {
       return null;
     }
     byte[] wire = new byte[lengthAt(place)];
-    ByteBuffer piece = fetch(positionOf(place), pieceBytes(wire.length));
-    return piece != null && take(piece, place, wire, 0) ? KeyValue.parse(wire) : null;
+    ByteBuffer piece = borrow(pieceBytes(wire.length));
+    boolean found = fetch(positionOf(place), piece) && take(piece, place, wire, 0);
+    giveBack(piece);
+    return found ? KeyValue.parse(wire) : null;
+  }
+
+  private ByteBuffer borrow(int bytes) {
+    ByteBuffer buffer = idleBuffers.poll();
+    if (buffer == null) {
+      buffer =
+          newBuffers.tryAcquire()
+              ? ByteBuffer.allocateDirect(BUFFER_BYTES)
+              : ByteBuffer.allocate(bytes);
+    }
+    return buffer.clear().limit(bytes);
+  }
+
+  private void giveBack(ByteBuffer buffer) {
+    if (buffer.isDirect()) {
+      idleBuffers.add(buffer);
+    }
   }
 
   /**
@@ -120,25 +145,28 @@ final class ValueRing {
       while (next < to && bytes + pieceBytes(lengthAt(places[next])) <= BUFFER_BYTES) {
         bytes += pieceBytes(lengthAt(places[next++]));
       }
-      ByteBuffer pieces = fetch(positionOf(places[first]), bytes);
-      for (int i = first; i < next; i++) {
+      ByteBuffer pieces = borrow(bytes);
+      boolean found = fetch(positionOf(places[first]), pieces);
+      for (int i = first; found && i < next; i++) {
         int length = lengthAt(places[i]);
         at = ListParts.putHead(target, at, length);
-        if (pieces == null || !take(pieces, places[i], target, at)) {
-          return false;
-        }
+        found = take(pieces, places[i], target, at);
         at += length;
+      }
+      giveBack(pieces);
+      if (!found) {
+        return false;
       }
     }
     return true;
   }
 
-  /** Reads the bytes at a position; null if they have been overwritten. */
-  private ByteBuffer fetch(long position, int bytes) {
+  /** Fills the buffer with the bytes at a position; false if they have been overwritten. */
+  private boolean fetch(long position, ByteBuffer buffer) {
     Extent now = extent;
-    ByteBuffer buffer = buffers.get().clear().limit(bytes);
     boolean read = now != null && scratch.read(buffer, (position - now.base) % now.bytes, position);
-    return read && isPresent(position) ? buffer.flip() : null;
+    buffer.flip();
+    return read && isPresent(position);
   }
 
   /** Copies the next version out of the buffer; false if its checksum does not match. */
@@ -160,21 +188,21 @@ final class ValueRing {
    * Called when a version was read from the backend: whether to cache it. Only the second read of a
    * last version counts, so that a single scan of all keys does not write all of them.
    */
-  boolean shouldCache(KeyHistory history, int entry, int length) {
-    if (length < scratch.minValueBytes() || length > MAX_LENGTH || entry != history.last()) {
+  boolean shouldCache(IndexEntry key, int entry, int length) {
+    if (length < scratch.minValueBytes() || length > MAX_LENGTH || entry != key.history().last()) {
       return false;
     }
-    if (history.location(entry) == 0) {
-      history.setLocation(entry, READ_ONCE);
+    if (key.location(entry) == 0) {
+      key.setLocation(entry, READ_ONCE);
       return false;
     }
     return true;
   }
 
   /** Caches a version. */
-  void cache(KeyHistory history, int entry, byte[] wire) {
+  void cache(IndexEntry key, int entry, byte[] wire) {
     int[] length = {wire.length};
-    cache(new KeyHistory[] {history}, new int[] {entry}, length, length, 0, 1, wire);
+    cache(new IndexEntry[] {key}, new int[] {entry}, length, length, 0, 1, wire);
   }
 
   /**
@@ -184,16 +212,9 @@ final class ValueRing {
    * @param ends where each version ends in {@code bytes}
    */
   void cache(
-      KeyHistory[] histories,
-      int[] entries,
-      int[] lengths,
-      int[] ends,
-      int from,
-      int to,
-      byte[] bytes) {
+      IndexEntry[] keys, int[] entries, int[] lengths, int[] ends, int from, int to, byte[] bytes) {
     for (int next = from; next < to; ) {
       int first = next;
-      ByteBuffer buffer = buffers.get().clear();
       int size = 0;
       while (next < to && size + pieceBytes(lengths[next]) <= BUFFER_BYTES) {
         size += pieceBytes(lengths[next++]);
@@ -202,16 +223,18 @@ final class ValueRing {
       if (position < 0) {
         return;
       }
+      ByteBuffer buffer = borrow(size);
       for (int i = first, at = 0; i < next; i++) {
         int offset = ends[i] - lengths[i];
         int checksum = checksum(bytes, offset, lengths[i], position + at);
         buffer.position(at).putInt(checksum).put(bytes, offset, lengths[i]);
         at += pieceBytes(lengths[i]);
       }
-      if (write(buffer.position(0).limit(size), position)) {
+      boolean written = write(buffer.position(0), position);
+      giveBack(buffer);
+      if (written) {
         for (int i = first; i < next; i++) {
-          histories[i].setLocation(
-              entries[i], position >>> POSITION_SHIFT << LENGTH_BITS | lengths[i]);
+          keys[i].setLocation(entries[i], position >>> POSITION_SHIFT << LENGTH_BITS | lengths[i]);
           position += pieceBytes(lengths[i]);
         }
       }

@@ -13,7 +13,7 @@ interface ValueSource {
   KeyValue value(byte[] key, long main, int sub);
 
   /** The version at a position of a key's history. */
-  default KeyValue value(byte[] key, KeyHistory history, int position) {
-    return value(key, history.main(position), history.sub(position));
+  default KeyValue value(IndexEntry entry, int position) {
+    return value(entry.key(), entry.history().main(position), entry.history().sub(position));
   }
 }

@@ -30,9 +30,6 @@ final class Writer implements ValueSource {
   private long revision;
   private long compactRevision;
 
-  /** The sum of {@link KeyHistory#entryHash} over the current version of every live key. */
-  private long liveSum;
-
   /**
    * The next sub revision of the running operation, which equals the number of its changes so far.
    */
@@ -46,15 +43,13 @@ final class Writer implements ValueSource {
       LeaseTable leases,
       StateHash hash,
       long revision,
-      long compactRevision,
-      long liveSum) {
+      long compactRevision) {
     this.index = index;
     this.values = values;
     this.leases = leases;
     this.hash = hash;
     this.revision = revision;
     this.compactRevision = compactRevision;
-    this.liveSum = liveSum;
   }
 
   long revision() {
@@ -67,15 +62,6 @@ final class Writer implements ValueSource {
 
   void compactRevision(long newMark) {
     compactRevision = newMark;
-  }
-
-  /**
-   * A checksum over the current version of every live key, compared with that of a rebuilt index.
-   * It detects a change that is missing at the end of a key's history, where no later entry would
-   * reveal it.
-   */
-  long liveSum() {
-    return liveSum;
   }
 
   /**
@@ -104,7 +90,7 @@ final class Writer implements ValueSource {
     for (byte[] key : keys) {
       KeyHistory history = index.get(key);
       if (history != null && history.isLive()) {
-        delete(key, history, null);
+        delete(key, null);
       }
     }
     return applied(null);
@@ -147,7 +133,7 @@ final class Writer implements ValueSource {
 
   /** A reader for the running operation, which sees its own changes. */
   private RangeReader now() {
-    return new RangeReader(index.current(), visibleRevision(), compactRevision, this);
+    return new RangeReader(index.snapshot(), visibleRevision(), compactRevision, this);
   }
 
   private long visibleRevision() {
@@ -177,10 +163,6 @@ final class Writer implements ValueSource {
     int sub = changes++;
     KeyHistory history = index.put(op.key(), main, sub);
     int last = history.last();
-    liveSum += history.entryHash(last);
-    if (replaces(history)) {
-      liveSum -= history.entryHash(last - 1);
-    }
     KeyValue kv =
         KeyValue.of(
             op.key(),
@@ -201,44 +183,30 @@ final class Writer implements ValueSource {
     return new PutResult(op.prevKv() ? before : null, main);
   }
 
-  private static boolean replaces(KeyHistory history) {
-    return history.last() > 0 && !history.isTombstone(history.last() - 1);
-  }
-
   /**
    * The revision of the version that the newest entry replaced; null if that entry created the key.
    */
   private static Revision previous(KeyHistory history) {
-    return replaces(history) ? history.revision(history.last() - 1) : null;
+    int before = history.last() - 1;
+    return before < 0 || history.isTombstone(before) ? null : history.revision(before);
   }
 
   private DeleteResult delete(Op.Delete op) {
     List<KeyValue> prevs = op.prevKv() ? now().range(Op.Range.of(op.range(), 0)).kvs() : List.of();
     List<byte[]> keys = new ArrayList<>();
-    List<KeyHistory> histories = new ArrayList<>();
     index
-        .current()
-        .ascend(
-            op.range(),
-            (key, history) -> {
-              if (history.isLive()) {
-                keys.add(key);
-                histories.add(history);
-              }
-              return true;
-            });
+        .snapshot()
+        .ascend(op.range(), entry -> !entry.history().isLive() || keys.add(entry.key()));
     for (int i = 0; i < keys.size(); i++) {
-      delete(keys.get(i), histories.get(i), op.prevKv() ? prevs.get(i) : null);
+      delete(keys.get(i), op.prevKv() ? prevs.get(i) : null);
     }
     return new DeleteResult(keys.size(), prevs, visibleRevision());
   }
 
-  private void delete(byte[] key, KeyHistory history, KeyValue before) {
+  private void delete(byte[] key, KeyValue before) {
     long main = revision + 1;
     int sub = changes++;
-    Revision replaced = history.revision(history.last());
-    liveSum -= history.entryHash(history.last());
-    index.tombstone(key, main, sub);
+    Revision replaced = previous(index.tombstone(key, main, sub));
     RevisionKey.write(tombstoneKey, main, sub);
     batch.put(Space.KEY, tombstoneKey, tombstoneRecord(key));
     hash.change(main, sub, key);

@@ -38,8 +38,8 @@
  *     that were read
  *   LeafVersionCache: small versions of leaves of the
  *     index that lists read repeatedly, framed         scratch file, deleted on exit
- *   KeyHistory.location: place of the last             ValueRing: current versions that were read
- *     version in the ring                                more than once, in key order
+ *   IndexLeaf.locations: place of each key's           ValueRing: current versions that were read
+ *     last version in the ring                           more than once, in key order
  *
  *   a history key                                      its value
  *   0              8   9             17  18
@@ -103,11 +103,9 @@
  * <h2>Why reads need no lock</h2>
  *
  * <ol>
- *   <li>The writer edits an index node in place only if it created the node since the last
- *       publication; it copies all others first (copy on write). Publishing ends its ownership of
- *       every node.
- *   <li>A key's history only grows at its end, with revisions that are not published yet. Readers
- *       look entries up by a published revision, so the writer appends without a copy.
+ *   <li>A leaf of the index only grows, by keys and entries with revisions that are not published
+ *       yet. Readers select entries by a published revision, so the writer appends without a copy.
+ *   <li>Every other change makes a new leaf and a new path to it (copy on write).
  *   <li>A {@link dev.balsa.mvcc.View} holds one root, one revision and one compaction revision.
  *       Readers reach it through one volatile field, which is written after the backend has stored
  *       the batch.
@@ -138,13 +136,9 @@
  *   | kind | length   | crc32c     | payload      | crc32c     |    block, about 64 KiB; both checksums
  *   +------+----------+------------+--------------+------------+    include the block's number
  *
- *   K   keys in ascending order    n shared with the key before, n of its own, these bytes, history
- *   L   keys attached to leases    n shared, n of its own, these bytes, n lease
+ *   K   keys in ascending order    key, history                   as IndexEncoder writes them
+ *   L   keys attached to leases    key, n lease
  *   E   the end                    n keys, n keys attached to leases
- *
- *   history   n entries &lt;&lt; 2 | has predecessors &lt;&lt; 1 | has subs
- *             [predecessors: n create revision, n version of the first entry]
- *             each entry: n main revisions since the entry before &lt;&lt; 1 | is a tombstone  [subs: n sub]
  * </pre>
  *
  * <p>Why the result equals an index built from the whole history:
@@ -181,9 +175,9 @@
  * </ul>
  *
  * <p>Reading order: {@link dev.balsa.mvcc.Store#apply}, then {@link dev.balsa.mvcc.Writer}; {@link
- * dev.balsa.mvcc.KeyHistory}, {@link dev.balsa.mvcc.KeyIndex}; {@link dev.balsa.mvcc.View}, {@link
- * dev.balsa.mvcc.RangeReader}; {@link dev.balsa.mvcc.Compactor}, {@link
- * dev.balsa.mvcc.IndexLoader}, {@link dev.balsa.mvcc.IndexRebuilder}, {@link
- * dev.balsa.mvcc.IndexImage}.
+ * dev.balsa.mvcc.KeyHistory}, {@link dev.balsa.mvcc.KeyIndex}, {@link dev.balsa.mvcc.IndexLeaf};
+ * {@link dev.balsa.mvcc.View}, {@link dev.balsa.mvcc.RangeReader}; {@link
+ * dev.balsa.mvcc.Compactor}, {@link dev.balsa.mvcc.IndexLoader}, {@link
+ * dev.balsa.mvcc.IndexRebuilder}, {@link dev.balsa.mvcc.IndexImage}.
  */
 package dev.balsa.mvcc;

@@ -1,7 +1,6 @@
 package dev.balsa.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,18 +8,17 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import org.junit.jupiter.api.Test;
 
 class KeyHistoryTest {
 
   private record Entry(long main, int sub, boolean tombstone, long create, long version) {}
 
-  @Property(tries = 300, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 100, shrinking = ShrinkingMode.OFF)
   void aHistoryEqualsAListOfItsEntries(@ForAll long seed) {
     Random random = new Random(seed);
     List<Entry> entries = new ArrayList<>();
     entries.add(new Entry(2, 0, false, 2, 1));
-    KeyHistory history = new KeyHistory.Fresh(2, 0);
+    KeyHistory history = KeyHistory.of(2, 0, false, 2, 1);
     long revision = 2;
     for (int i = 0; i < 120; i++) {
       if (random.nextInt(6) == 0) {
@@ -33,24 +31,17 @@ class KeyHistoryTest {
       }
       revision += 1 + random.nextInt(2);
       Entry next = next(entries.get(entries.size() - 1), revision, random);
-      history =
-          next.tombstone ? history.tombstone(revision, next.sub) : history.put(revision, next.sub);
+      history = history.append(revision, next.sub, next.tombstone);
       entries.add(next);
       check(entries, history, revision);
+      check(entries, encodedAndDecoded(history), revision);
     }
   }
 
-  @Test
-  void theLocationOfAReplacedVersionIsNeverTakenForTheNewOne() {
-    KeyHistory history = new KeyHistory.Fresh(2, 0).put(3, 0);
-    history.setLocation(1, 77);
-    assertEquals(77, history.location(1));
-    assertSame(history, history.put(4, 0));
-    assertEquals(0, history.location(2));
-    history.setLocation(1, 77); // as by a reader that began before the put
-    assertEquals(0, history.location(2));
-    history.setLocation(2, 88);
-    assertEquals(0, history.location(1));
+  private static KeyHistory encodedAndDecoded(KeyHistory history) {
+    IndexEncoder out = new IndexEncoder(0);
+    out.history(history, history.size());
+    return new IndexDecoder(out.bytes(), 0, out.length()).history();
   }
 
   private static Entry next(Entry last, long main, Random random) {

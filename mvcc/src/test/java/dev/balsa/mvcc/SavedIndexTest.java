@@ -96,11 +96,12 @@ class SavedIndexTest {
     StoreContents contents = store.contents();
     contents
         .index
-        .current()
+        .snapshot()
         .ascend(
             KeyRange.from(new byte[0]),
-            (key, history) -> {
-              StringBuilder line = new StringBuilder(PrintableBytes.of(key));
+            entry -> {
+              KeyHistory history = entry.history();
+              StringBuilder line = new StringBuilder(PrintableBytes.of(entry.key()));
               for (int i = 0; i < history.size(); i++) {
                 line.append(' ').append(history.main(i)).append('_').append(history.sub(i));
                 if (history.isTombstone(i)) {
@@ -139,12 +140,12 @@ class SavedIndexTest {
     assertEquals(keys(expected), keys(loaded), where);
     assertEquals(readings(expected), readings(loaded), where);
     assertEquals(
-        expected.contents().index.current().liveKeys(),
-        loaded.contents().index.current().liveKeys(),
+        expected.contents().index.snapshot().liveKeys(),
+        loaded.contents().index.snapshot().liveKeys(),
         where);
     assertEquals(
-        expected.contents().index.current().unsettledKeys(),
-        loaded.contents().index.current().unsettledKeys(),
+        expected.contents().index.snapshot().unsettledKeys(),
+        loaded.contents().index.snapshot().unsettledKeys(),
         where);
   }
 

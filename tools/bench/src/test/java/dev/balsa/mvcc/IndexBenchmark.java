@@ -43,7 +43,7 @@ public class IndexBenchmark {
     for (int i = 0; i < ORDER; i++) {
       requested[i] = key(random.nextInt(keys));
     }
-    snapshot = index.publish();
+    snapshot = index.snapshot();
   }
 
   private static byte[] key(int number) {
@@ -66,7 +66,7 @@ public class IndexBenchmark {
   public KeyHistory update() {
     KeyHistory after = index.put(next(), ++revision, 0);
     if (revision % BATCH == 0) {
-      snapshot = index.publish();
+      snapshot = index.snapshot();
     }
     return after;
   }
@@ -79,7 +79,7 @@ public class IndexBenchmark {
     java.nio.ByteBuffer.wrap(key).putLong(near.length, ++revision);
     KeyHistory after = index.put(key, revision, 0);
     if (revision % BATCH == 0) {
-      snapshot = index.publish();
+      snapshot = index.snapshot();
     }
     return after;
   }
