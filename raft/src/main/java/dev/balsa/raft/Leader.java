@@ -112,7 +112,10 @@ final class Leader implements MemberRole {
     if (successor != 0) {
       return ProposalResult.LEADER_TRANSFERRING;
     }
-    if (type != EntryType.NORMAL && (isChangingMembers() || !committedInTerm)) {
+    // A new leader ends a joint configuration only when its first entry is applied; until then,
+    // another change would get into the log before that end.
+    if (type != EntryType.NORMAL
+        && (isChangingMembers() || !committedInTerm || member.membership.members().autoLeave())) {
       return ProposalResult.CONF_CHANGE_PENDING;
     }
     if (uncommittedBytes > 0 && uncommittedBytes + data.length > config.maxUncommittedBytes()) {

@@ -45,6 +45,9 @@ public final class BalsaServer implements AutoCloseable {
    */
   private static final long LEADER_TRANSFER_MILLIS = 3_000;
 
+  /** A little more than {@link Member#retire} takes at most, unless the member hangs. */
+  private static final long RETIRE_MILLIS = 5_500;
+
   /** How often a stopping member extends the grace period of calls while writes are pending. */
   private static final int MAX_DRAIN_EXTENSIONS = 10;
 
@@ -53,6 +56,10 @@ public final class BalsaServer implements AutoCloseable {
   private final ClientEndpoints clientEndpoints;
 
   private final AtomicBoolean closing = new AtomicBoolean();
+
+  /** Whether the member is handing over its part in a self-managing cluster, and may leave it. */
+  private volatile boolean retiring;
+
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
   private BalsaServer(ServerComponents components) {
@@ -207,11 +214,15 @@ public final class BalsaServer implements AutoCloseable {
 
   /** Whether the server stopped because its member was removed from the cluster. */
   public boolean wasRemoved() {
-    return member.failure().isDone() && member.failure().join() instanceof MemberRemovedException;
+    return !retiring
+        && member.failure().isDone()
+        && member.failure().join() instanceof MemberRemovedException;
   }
 
   private void stopBecauseOf(Throwable cause) {
-    if (cause instanceof MemberRemovedException) {
+    if (cause instanceof MemberRemovedException && retiring) {
+      LOG.info("left the cluster");
+    } else if (cause instanceof MemberRemovedException) {
       logRemoval(cause);
     } else {
       LOG.error("fatal error; stopping member (acknowledged writes are safe)", cause);
@@ -242,15 +253,36 @@ public final class BalsaServer implements AutoCloseable {
 
   /**
    * Stops gracefully: transfers leadership, accepts no new requests, answers pending ones, then
-   * closes everything. Idempotent.
+   * closes everything. In a cluster that manages its own membership, the member also hands its vote
+   * to an observer, and leaves if its data are temporary. Idempotent.
    */
   @Override
   public void close() {
     close(
         () -> {
-          transferLeadership();
-          drainWrites();
+          if (member.api().cluster().autopilot().enabled()) {
+            drainWrites(); // first, because a member that has left cannot answer any more
+            retire();
+            transferLeadership();
+          } else {
+            transferLeadership();
+            drainWrites();
+          }
         });
+  }
+
+  private void retire() {
+    if (member.failure().isDone()) {
+      return;
+    }
+    retiring = true;
+    try {
+      member.retire().get(RETIRE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("the handover of this member's vote did not end; stopping anyway");
+    }
   }
 
   /** Accepts no new calls, and lets pending writes finish as long as a leader can commit them. */

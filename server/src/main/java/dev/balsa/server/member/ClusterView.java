@@ -1,6 +1,7 @@
 package dev.balsa.server.member;
 
 import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -33,6 +34,11 @@ public interface ClusterView {
   /** The label of the zone where this member runs; empty if it has none. */
   default String zone() {
     return "";
+  }
+
+  /** The record of a cluster that manages its own membership. */
+  default AutopilotState autopilot() {
+    return AutopilotState.OFF;
   }
 
   /** Whether the cluster may have etcd members, and what follows from that. */

@@ -1,8 +1,8 @@
 package dev.balsa.server.member;
 
 import dev.balsa.raft.Entry;
-import dev.balsa.raft.EntryType;
 import dev.balsa.raft.node.EntryCodec;
+import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.CommandCodec;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.history.EntryClock;
@@ -13,9 +13,12 @@ record KvEntryCodec(EntryClock clock) implements EntryCodec {
 
   @Override
   public long requestIdOf(Entry entry) throws IOException {
-    return entry.type() == EntryType.NORMAL
-        ? CommandCodec.requestIdOf(entry.data())
-        : ConfChangeCodec.decode(entry.data()).requestId();
+    return switch (entry.type()) {
+      case NORMAL -> CommandCodec.requestIdOf(entry.data());
+      case CONF_CHANGE -> ConfChangeCodec.decode(entry.data()).requestId();
+      case CONF_CHANGE_V2 ->
+          entry.sizeBytes() == 0 ? 0 : AutopilotCodec.decodeChange(entry.data()).getRequestId();
+    };
   }
 
   @Override

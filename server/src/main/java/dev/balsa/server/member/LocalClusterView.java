@@ -3,6 +3,7 @@ package dev.balsa.server.member;
 import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -47,6 +48,11 @@ record LocalClusterView(
   @Override
   public Downgrade downgrade() {
     return state.cluster().snapshot().downgrade();
+  }
+
+  @Override
+  public AutopilotState autopilot() {
+    return state.cluster().snapshot().autopilot();
   }
 
   @Override

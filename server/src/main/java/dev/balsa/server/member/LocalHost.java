@@ -8,6 +8,8 @@ import dev.balsa.raft.MessageType;
 import dev.balsa.raft.node.Inbound;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.member.leases.LocalLeases;
+import dev.balsa.server.member.membership.AutopilotConfig;
+import dev.balsa.server.member.membership.AutopilotReport;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -62,7 +64,11 @@ final class LocalHost implements PeerHost {
 
   @Override
   public StatusResponse status() {
-    return MemberStatus.of(cluster, services.api().maintenance(), version());
+    AutopilotConfig autopilot = cluster.config().membership().autopilot();
+    var report =
+        new AutopilotReport(
+            autopilot.enabled() ? autopilot.voters() : 0, services.membership().waitingFor());
+    return report.addTo(MemberStatus.of(cluster, services.api().maintenance(), version()));
   }
 
   @Override

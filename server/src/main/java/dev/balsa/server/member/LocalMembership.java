@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
+import dev.balsa.raft.node.Proposal;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.member.membership.MembershipEntries;
@@ -9,7 +10,10 @@ import dev.balsa.server.member.membership.MembershipPolicy;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.command.AutopilotProto.Change;
+import dev.balsa.server.state.command.AutopilotProto.Update;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -27,6 +31,7 @@ final class LocalMembership implements MembershipApi {
   private final PeerLink peers;
   private final MembershipPolicy policy;
   private final MembershipEntries entries;
+  private final Autopilot autopilot;
   private final Metrics metrics;
 
   LocalMembership(
@@ -35,12 +40,14 @@ final class LocalMembership implements MembershipApi {
       PeerLink peers,
       MembershipPolicy policy,
       MembershipEntries entries,
+      Autopilot autopilot,
       Metrics metrics) {
     this.node = node;
     this.writes = writes;
     this.peers = peers;
     this.policy = policy;
     this.entries = entries;
+    this.autopilot = autopilot;
     this.metrics = metrics;
   }
 
@@ -66,6 +73,24 @@ final class LocalMembership implements MembershipApi {
   public void moveLeader(long target, Consumer<EtcdError> whenDone) {
     node.transferLeadership(
         target, failure -> whenDone.accept(failure == null ? null : NodeFailures.toError(failure)));
+  }
+
+  @Override
+  public void setVoters(int voters, CommandReply reply) {
+    if (voters < 1 || voters > AutopilotState.MAX_VOTERS) {
+      throw new IllegalArgumentException("not a number of voters: " + voters);
+    }
+    writes.proposeUpdate(Update.newBuilder().setSetVoters(voters), Proposal.ANY_TERM, reply);
+  }
+
+  @Override
+  public void setPaused(boolean paused, CommandReply reply) {
+    writes.proposeUpdate(Update.newBuilder().setSetPaused(paused), Proposal.ANY_TERM, reply);
+  }
+
+  @Override
+  public String waitingFor() {
+    return autopilot.waitingFor();
   }
 
   @Override
@@ -100,7 +125,8 @@ final class LocalMembership implements MembershipApi {
       return;
     }
     EtcdError fault = policy.checkQuorum(change);
-    if (fault == null && change instanceof MemberChange.Add) {
+    if (fault == null
+        && (change instanceof MemberChange.Add || change instanceof MemberChange.Admit)) {
       addWhenReachable(change, reply);
     } else if (fault == null) {
       propose(change, reply);
@@ -176,6 +202,11 @@ final class LocalMembership implements MembershipApi {
   }
 
   private void propose(MemberChange change, CommandReply reply) {
-    writes.proposeChange(entries.entryFor(change), reply);
+    Change.Builder automatic = MembershipEntries.automatic(change);
+    if (automatic == null) {
+      writes.proposeChange(entries.entryFor(change), reply);
+    } else {
+      writes.proposeAutomatic(automatic, Proposal.ANY_TERM, reply);
+    }
   }
 }

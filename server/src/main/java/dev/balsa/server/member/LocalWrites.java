@@ -6,10 +6,13 @@ import dev.balsa.raft.EntryType;
 import dev.balsa.raft.node.Proposal;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.auth.Caller;
+import dev.balsa.server.state.command.AutopilotProto.Change;
+import dev.balsa.server.state.command.AutopilotProto.Update;
 
 /** Encodes commands as log entries and proposes them; refuses those that exceed a limit. */
 final class LocalWrites implements WriteApi {
@@ -86,6 +89,33 @@ final class LocalWrites implements WriteApi {
       reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
     } else {
       submit(new Proposal(change.requestId(), EntryType.CONF_CHANGE, data), reply);
+    }
+  }
+
+  /**
+   * Puts a membership change of the autopilot into the log.
+   *
+   * @param leaderTerm {@link Proposal#ANY_TERM} if any leader may do it
+   */
+  void proposeAutomatic(Change.Builder change, long leaderTerm, CommandReply reply) {
+    long requestId = node.nextRequestId();
+    byte[] data = AutopilotCodec.encode(change.setRequestId(requestId).build());
+    if (!cluster.autopilot().enabled()) { // some members may be unable to apply it
+      reply.done(new CommandOutcome.Failed(EtcdError.NOT_CAPABLE));
+    } else if (data.length > config.maxRequestBytes()) {
+      reply.done(new CommandOutcome.Failed(EtcdError.REQUEST_TOO_LARGE));
+    } else {
+      submit(new Proposal(requestId, EntryType.CONF_CHANGE_V2, data, leaderTerm), reply);
+    }
+  }
+
+  /** Puts a command of the autopilot into the log; until it is on, only the one to enable it. */
+  void proposeUpdate(Update.Builder update, long leaderTerm, CommandReply reply) {
+    if (cluster.autopilot().enabled() || update.hasEnable()) {
+      byte[] body = update.build().toByteArray();
+      propose(CommandKind.AUTOPILOT, body, Caller.ANONYMOUS, leaderTerm, reply);
+    } else {
+      reply.done(new CommandOutcome.Failed(EtcdError.NOT_CAPABLE));
     }
   }
 

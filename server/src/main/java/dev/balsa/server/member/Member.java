@@ -58,6 +58,8 @@ public final class Member implements AutoCloseable {
   private final RaftNode<CommandOutcome, View> node;
   private final PeerLink peers;
   private final SnapshotReceiver snapshotReceiver;
+  private final ProfilePublisher profile;
+  private final Autopilot autopilot;
 
   /** Starts a member without a listener for its own commands. */
   public static Member start(
@@ -139,6 +141,8 @@ public final class Member implements AutoCloseable {
         new SnapshotReceiver(state.location(), environment, node.inbound(), metrics.disk);
     LocalHost host = new LocalHost(cluster, start.history(), snapshotReceiver);
     peers = network.join(host);
+    profile = new ProfilePublisher(cluster, writes, peers, ready::isDone);
+    autopilot = new Autopilot(cluster, writes, peers, profile::isRetiring);
     LocalHost.Services services = buildServices(config, environment, metrics, state);
     host.serve(services);
     api = services.api();
@@ -175,7 +179,8 @@ public final class Member implements AutoCloseable {
             rules.maxLearners(),
             environment.clock(),
             node::nextRequestId);
-    LocalMembership membership = new LocalMembership(node, writes, peers, policy, entries, metrics);
+    LocalMembership membership =
+        new LocalMembership(node, writes, peers, policy, entries, autopilot, metrics);
     MemberApi all =
         new MemberApi(
             cluster,
@@ -199,6 +204,8 @@ public final class Member implements AutoCloseable {
     List<PeriodicTask> tasks =
         new ArrayList<>(periodicTasks.of(api, peers, version, config.node(), environment.clock()));
     tasks.add((nowNanos, leads) -> snapshotReceiver.tick());
+    tasks.add(profile);
+    tasks.add(autopilot);
     MemberAttributesPublisher publisher =
         new MemberAttributesPublisher(
             config,
@@ -332,6 +339,20 @@ public final class Member implements AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     node.transferLeadership(0, outcome -> done.complete(null));
     return done;
+  }
+
+  /**
+   * Prepares a member of a self-managing cluster for {@link #close}: the leader gives its
+   * leadership and its vote to others, and removes it if its data are temporary. In that case it
+   * may fail with a {@link MemberRemovedException}, and should have no clients any more.
+   *
+   * @return completes when that is done or cannot be done, after five seconds at the latest; at
+   *     once in any other cluster
+   */
+  public CompletableFuture<Void> retire() {
+    CompletableFuture<Void> retired = profile.retire();
+    var unused = node.failure().thenRun(() -> retired.complete(null));
+    return retired;
   }
 
   private void revoke(long leaseId, long leaderTerm) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.auth.AuthConfig;
 import dev.balsa.wal.WalConfig;
@@ -42,6 +43,7 @@ public record MemberConfig(
    * @param peerUrls this member's peer URLs, used if the log has none
    * @param originCheck called at every start except the first
    * @param observer whether this member serves clients even as a learner
+   * @param autopilot settings for a cluster that manages its own membership
    */
   public record Membership(
       boolean strict,
@@ -50,13 +52,15 @@ public record MemberConfig(
       boolean forceNewCluster,
       List<String> peerUrls,
       OriginCheck originCheck,
-      boolean observer) {
+      boolean observer,
+      AutopilotConfig autopilot) {
 
     /** etcd's defaults. */
     public static final Membership DEFAULT = new Membership(true, 1, false, List.of());
 
     public Membership {
       peerUrls = List.copyOf(peerUrls);
+      observer = observer || autopilot.enabled();
     }
 
     /** Settings for a member of a new cluster. */
@@ -69,7 +73,8 @@ public record MemberConfig(
           forceNewCluster,
           peerUrls,
           OriginCheck.NONE,
-          false);
+          false,
+          AutopilotConfig.OFF);
     }
 
     /** Returns a copy for a member that joins a running cluster. */
@@ -82,9 +87,15 @@ public record MemberConfig(
       return with(joined, originCheck, wanted);
     }
 
+    /** Returns a copy with other settings for the autopilot. */
+    public Membership managing(AutopilotConfig wanted) {
+      return new Membership(
+          strict, maxLearners, joined, forceNewCluster, peerUrls, originCheck, observer, wanted);
+    }
+
     private Membership with(Optional<JoinedCluster> cluster, OriginCheck check, boolean observing) {
       return new Membership(
-          strict, maxLearners, cluster, forceNewCluster, peerUrls, check, observing);
+          strict, maxLearners, cluster, forceNewCluster, peerUrls, check, observing, autopilot);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +34,26 @@ public interface MembershipApi {
    * @param whenDone called once, with null when it leads, else with what went wrong
    */
   void moveLeader(long target, Consumer<EtcdError> whenDone);
+
+  /**
+   * Changes the configured number of voters of a self-managing cluster. The caller checks the
+   * client's permission.
+   *
+   * @param voters from 1 to {@link dev.balsa.server.state.apply.AutopilotState#MAX_VOTERS}
+   */
+  default void setVoters(int voters, CommandReply reply) {
+    reply.done(new CommandOutcome.Failed(EtcdError.NOT_CAPABLE));
+  }
+
+  /** Pauses or resumes the autopilot. The caller checks the client's permission. */
+  default void setPaused(boolean paused, CommandReply reply) {
+    reply.done(new CommandOutcome.Failed(EtcdError.NOT_CAPABLE));
+  }
+
+  /** What the autopilot waits for; empty if for nothing, or if this member does not lead. */
+  default String waitingFor() {
+    return "";
+  }
 
   /** The queries to another member. */
   default PeerQueryService queriesTo(long otherId) {

@@ -4,10 +4,14 @@ import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.HardState;
+import dev.balsa.raft.node.Proposal;
+import dev.balsa.server.state.apply.AutopilotCodec;
+import dev.balsa.server.state.apply.AutopilotRules;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
 import dev.balsa.server.state.apply.MemberRegistry;
+import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.wal.Recovered;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,7 +60,7 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
     List<Entry> kept = kept(recovered.entries(), Math.max(state.commit(), applied));
     boolean cut = kept.size() < recovered.entries().size();
     advance(roster, applied, kept);
-    List<ConfChangeCodec.Decoded> changes = changes(memberId, peerUrls, roster);
+    List<Proposal> changes = changes(memberId, peerUrls, roster);
     long lastIndex = recovered.snapshot().index() + kept.size();
     if (changes.isEmpty() && !cut) {
       return new NewCluster(new HardState(state.term(), state.vote(), lastIndex), List.of(), kept);
@@ -66,10 +70,8 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
     if (changes.isEmpty()) {
       appended.add(new Entry(term, lastIndex + 1, EntryType.NORMAL, new byte[0]));
     }
-    for (ConfChangeCodec.Decoded change : changes) {
-      long index = lastIndex + 1 + appended.size();
-      byte[] data = ConfChangeCodec.encode(change);
-      appended.add(new Entry(term, index, EntryType.CONF_CHANGE, data));
+    for (Proposal change : changes) {
+      appended.add(new Entry(term, lastIndex + 1 + appended.size(), change.type(), change.data()));
     }
     List<Entry> entries = new ArrayList<>(kept);
     entries.addAll(appended);
@@ -109,28 +111,47 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
     for (Entry entry : kept) {
       if (entry.index() > applied && entry.type() == EntryType.CONF_CHANGE) {
         roster.take(ConfChangeCodec.decode(entry.data()));
+      } else if (entry.index() > applied) {
+        new AutopilotRules(roster).take(entry);
       }
     }
   }
 
   /**
    * First makes this member a voter, then removes the others, so that there is a voter at every
-   * step.
+   * step. A swap in progress ends before that.
    */
-  private static List<ConfChangeCodec.Decoded> changes(
+  private static List<Proposal> changes(
       long memberId, List<String> peerUrls, MemberRegistry roster) {
-    List<ConfChangeCodec.Decoded> changes = new ArrayList<>();
+    List<Proposal> changes = new ArrayList<>();
+    if (roster.autopilot().isSwapping()) {
+      changes.add(new Proposal(0, EntryType.CONF_CHANGE_V2, new byte[0]));
+    }
     if (!roster.isVoter(memberId)) {
       MemberInfo self = new MemberInfo(memberId, "", peerUrls, List.of(), false);
       byte[] context = MemberJson.encode(new MemberJson.Context(self, roster.contains(memberId)));
-      changes.add(new ConfChangeCodec.Decoded(0, ConfChangeType.ADD_NODE, memberId, context));
+      changes.add(change(ConfChangeType.ADD_NODE, memberId, context));
     }
     for (MemberInfo member : roster.members()) {
       long id = member.id();
       if (id != memberId) {
-        changes.add(new ConfChangeCodec.Decoded(0, ConfChangeType.REMOVE_NODE, id, new byte[0]));
+        changes.add(
+            roster.autopilot().enabled()
+                ? eviction(id)
+                : change(ConfChangeType.REMOVE_NODE, id, new byte[0]));
       }
     }
     return changes;
+  }
+
+  private static Proposal change(ConfChangeType type, long id, byte[] context) {
+    byte[] data = ConfChangeCodec.encode(new ConfChangeCodec.Decoded(0, type, id, context));
+    return new Proposal(0, EntryType.CONF_CHANGE, data);
+  }
+
+  /** Counts as an automatic removal, so that the member joins again when it returns. */
+  private static Proposal eviction(long id) {
+    Change change = Change.newBuilder().setKind(Change.Kind.EVICT).setMember(id).build();
+    return new Proposal(0, EntryType.CONF_CHANGE_V2, AutopilotCodec.encode(change));
   }
 }

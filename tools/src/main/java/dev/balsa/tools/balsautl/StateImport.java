@@ -4,6 +4,7 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.ClusterState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ final class StateImport {
   private static final byte[] FINISHED = bytes("finishedCompactRev");
   private static final byte[] CLUSTER_VERSION = bytes("clusterVersion");
   private static final byte[] MOVE_FINISHED = bytes(ClusterState.MOVE_FINISHED);
+  private static final byte[] AUTOPILOT = bytes(ClusterState.AUTOPILOT);
   private static final int REVISION_BYTES = 17;
 
   /** The spaces that are copied unchanged. */
@@ -65,6 +67,10 @@ final class StateImport {
     byte[] moveFinished = from.get(Space.META, MOVE_FINISHED);
     if (moveFinished != null) { // decides by which rules the archived log is applied
       copy(Space.META, MOVE_FINISHED, moveFinished);
+    }
+    byte[] autopilot = from.get(Space.META, AUTOPILOT);
+    if (autopilot != null) {
+      copy(Space.META, AUTOPILOT, AutopilotCodec.restored(autopilot));
     }
     write();
     return records;

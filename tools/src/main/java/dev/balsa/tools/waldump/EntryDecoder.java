@@ -8,7 +8,9 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
+import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.ConfChangeCodec;
+import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import dev.balsa.server.state.history.EntryTime;
 import java.io.IOException;
@@ -85,7 +87,8 @@ public final class EntryDecoder {
     return request;
   }
 
-  private static Decoded request(InternalRaftRequest request) {
+  private static Decoded request(InternalRaftRequest request)
+      throws InvalidProtocolBufferException {
     Map<String, Object> content = new LinkedHashMap<>();
     String kind = "unknown";
     for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
@@ -94,6 +97,11 @@ public final class EntryDecoder {
         kind = dashed(field.getKey().getName());
         content.putAll(MessageTree.of((Message) field.getValue()));
       }
+    }
+    Update update = AutopilotCodec.updateIn(request);
+    if (update != null) {
+      kind = "autopilot";
+      content.putAll(MessageTree.of(update));
     }
     if (kind.equals("unknown")) {
       content.putAll(MessageTree.of(request));

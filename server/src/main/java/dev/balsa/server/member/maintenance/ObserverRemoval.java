@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Removes observers to which the leader has had no connection for a long time. A new leader starts
- * to measure from zero.
+ * to measure from zero. In a cluster that manages its own membership, the autopilot does this.
  */
 final class ObserverRemoval implements PeriodicTask {
 
@@ -45,7 +45,7 @@ final class ObserverRemoval implements PeriodicTask {
       return;
     }
     nextNanos = nowNanos + INTERVAL_NANOS;
-    if (!leads) {
+    if (!leads || memberApi.cluster().autopilot().enabled()) {
       goneSinceNanos.clear();
       return;
     }

@@ -2,7 +2,7 @@ package dev.balsa.server.member.membership;
 
 import java.util.List;
 
-/** A membership change requested by a client. */
+/** A membership change requested by a client or by a member. */
 public sealed interface MemberChange {
 
   /**
@@ -19,6 +19,36 @@ public sealed interface MemberChange {
     }
 
     public Add {
+      peerUrls = peerUrls.stream().sorted().toList();
+    }
+  }
+
+  /**
+   * Adds an observer to a self-managing cluster; may be repeated. A member that has the same name
+   * or peer URL is replaced unless it responds.
+   *
+   * @param memberId random, see {@link dev.balsa.server.state.apply.MemberIds#ofObserver}
+   * @param ephemeral whether its data end with its process
+   */
+  record Admit(long memberId, String name, List<String> peerUrls, String zone, boolean ephemeral)
+      implements MemberChange {
+    public Admit {
+      if (memberId == 0) {
+        throw new IllegalArgumentException("a member's ID must not be 0");
+      }
+      peerUrls = peerUrls.stream().sorted().toList();
+    }
+  }
+
+  /**
+   * Changes the peer URLs of a member of a self-managing cluster, even to those that another member
+   * had last.
+   */
+  record Relocate(long memberId, List<String> peerUrls) implements MemberChange {
+    public Relocate {
+      if (memberId == 0) {
+        throw new IllegalArgumentException("a member's ID must not be 0");
+      }
       peerUrls = peerUrls.stream().sorted().toList();
     }
   }

@@ -2,12 +2,16 @@ package dev.balsa.server.member.membership;
 
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.state.apply.AutopilotCodec;
+import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
+import dev.balsa.server.state.apply.MemberProfile;
+import dev.balsa.server.state.command.AutopilotProto.Change;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -36,7 +40,26 @@ public final class MembershipEntries {
     this.requestIds = requestIds;
   }
 
-  /** The entry for a change, with a new request ID. */
+  /** The autopilot's entry for a change; null if it is an operator's change. */
+  public static Change.Builder automatic(MemberChange change) {
+    if (change instanceof MemberChange.Admit admit) {
+      MemberProfile profile = MemberProfile.running(admit.zone(), true, admit.ephemeral());
+      return Change.newBuilder()
+          .setKind(Change.Kind.ADMIT)
+          .setMember(admit.memberId())
+          .setName(admit.name())
+          .addAllPeerUrls(admit.peerUrls())
+          .setProfile(AutopilotCodec.toWire(admit.memberId(), profile));
+    } else if (change instanceof MemberChange.Relocate relocate) {
+      return Change.newBuilder()
+          .setKind(Change.Kind.RELOCATE)
+          .setMember(relocate.memberId())
+          .addAllPeerUrls(relocate.peerUrls());
+    }
+    return null;
+  }
+
+  /** The entry for an operator's change, with a new request ID. */
   public ConfChangeCodec.Decoded entryFor(MemberChange change) {
     if (change instanceof MemberChange.Add add) {
       // A removed member's id cannot be used again, and the same URLs may come back within a
@@ -71,10 +94,8 @@ public final class MembershipEntries {
     } else if (add.observer()) {
       return NO_LIMIT;
     }
-    long observers =
-        cluster.snapshot().members().stream()
-            .filter(member -> member.learner() && MemberIds.isObserver(member.id()))
-            .count();
+    ClusterSnapshot now = cluster.snapshot();
+    long observers = now.members().stream().filter(now.autopilot()::isObserver).count();
     return Math.toIntExact(maxLearners + observers);
   }
 

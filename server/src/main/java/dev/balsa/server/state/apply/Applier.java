@@ -133,6 +133,7 @@ public final class Applier {
         cluster.finishMove();
         yield done(command);
       }
+      case AUTOPILOT -> updateAutopilot(command);
       default -> result(command, authCommands.execute(index, kind, r));
     };
   }
@@ -241,6 +242,19 @@ public final class Applier {
         r.getMemberID(),
         r.getMemberAttributes().getName(),
         r.getMemberAttributes().getClientUrlsList());
+    return done(command);
+  }
+
+  /**
+   * A client's permission is checked before its setting is proposed, as for membership changes: the
+   * member list must follow from the entries alone, without the users.
+   */
+  private AppliedEntry updateAutopilot(Command command) {
+    try {
+      cluster.updateAutopilot(AutopilotCodec.updateIn(command.message()));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot decode a log entry of the autopilot", e);
+    }
     return done(command);
   }
 

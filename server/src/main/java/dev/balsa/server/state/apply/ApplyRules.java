@@ -1,7 +1,6 @@
 package dev.balsa.server.state.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.WireFormat;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.AuthUserChangePasswordRequest;
 import dev.balsa.api.RequestOp;
@@ -206,8 +205,7 @@ public record ApplyRules(List<EtcdRelease> releases, int maxLearners, long minLe
 
   /** Whether an entry that {@link #encode} has made finishes the move from etcd. */
   public static boolean finishesMove(byte[] data) {
-    int tag = CommandKind.FINISH_MOVE.fieldNumber() << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-    return data.length > 1 && data[0] == (byte) (tag | 0x80) && data[1] == (byte) (tag >>> 7);
+    return CommandKind.FINISH_MOVE.begins(data);
   }
 
   /**

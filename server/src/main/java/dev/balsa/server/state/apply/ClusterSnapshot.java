@@ -12,6 +12,7 @@ import java.util.List;
  * @param version the cluster version as {@code major.minor.0}, or null if it is not set yet
  * @param downgrade whether a downgrade to an older version is under way
  * @param moveFinished whether the cluster came from etcd and has left {@link EtcdMode}
+ * @param autopilot the record of a cluster that manages its own membership
  */
 public record ClusterSnapshot(
     List<MemberInfo> members,
@@ -19,16 +20,17 @@ public record ClusterSnapshot(
     List<Alarm> alarms,
     String version,
     Downgrade downgrade,
-    boolean moveFinished) {
+    boolean moveFinished,
+    AutopilotState autopilot) {
 
-  /** The state of a cluster that has not finished a move from etcd. */
+  /** The state of a cluster that has not finished a move from etcd, without an autopilot. */
   public ClusterSnapshot(
       List<MemberInfo> members,
       List<Long> removed,
       List<Alarm> alarms,
       String version,
       Downgrade downgrade) {
-    this(members, removed, alarms, version, downgrade, false);
+    this(members, removed, alarms, version, downgrade, false, AutopilotState.OFF);
   }
 
   /** The state of a cluster without a downgrade. */

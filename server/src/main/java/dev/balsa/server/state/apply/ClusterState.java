@@ -7,12 +7,16 @@ import dev.balsa.api.AlarmType;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Space;
-import dev.balsa.raft.ConfChangeType;
+import dev.balsa.raft.ConfChange;
 import dev.balsa.raft.Members;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.command.AutopilotProto.Update;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -35,6 +39,12 @@ public final class ClusterState {
    */
   public static final String MOVE_FINISHED = "balsaMoveFinished";
 
+  /** The record of the autopilot, also in {@code meta}; see {@link AutopilotState}. */
+  public static final String AUTOPILOT = "balsaAutopilot";
+
+  private static final byte[] AUTOPILOT_KEY = AUTOPILOT.getBytes(StandardCharsets.UTF_8);
+  private static final byte[] REMOVED_AUTOMATICALLY =
+      "removed automatically".getBytes(StandardCharsets.UTF_8);
   private static final byte[] MOVE_FINISHED_KEY = MOVE_FINISHED.getBytes(StandardCharsets.UTF_8);
   private static final byte[] CLUSTER_VERSION = "clusterVersion".getBytes(StandardCharsets.UTF_8);
   private static final byte[] DOWNGRADE = "downgrade".getBytes(StandardCharsets.UTF_8);
@@ -85,12 +95,19 @@ public final class ClusterState {
           registry.put(MemberJson.decode(value).member());
           return true;
         });
+    Set<Long> removedAutomatically = new TreeSet<>();
     store.scanAux(
         Space.MEMBERS_REMOVED,
         (key, value) -> {
           registry.putRemoved(parseId(key));
+          if (Arrays.equals(value, REMOVED_AUTOMATICALLY)) {
+            removedAutomatically.add(parseId(key));
+          }
           return true;
         });
+    registry.setAutopilot(
+        AutopilotCodec.decodeState(store.getAux(Space.META, AUTOPILOT_KEY))
+            .withRemoved(removedAutomatically));
     store.scanAux(
         Space.ALARM,
         (key, value) -> {
@@ -116,6 +133,7 @@ public final class ClusterState {
           registry.put(MemberJson.decode(value).member());
           return true;
         });
+    registry.setAutopilot(AutopilotCodec.decodeState(stored.get(Space.META, AUTOPILOT_KEY)));
     return registry.configuration();
   }
 
@@ -153,12 +171,53 @@ public final class ClusterState {
   /** Applies a membership change that {@link #check} allowed. */
   void apply(ConfChangeCodec.Decoded change, MemberJson.Context context) {
     registry.apply(change, context);
-    long id = change.memberId();
-    if (change.type() == ConfChangeType.REMOVE_NODE) {
-      store.deleteAux(Space.MEMBERS, idKey(id));
-      store.putAux(Space.MEMBERS_REMOVED, idKey(id), REMOVED);
-    } else {
+    saveMember(change.memberId());
+    saveAutopilot();
+  }
+
+  /** Applies a membership change of the autopilot, if its rules allow it. */
+  AutopilotRules.Verdict applyAutomatic(byte[] data) throws IOException {
+    AutopilotRules.Verdict verdict = new AutopilotRules(registry).take(data);
+    for (ConfChange.MemberChange each : verdict.forRaft().changes()) {
+      if (each.memberId() != 0) {
+        saveMember(each.memberId());
+      }
+    }
+    saveAutopilot();
+    return verdict;
+  }
+
+  /** Applies a command of the autopilot. */
+  void updateAutopilot(Update update) {
+    new AutopilotRules(registry).update(update);
+    saveAutopilot();
+  }
+
+  /** Reduces the autopilot's record to what a restored cluster keeps. */
+  public void resetAutopilotForRestore() {
+    registry.setAutopilot(registry.autopilot().restored());
+    saveAutopilot();
+  }
+
+  private void saveMember(long id) {
+    if (registry.contains(id)) {
       save(registry.get(id));
+      return;
+    }
+    boolean automatic = registry.autopilot().wasRemovedAutomatically(id);
+    store.deleteAux(Space.MEMBERS, idKey(id));
+    store.putAux(Space.MEMBERS_REMOVED, idKey(id), automatic ? REMOVED_AUTOMATICALLY : REMOVED);
+  }
+
+  /** Writes only on a change, so that a cluster without the autopilot has no record. */
+  private void saveAutopilot() {
+    byte[] record = AutopilotCodec.encodeState(registry.autopilot());
+    if (!Arrays.equals(record, AutopilotCodec.encodeState(snapshot.autopilot()))) {
+      if (record.length == 0) {
+        store.deleteAux(Space.META, AUTOPILOT_KEY);
+      } else {
+        store.putAux(Space.META, AUTOPILOT_KEY, record);
+      }
     }
     publish();
   }
@@ -246,7 +305,8 @@ public final class ClusterState {
             List.copyOf(alarms),
             version,
             downgrade,
-            moveFinished);
+            moveFinished,
+            registry.autopilot());
   }
 
   private static byte[] idKey(long id) {

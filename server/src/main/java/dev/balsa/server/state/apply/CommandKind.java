@@ -1,5 +1,6 @@
 package dev.balsa.server.state.apply;
 
+import com.google.protobuf.WireFormat;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +43,9 @@ public enum CommandKind {
   CLUSTER_MEMBER_ATTR_SET(1301),
   DOWNGRADE_INFO_SET(1302),
 
+  /** Changes the {@link AutopilotState}. The field is Balsa's own; see {@link AutopilotCodec}. */
+  AUTOPILOT(2045),
+
   /** Ends {@link EtcdMode}. The field is Balsa's own, and empty; etcd uses no number near it. */
   FINISH_MOVE(2046);
 
@@ -59,6 +63,7 @@ public enum CommandKind {
           CLUSTER_MEMBER_ATTR_SET,
           CLUSTER_VERSION_SET,
           FINISH_MOVE,
+          AUTOPILOT,
           DOWNGRADE_INFO_SET,
           AUTHENTICATE,
           AUTH_ENABLE,
@@ -110,7 +115,7 @@ public enum CommandKind {
       case LEASE_CHECKPOINT -> r.hasLeaseCheckpoint();
       case CLUSTER_MEMBER_ATTR_SET -> r.hasClusterMemberAttrSet();
       case CLUSTER_VERSION_SET -> r.hasClusterVersionSet();
-      case FINISH_MOVE -> r.getUnknownFields().hasField(fieldNumber);
+      case FINISH_MOVE, AUTOPILOT -> r.getUnknownFields().hasField(fieldNumber);
       case DOWNGRADE_INFO_SET -> r.hasDowngradeInfoSet();
       case AUTHENTICATE -> r.hasAuthenticate();
       case AUTH_ENABLE -> r.hasAuthEnable();
@@ -130,6 +135,12 @@ public enum CommandKind {
       case AUTH_ROLE_GRANT_PERMISSION -> r.hasAuthRoleGrantPermission();
       case AUTH_ROLE_REVOKE_PERMISSION -> r.hasAuthRoleRevokePermission();
     };
+  }
+
+  /** Whether an entry that {@link CommandCodec} has made is of this kind, one of Balsa's own. */
+  boolean begins(byte[] data) {
+    int tag = fieldNumber << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    return data.length > 1 && data[0] == (byte) (tag | 0x80) && data[1] == (byte) (tag >>> 7);
   }
 
   /** The field of {@code InternalRaftRequest} that holds a request of this kind. */

@@ -121,7 +121,9 @@ public record EtcdRelease(
     } catch (InvalidProtocolBufferException e) {
       return false;
     }
-    return kind != null && (knowsV3ClusterRequests || kind.fieldNumber() < FIRST_OWN_REQUEST);
+    return kind != null
+        && kind != CommandKind.AUTOPILOT
+        && (knowsV3ClusterRequests || kind.fieldNumber() < FIRST_OWN_REQUEST);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.balsa.server.state.apply;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
+import dev.balsa.server.state.command.AutopilotProto.Update;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +32,17 @@ public final class FirstEntries {
       byte[] data = ConfChangeCodec.encode(change);
       entries.add(new Entry(TERM, index, EntryType.CONF_CHANGE, data));
     }
+    return entries;
+  }
+
+  /** The entries of a cluster that manages its own membership from the start. */
+  public static List<Entry> selfManaging(List<MemberInfo> firstMembers, int voters) {
+    List<Entry> entries = of(firstMembers);
+    // The archive tells logs apart by their commands, so this one differs between clusters.
+    long requestId = MemberIds.clusterId(firstMembers.stream().map(MemberInfo::id).toList());
+    byte[] body = Update.newBuilder().setEnable(voters).build().toByteArray();
+    byte[] data = CommandCodec.encode(requestId, CommandKind.AUTOPILOT, body);
+    entries.add(new Entry(TERM, entries.size() + 1L, EntryType.NORMAL, data));
     return entries;
   }
 }

@@ -22,6 +22,19 @@ public record MemberInfo(
     return !name.isEmpty();
   }
 
+  /** The member in a message: its id, and its name or else its peer URLs. */
+  public String label() {
+    return Long.toHexString(id) + " (" + (isStarted() ? name : String.join(",", peerUrls)) + ")";
+  }
+
+  MemberInfo withPeerUrls(List<String> urls) {
+    return new MemberInfo(id, name, urls, clientUrls, learner);
+  }
+
+  MemberInfo withLearner(boolean next) {
+    return new MemberInfo(id, name, peerUrls, clientUrls, next);
+  }
+
   /** Converts the member to its protobuf form in the API. */
   public Member toWire() {
     return Member.newBuilder()

@@ -19,6 +19,7 @@ public final class MemberRegistry {
 
   private final TreeMap<Long, MemberInfo> members = new TreeMap<>(Long::compareUnsigned);
   private final TreeSet<Long> removed = new TreeSet<>(Long::compareUnsigned);
+  private AutopilotState autopilot = AutopilotState.OFF;
 
   MemberRegistry() {}
 
@@ -27,6 +28,7 @@ public final class MemberRegistry {
     MemberRegistry registry = new MemberRegistry();
     facts.members().forEach(registry::put);
     registry.removed.addAll(facts.removed());
+    registry.autopilot = facts.autopilot();
     return registry;
   }
 
@@ -38,6 +40,24 @@ public final class MemberRegistry {
   /** Ids of removed members, sorted, unsigned. */
   public List<Long> removed() {
     return List.copyOf(removed);
+  }
+
+  /** The ids of the voters, sorted, unsigned. */
+  public List<Long> voters() {
+    return members.keySet().stream().filter(this::isVoter).toList();
+  }
+
+  /** The record of the autopilot. */
+  public AutopilotState autopilot() {
+    return autopilot;
+  }
+
+  void setAutopilot(AutopilotState next) {
+    autopilot = next;
+  }
+
+  boolean isRemoved(long id) {
+    return removed.contains(id);
   }
 
   /** The member with that id; null if there is none. */
@@ -55,17 +75,23 @@ public final class MemberRegistry {
     return members.containsKey(id);
   }
 
-  /**
-   * Raft's configuration with these members. It is never a joint one: entries that change several
-   * members at once are refused as unknown.
-   */
+  /** Raft's configuration with these members; a joint one while two of them swap roles. */
   public Members configuration() {
     List<Long> voters = new ArrayList<>();
     List<Long> learners = new ArrayList<>();
     for (MemberInfo member : members.values()) {
       (member.learner() ? learners : voters).add(member.id());
     }
-    return new Members(voters, learners, List.of(), List.of(), false);
+    if (!autopilot.isSwapping()) {
+      return new Members(voters, learners, List.of(), List.of(), false);
+    }
+    Long promoted = autopilot.swap().promoted();
+    Long demoted = autopilot.swap().demoted();
+    List<Long> outgoing = new ArrayList<>(voters);
+    outgoing.remove(promoted);
+    outgoing.add(demoted);
+    learners.remove(demoted);
+    return new Members(voters, learners, outgoing, List.of(demoted), true);
   }
 
   void clear() {
@@ -81,6 +107,12 @@ public final class MemberRegistry {
   public void setAttributes(long id, String name, List<String> clientUrls) {
     members.computeIfPresent(
         id, (key, old) -> new MemberInfo(id, name, old.peerUrls(), clientUrls, old.learner()));
+  }
+
+  void remove(long id) {
+    members.remove(id);
+    removed.add(id);
+    autopilot = autopilot.withoutProfile(id);
   }
 
   void putRemoved(long id) {
@@ -177,18 +209,9 @@ public final class MemberRegistry {
     MemberInfo old = members.get(id);
     switch (change.type()) {
       case ADD_NODE, ADD_LEARNER_NODE ->
-          put(
-              context.promote()
-                  ? new MemberInfo(id, old.name(), old.peerUrls(), old.clientUrls(), false)
-                  : context.member());
-      case REMOVE_NODE -> {
-        members.remove(id);
-        removed.add(id);
-      }
-      case UPDATE_NODE -> {
-        List<String> peerUrls = context.member().peerUrls();
-        put(new MemberInfo(id, old.name(), peerUrls, old.clientUrls(), old.learner()));
-      }
+          put(context.promote() ? old.withLearner(false) : context.member());
+      case REMOVE_NODE -> remove(id);
+      case UPDATE_NODE -> put(old.withPeerUrls(context.member().peerUrls()));
     }
   }
 }

@@ -31,7 +31,9 @@ public record MembershipApplier(ClusterState cluster, ApplyRules rules) {
    * @throws IOException if the entry holds no membership change that this version knows
    */
   public Result apply(Entry entry) throws IOException {
-    if (entry.type() != EntryType.CONF_CHANGE || entry.sizeBytes() == 0) {
+    if (entry.type() == EntryType.CONF_CHANGE_V2 && !cluster.rulesInForce(rules).ofEtcd()) {
+      return applyAutomatic(entry);
+    } else if (entry.type() != EntryType.CONF_CHANGE || entry.sizeBytes() == 0) {
       throw new IOException(
           "entry " + entry + " changes several members at once, which is not supported");
     }
@@ -47,6 +49,15 @@ public record MembershipApplier(ClusterState cluster, ApplyRules rules) {
     CommandOutcome changed =
         new CommandOutcome.MembersChanged(change.memberId(), cluster.snapshot().members());
     return result(forRaft, change.requestId(), changed);
+  }
+
+  private Result applyAutomatic(Entry entry) throws IOException {
+    AutopilotRules.Verdict verdict = cluster.applyAutomatic(entry.data());
+    CommandOutcome outcome =
+        verdict.error() == null
+            ? new CommandOutcome.MembersChanged(verdict.memberId(), cluster.snapshot().members())
+            : new CommandOutcome.Failed(verdict.error());
+    return result(verdict.forRaft(), verdict.requestId(), outcome);
   }
 
   private Result result(ConfChange forRaft, long requestId, CommandOutcome outcome) {

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.InternalRaftRequest;
 
 /**
@@ -45,6 +46,8 @@ public final class RequestParser {
       throws InvalidProtocolBufferException {
     if (kind == CommandKind.FINISH_MOVE) {
       return new byte[0]; // has no fields, and no place in etcd's message
+    } else if (kind == CommandKind.AUTOPILOT) {
+      return parse(Update.parser(), request).toByteArray();
     }
     Message prototype =
         (Message)

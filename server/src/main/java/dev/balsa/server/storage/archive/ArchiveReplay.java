@@ -30,6 +30,7 @@ public final class ArchiveReplay {
   private static final int ANY_LEARNERS = -1;
 
   private final Store store;
+  private final ClusterState cluster;
   private final AuthState auth;
   private final EtcdMode etcdMode;
   private final Applier applier;
@@ -60,7 +61,7 @@ public final class ArchiveReplay {
     this.index = index;
     this.lastRevision = lastRevision;
     this.listener = listener;
-    ClusterState cluster = ClusterState.load(store);
+    this.cluster = ClusterState.load(store);
     this.etcdMode =
         EtcdMode.of(
             origin.etcdRelease(), ANY_LEARNERS, origin.minLeaseSeconds(), cluster::snapshot);
@@ -121,6 +122,9 @@ public final class ArchiveReplay {
       times.entry(next.term(), next.data());
       AppliedEntry applied = applier.apply(index, next.data());
       record(applied, auth.snapshot().isEnabled() ? next.data() : null);
+      if (applied.kind() == CommandKind.AUTOPILOT) {
+        cluster.resetAutopilotForRestore();
+      }
       compacted = applied.kind() == CommandKind.COMPACTION;
       listener.accept(index, applied);
     }

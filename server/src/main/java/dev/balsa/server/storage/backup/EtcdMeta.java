@@ -19,8 +19,8 @@ import java.util.TreeMap;
 final class EtcdMeta {
 
   /**
-   * The records that have the same name and content in etcd, and one that etcd ignores: it decides
-   * by which rules the archived log after a backup is applied.
+   * The records that have the same name and content in etcd, and two that etcd ignores: one decides
+   * by which rules the archived log after a backup is applied, the other has the number of voters.
    */
   private static final List<String> COPIED =
       List.of(
@@ -28,7 +28,8 @@ final class EtcdMeta {
           "term",
           "scheduledCompactRev",
           "finishedCompactRev",
-          ClusterState.MOVE_FINISHED);
+          ClusterState.MOVE_FINISHED,
+          ClusterState.AUTOPILOT);
 
   private static final String CLUSTER_VERSION = "clusterVersion";
   private static final int FIRST_MINOR_WITH_STORAGE_VERSION = 6;

@@ -40,10 +40,11 @@ class CommandCodecTest {
 
   @Test
   void everyKindIsTheFieldOfItsNameExceptBalsasOwn() {
-    assertNull(
-        InternalRaftRequest.getDescriptor()
-            .findFieldByNumber(CommandKind.FINISH_MOVE.fieldNumber()));
-    for (CommandKind kind : EnumSet.complementOf(EnumSet.of(CommandKind.FINISH_MOVE))) {
+    EnumSet<CommandKind> own = EnumSet.of(CommandKind.FINISH_MOVE, CommandKind.AUTOPILOT);
+    for (CommandKind kind : own) {
+      assertNull(InternalRaftRequest.getDescriptor().findFieldByNumber(kind.fieldNumber()));
+    }
+    for (CommandKind kind : EnumSet.complementOf(own)) {
       assertEquals(
           kind.name().toLowerCase(java.util.Locale.ROOT),
           InternalRaftRequest.getDescriptor().findFieldByNumber(kind.fieldNumber()).getName());

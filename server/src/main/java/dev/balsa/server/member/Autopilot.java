@@ -1,0 +1,237 @@
+package dev.balsa.server.member;
+
+import dev.balsa.api.StatusResponse;
+import dev.balsa.raft.RaftRole;
+import dev.balsa.raft.RaftStatus;
+import dev.balsa.server.member.membership.AutopilotConfig;
+import dev.balsa.server.member.membership.Observation;
+import dev.balsa.server.member.membership.OptInPolicy;
+import dev.balsa.server.member.membership.ProgressTracker;
+import dev.balsa.server.member.membership.Step;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.AutopilotProto.Change;
+import dev.balsa.server.state.command.AutopilotProto.Update;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The leader's task in a cluster that manages its own membership: observes the members, asks the
+ * policy for the next step, logs it with its reason, and executes it. One step at a time, and only
+ * in the term in which it was decided.
+ */
+final class Autopilot implements PeriodicTask {
+
+  private static final Log LOG = Log.of(Autopilot.class);
+
+  private final LocalClusterView cluster;
+  private final LocalWrites writes;
+  private final PeerLink peers;
+  private final BooleanSupplier isRetiring;
+  private final AutopilotConfig config;
+  private final NodeConfig node;
+
+  /** Null while this member does not lead. Written by the node agent. */
+  private volatile Leadership leadership;
+
+  /**
+   * @param isRetiring whether this process has begun to stop
+   */
+  Autopilot(
+      LocalClusterView cluster, LocalWrites writes, PeerLink peers, BooleanSupplier isRetiring) {
+    this.cluster = cluster;
+    this.writes = writes;
+    this.peers = peers;
+    this.isRetiring = isRetiring;
+    config = cluster.config().membership().autopilot();
+    node = cluster.config().node();
+  }
+
+  /** See {@link MembershipApi#waitingFor}. Any thread. */
+  String waitingFor() {
+    Leadership now = leadership;
+    return now == null ? "" : now.waitingFor;
+  }
+
+  @Override
+  public void tick(long nowNanos, boolean leads) {
+    if (!leads || !(config.enabled() || cluster.autopilot().enabled())) {
+      leadership = null;
+      return;
+    }
+    long term = cluster.node().status().term();
+    if (leadership == null || leadership.term != term) {
+      leadership = new Leadership(term, nowNanos);
+    }
+    leadership.tick(nowNanos);
+  }
+
+  /** The autopilot's work in one term. */
+  private final class Leadership {
+    private final long term;
+    private final ProgressTracker progress;
+    private long nextSampleNanos;
+    private long nextQueryNanos;
+
+    /** Whether a step or a query is in progress; its result arrives on another thread. */
+    private volatile boolean busy;
+
+    private volatile String waitingFor = "";
+
+    Leadership(long term, long nowNanos) {
+      this.term = term;
+      progress = new ProgressTracker(node.electionNanos(), peers::isConnected, nowNanos);
+      nextSampleNanos = nowNanos;
+      nextQueryNanos = nowNanos;
+    }
+
+    void tick(long nowNanos) {
+      if (nowNanos - nextSampleNanos < 0) {
+        return;
+      }
+      nextSampleNanos = nowNanos + node.heartbeatTicks() * node.tickNanos();
+      if (cluster.autopilot().enabled()) {
+        cluster.node().awaitRaftStatus(status -> true, status -> decide(status, nowNanos));
+      } else if (!busy && nowNanos - nextQueryNanos >= 0) {
+        nextQueryNanos = nowNanos + node.electionNanos();
+        optIn();
+      }
+    }
+
+    private void optIn() {
+      if (cluster.etcdMode().isOn()) {
+        waitFor("an operator to run balsactl finish-move: the cluster may have etcd members");
+        return;
+      }
+      busy = true;
+      MemberStatus.ofOthers(cluster, peers::queriesTo, this::optIn);
+    }
+
+    private void optIn(Map<Long, StatusResponse> statuses) {
+      ClusterSnapshot now = cluster.state().cluster().snapshot();
+      execute(
+          now.autopilot().enabled() // by an entry of an earlier leader
+              ? Step.NONE
+              : OptInPolicy.next(now, cluster.memberId(), config.voters(), statuses),
+          now);
+    }
+
+    private void decide(RaftStatus status, long nowNanos) {
+      if (status.role() != RaftRole.LEADER || status.term() != term) {
+        return;
+      }
+      progress.sample(status, nowNanos);
+      if (busy) { // read before the state, which has the effect of a step that has ended
+        return;
+      }
+      ClusterSnapshot now = cluster.state().cluster().snapshot();
+      long self = cluster.memberId();
+      // After a restart, the log says that this member is stopping until it has published.
+      boolean stale = now.autopilot().profile(self).isStopping() && !isRetiring.getAsBoolean();
+      if (now.autopilot().enabled() && progress.isWarm() && !stale) {
+        var observation =
+            new Observation(
+                self,
+                now.autopilot(),
+                progress.members(now, self),
+                config.voterTimeoutNanos(),
+                node.upkeep().observerTimeoutNanos());
+        execute(config.policy().next(observation), now);
+      }
+    }
+
+    private void execute(Step step, ClusterSnapshot now) {
+      if (step instanceof Step.Wait) {
+        waitFor(step.reason());
+        busy = false;
+        return;
+      }
+      busy = true;
+      waitingFor = "";
+      if (step instanceof Step.Promote promote) {
+        log("promoting an observer", label(now, promote.memberId()), step);
+        propose(change(Change.Kind.PROMOTE, promote.memberId(), now));
+      } else if (step instanceof Step.Demote demote) {
+        log("demoting a voter", label(now, demote.memberId()), step);
+        propose(change(Change.Kind.DEMOTE, demote.memberId(), now));
+      } else if (step instanceof Step.Swap swap) {
+        log("giving a voter's vote to an observer", label(now, swap.promoted()), step);
+        propose(change(Change.Kind.SWAP, swap.promoted(), now).setOther(swap.demoted()));
+      } else if (step instanceof Step.Remove remove) {
+        log("removing an observer", label(now, remove.memberId()), step);
+        propose(change(Change.Kind.REMOVE, remove.memberId(), now));
+      } else if (step instanceof Step.TransferLeadership transfer) {
+        log("transferring leadership", label(now, transfer.memberId()), step);
+        cluster
+            .node()
+            .transferLeadership(
+                transfer.memberId(), why -> ended(why == null ? null : NodeFailures.toError(why)));
+      } else {
+        writes.proposeUpdate(update(step, now), term, this::applied);
+      }
+    }
+
+    private Update.Builder update(Step step, ClusterSnapshot now) {
+      if (step instanceof Step.Release release) {
+        var labels = release.memberIds().stream().map(id -> label(now, id));
+        log("letting a member stop", labels.collect(Collectors.joining(", ")), step);
+        return Update.newBuilder()
+            .setRelease(Update.Ids.newBuilder().addAllMembers(release.memberIds()));
+      } else if (step instanceof Step.Enable enable) {
+        LOG.info("autopilot: switching on", "voters", enable.voters(), "reason", step.reason());
+        return Update.newBuilder().setEnable(enable.voters());
+      }
+      LOG.info("autopilot: switching off", "reason", step.reason());
+      return Update.newBuilder().setDisable(true);
+    }
+
+    private void propose(Change.Builder change) {
+      writes.proposeAutomatic(change, term, this::applied);
+    }
+
+    private void applied(CommandOutcome outcome) {
+      ended(outcome instanceof CommandOutcome.Failed failed ? failed.error() : null);
+    }
+
+    private void ended(EtcdError error) {
+      if (error == EtcdError.UNHEALTHY) {
+        LOG.info("autopilot: the step had no effect, because the cluster has changed meanwhile");
+      } else if (error != null && error != EtcdError.STOPPED) {
+        LOG.warn("autopilot: the step failed; deciding again", "error", error.text());
+      }
+      busy = false;
+    }
+
+    private void waitFor(String what) {
+      if (!what.isEmpty() && !what.equals(waitingFor)) {
+        LOG.info("autopilot: waiting", "for", what);
+      }
+      waitingFor = what;
+    }
+  }
+
+  private static Change.Builder change(Change.Kind kind, long memberId, ClusterSnapshot now) {
+    return Change.newBuilder()
+        .setKind(kind)
+        .setMember(memberId)
+        .setExpectedNumber(now.autopilot().voters())
+        .addAllExpectedVoters(
+            now.members().stream().filter(each -> !each.learner()).map(MemberInfo::id).toList());
+  }
+
+  private static void log(String action, String member, Step step) {
+    LOG.info("autopilot: " + action, "member", member, "reason", step.reason());
+  }
+
+  private static String label(ClusterSnapshot now, long id) {
+    return now.members().stream()
+        .filter(member -> member.id() == id)
+        .map(MemberInfo::label)
+        .findFirst()
+        .orElse(Long.toHexString(id));
+  }
+}

@@ -1,0 +1,269 @@
+package dev.balsa.server.member.membership;
+
+import dev.balsa.server.member.membership.Observation.Health;
+import dev.balsa.server.member.membership.Observation.Observed;
+import dev.balsa.server.state.apply.MemberProfile;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The rules by which a cluster keeps its configured number of voters. The first that applies wins:
+ *
+ * <pre>
+ *   no voter runs with --balsa-join                 switch off
+ *   paused, or a swap is in progress                wait
+ *   the leader is stopping                          transfer leadership
+ *   more voters than configured                     demote one, an absent one first
+ *   a voter is lost, replaced or stopping           swap it with a current observer
+ *   a voter with temporary data is stopping         demote it
+ *   an observer is absent, replaced or has left     remove it
+ *   nothing more can be done for a stopping member  release it
+ *   fewer voters than configured                    promote a stable observer
+ * </pre>
+ *
+ * <p>[INVARIANT] No failure lowers the number of voters below the configured one: a voter that does
+ * not respond loses its vote only to an observer that does.
+ */
+public enum VoterPolicy implements AutopilotPolicy {
+  INSTANCE;
+
+  @Override
+  public Step next(Observation cluster) {
+    return new Rules(cluster).next();
+  }
+
+  private record Rules(Observation cluster) {
+
+    Step next() {
+      if (cluster.voters().stream().allMatch(this::hasOptedOut)) {
+        return new Step.Disable("no voter runs with --balsa-join");
+      } else if (cluster.state().paused()) {
+        return new Step.Wait("an operator to run balsactl cluster resume");
+      } else if (cluster.state().isSwapping()) {
+        return Step.NONE; // Raft ends it by itself
+      }
+      return transferLeadership()
+          .or(this::demoteSurplus)
+          .or(this::swap)
+          .or(this::demoteLeaving)
+          .or(this::removeObserver)
+          .or(this::release)
+          .or(this::promote)
+          .orElseGet(() -> new Step.Wait(waitingFor()));
+    }
+
+    private boolean hasOptedOut(Observed voter) {
+      MemberProfile profile = cluster.state().profiles().get(voter.id());
+      return profile != null && !profile.managed() && !profile.replaced();
+    }
+
+    private Optional<Step> transferLeadership() {
+      if (!cluster.state().profile(cluster.leaderId()).isStopping()) {
+        return Optional.empty();
+      }
+      return followers()
+          .filter(voter -> voter.health().isAtLeast(Health.CURRENT))
+          .filter(voter -> !profile(voter).isStopping() && !voter.corrupt())
+          .findFirst()
+          .map(voter -> new Step.TransferLeadership(voter.id(), "the leader is stopping"));
+    }
+
+    /** A voter that an operator has added gets the time to start. */
+    private Optional<Step> demoteSurplus() {
+      if (cluster.voters().size() <= cluster.state().voters()) {
+        return Optional.empty();
+      }
+      boolean allRespond = cluster.voters().stream().allMatch(Observed::isReachable);
+      return followers()
+          .filter(voter -> profile(voter).managed() || isLost(voter))
+          .filter(voter -> allRespond || !voter.isReachable())
+          .filter(this::leavesQuorum)
+          .max(
+              Comparator.comparing((Observed voter) -> profile(voter).isStopping())
+                  .thenComparing(voter -> voter.isReachable() ? 0 : voter.silentNanos())
+                  .thenComparing(voter -> votersInZoneOf(voter, 0))
+                  .thenComparing(voter -> profile(voter).ephemeral()))
+          .map(voter -> new Step.Demote(voter.id(), count()));
+    }
+
+    private Optional<Step> swap() {
+      return outgoing()
+          .flatMap(
+              voter ->
+                  candidate(Health.CURRENT, voter.id())
+                      .map(next -> new Step.Swap(next.id(), voter.id(), problemOf(voter))));
+    }
+
+    /** The voter that should lose its vote first; the leader comes last. */
+    private Optional<Observed> outgoing() {
+      return first(cluster.voters(), this::isLost)
+          .or(() -> followers().filter(voter -> profile(voter).isStopping()).findFirst())
+          .or(() -> first(cluster.voters(), voter -> profile(voter).isStopping()));
+    }
+
+    /** It will not return, and would count against the quorum of those that remain. */
+    private Optional<Step> demoteLeaving() {
+      return followers()
+          .filter(voter -> isLeaving(voter) && leavesQuorum(voter))
+          .findFirst()
+          .map(
+              voter ->
+                  new Step.Demote(
+                      voter.id(),
+                      "it is stopping, its data are temporary, and no observer is current"));
+    }
+
+    private Optional<Step> removeObserver() {
+      for (Observed observer : cluster.learners()) {
+        String reason = reasonToRemove(observer);
+        if (reason != null) {
+          return Optional.of(new Step.Remove(observer.id(), reason));
+        }
+      }
+      return Optional.empty();
+    }
+
+    private String reasonToRemove(Observed learner) {
+      long timeout = cluster.observerTimeoutNanos();
+      if (isReplaced(learner)) {
+        return "it does not respond, and a new member has its name or address";
+      } else if (!cluster.state().isObserver(learner.info())) {
+        return null; // an operator's learner
+      } else if (isLeaving(learner)) {
+        return "it is stopping, and its data are temporary";
+      } else if (profile(learner).ephemeral() && isSilentFor(learner, voterTimeout())) {
+        return "it was unreachable for --balsa-voter-timeout, and its data are temporary";
+      } else if (timeout > 0 && isSilentFor(learner, timeout)) {
+        return "it was unreachable for --balsa-observer-timeout";
+      }
+      return null;
+    }
+
+    /**
+     * The entry also makes a quorum store that the preceding swap is committed, so that none of
+     * them needs the old voters after a restart. A voter stays while a successor catches up.
+     */
+    private Optional<Step> release() {
+      boolean successorIsComing = candidate(Health.LAGGING, 0).isPresent();
+      List<Long> ids =
+          cluster.members().stream()
+              .filter(member -> profile(member).stage() == MemberProfile.Stage.STOPPING)
+              .filter(member -> member.info().learner() || !successorIsComing)
+              .map(Observed::id)
+              .toList();
+      return ids.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Step.Release(ids, "it has no vote, or no observer can take it"));
+    }
+
+    private Optional<Step> promote() {
+      return cluster.voters().size() < cluster.state().voters()
+          ? candidate(Health.STABLE, 0).map(next -> new Step.Promote(next.id(), count()))
+          : Optional.empty();
+    }
+
+    private String waitingFor() {
+      String observer =
+          candidate(Health.LAGGING, 0)
+              .map(next -> "observer " + next.info().label() + " to catch up")
+              .orElse("a new member");
+      Optional<Observed> outgoing = outgoing();
+      if (outgoing.isPresent()) {
+        return observer + ": " + problemOf(outgoing.get());
+      } else if (cluster.voters().size() < cluster.state().voters()) {
+        return observer + ": " + count();
+      }
+      Optional<Observed> absent = first(cluster.voters(), voter -> voter.health() == Health.DOWN);
+      if (absent.isPresent()) {
+        return "voter " + absent.get().info().label() + " to return within --balsa-voter-timeout";
+      }
+      return cluster.voters().size() > cluster.state().voters()
+          ? "an operator to remove a voter that runs without --balsa-join: " + count()
+          : "";
+    }
+
+    /**
+     * The best observer for a vote: from the zone with the fewest voters, and with durable data.
+     *
+     * @param outgoingId a voter that does not count for its zone; 0 for none
+     */
+    private Optional<Observed> candidate(Health atLeast, long outgoingId) {
+      return cluster.learners().stream()
+          .filter(learner -> profile(learner).isEligible() && !learner.corrupt())
+          .filter(learner -> learner.health().isAtLeast(atLeast))
+          .min(
+              Comparator.comparing((Observed learner) -> votersInZoneOf(learner, outgoingId))
+                  .thenComparing(learner -> profile(learner).ephemeral())
+                  .thenComparing(Observed::health, Comparator.reverseOrder()));
+    }
+
+    private long votersInZoneOf(Observed member, long exceptId) {
+      String zone = profile(member).zone();
+      return cluster.voters().stream()
+          .filter(voter -> voter.id() != exceptId && profile(voter).zone().equals(zone))
+          .count();
+    }
+
+    /** Whether a majority of the other voters responds. */
+    private boolean leavesQuorum(Observed leaving) {
+      long reachable =
+          cluster.voters().stream()
+              .filter(voter -> voter.id() != leaving.id() && voter.isReachable())
+              .count();
+      return reachable > (cluster.voters().size() - 1) / 2;
+    }
+
+    private String problemOf(Observed voter) {
+      String problem;
+      if (isReplaced(voter)) {
+        problem = " does not respond, and a new member has its name or address";
+      } else if (profile(voter).isStopping()) {
+        problem = voter.isReachable() ? " is stopping" : " was stopped";
+      } else {
+        problem = " was unreachable for --balsa-voter-timeout";
+      }
+      return "voter " + voter.info().label() + problem;
+    }
+
+    private String count() {
+      int voters = cluster.voters().size();
+      return "the cluster has %d voter%s and should have %d"
+          .formatted(voters, voters == 1 ? "" : "s", cluster.state().voters());
+    }
+
+    private boolean isLost(Observed voter) {
+      return isReplaced(voter) || isSilentFor(voter, voterTimeout());
+    }
+
+    private boolean isReplaced(Observed member) {
+      return profile(member).replaced() && member.health() == Health.DOWN;
+    }
+
+    private boolean isLeaving(Observed member) {
+      return profile(member).ephemeral() && profile(member).isStopping();
+    }
+
+    private static boolean isSilentFor(Observed member, long nanos) {
+      return !member.isReachable() && member.silentNanos() >= nanos;
+    }
+
+    private long voterTimeout() {
+      return cluster.voterTimeoutNanos();
+    }
+
+    private Stream<Observed> followers() {
+      return cluster.voters().stream().filter(voter -> voter.id() != cluster.leaderId());
+    }
+
+    private MemberProfile profile(Observed member) {
+      return cluster.state().profile(member.id());
+    }
+
+    private static Optional<Observed> first(List<Observed> members, Predicate<Observed> test) {
+      return members.stream().filter(test).findFirst();
+    }
+  }
+}
