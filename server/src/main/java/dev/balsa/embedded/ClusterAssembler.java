@@ -15,35 +15,32 @@ final class ClusterAssembler {
 
   private ClusterAssembler() {}
 
-  /** Receives the created members. */
-  @FunctionalInterface
-  interface Taker<T> {
-    T take(EmbeddedPlan plan, List<EmbeddedMember> members, Optional<Faults> faults);
-  }
-
-  static <T> T of(EmbeddedPlan plan, Taker<T> taker) {
+  static MemberGroup of(EmbeddedPlan plan) {
     FlagCheck.of(plan);
     List<Addresses> all = IntStream.range(0, plan.size()).mapToObj(plan::addresses).toList();
     List<BalsaConfig> configs = all.stream().map(self -> plan.config(self, all)).toList();
     LocalNetwork network =
         plan.usesPeerPorts() ? null : new LocalNetwork(plan.size(), isNewCluster(plan, configs));
     ShiftedClock clock = new ShiftedClock();
+    MemberStates states = new MemberStates(plan);
     List<EmbeddedMember> members = new ArrayList<>();
     for (int i = 0; i < plan.size(); i++) {
       BalsaConfig config = configs.get(i);
       MemberStorage storage =
-          plan.directory().isPresent() || plan.observed().isPresent()
+          !plan.isOnHeap()
               ? new DirectoryStorage(plan, config, network)
               : plan.breakable()
                   ? new FaultInjectingStorage(plan, config.name(), network, clock)
                   : new HeapStorage(plan, config.name(), network);
-      members.add(new EmbeddedMember(plan, all.get(i), config, storage));
+      EmbeddedMember member = new EmbeddedMember(plan, all.get(i), config, storage, states);
+      members.add(member);
+      states.set(member, EmbeddedState.STARTING, Optional.empty());
     }
     Optional<Faults> faults =
         plan.breakable()
             ? Optional.of(new Faults(plan, members, network, clock))
             : Optional.empty();
-    return taker.take(plan, members, faults);
+    return new MemberGroup(plan, members, states, faults);
   }
 
   /** Whether no member has ever run. */

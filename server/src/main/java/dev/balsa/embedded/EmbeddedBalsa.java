@@ -1,16 +1,27 @@
 package dev.balsa.embedded;
 
 import dev.balsa.client.BalsaClient;
-import io.grpc.ManagedChannelBuilder;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
- * An embedded Balsa cluster inside this JVM: one or more members, on the heap or in a directory,
- * with or without ports.
+ * Balsa inside this JVM. With {@link Builder#join}, each instance of an application has one member,
+ * and together they form a cluster that manages its own membership:
+ *
+ * <pre>{@code
+ * try (EmbeddedBalsa balsa =
+ *     EmbeddedBalsa.builder().directory(Path.of("data")).join("app-0,app-1,app-2").start()) {
+ *   balsa.client().kv().put("greeting", "hello").await();
+ * }
+ * }</pre>
+ *
+ * <p>Without it, the whole cluster is in this JVM: one or more members, on the heap or in a
+ * directory, with or without ports.
  *
  * <pre>{@code
  * try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
@@ -23,7 +34,7 @@ import java.util.Optional;
  *         .directory(Path.of("data"))                   // default: on the heap
  *         .listen()                                     // default: no port
  *         .flag("auto-compaction-retention", "1h")      // any etcd flag
- *         .log(System.getLogger("balsa"))               // default: errors only
+ *         .log(System.getLogger("balsa"))               // default: warnings and errors
  *         .start()) {
  *   connect(balsa.endpoints());                        // any etcd client
  * }
@@ -40,23 +51,20 @@ import java.util.Optional;
  * #close()} none of the instance's threads, ports, file handles or native memory is left, and no
  * static field refers to it.
  *
- * <p>Members with a directory, and observers, load RocksDB. Its native library and its few
+ * <p>Members that have a directory, join or observe load RocksDB. Its native library and its few
  * background threads stay until the JVM ends, once for each class loader that loads it. If you
  * redeploy an application in a running JVM, put {@code rocksdbjni} on the container's shared class
  * path.
  */
 public final class EmbeddedBalsa implements AutoCloseable {
 
-  private final EmbeddedPlan plan;
-  private final List<EmbeddedMember> members;
-  private final Optional<Faults> faults;
+  private final MemberGroup group;
+  private final CompletableFuture<EmbeddedBalsa> ready = new CompletableFuture<>();
   private BalsaClient client;
   private boolean closed;
 
-  private EmbeddedBalsa(EmbeddedPlan plan, List<EmbeddedMember> members, Optional<Faults> faults) {
-    this.plan = plan;
-    this.members = List.copyOf(members);
-    this.faults = faults;
+  private EmbeddedBalsa(MemberGroup group) {
+    this.group = group;
   }
 
   /** Starts one member on the heap without a port, and returns when it serves clients. */
@@ -71,7 +79,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
 
   /**
    * Returns a client connected to all members. Each call returns the same client, or a new one if
-   * the caller has closed it; it is closed together with the servers.
+   * the caller has closed it; it is closed together with the servers. While a member that joins or
+   * observes is down, the client uses the client ports of the other members. If there are none and
+   * the member has failed, requests and watches fail at once with the cause.
    *
    * @throws IllegalStateException after {@link #close()}
    */
@@ -88,29 +98,37 @@ public final class EmbeddedBalsa implements AutoCloseable {
    * clients it builds.
    */
   public BalsaClient.Builder clientBuilder() {
-    BalsaClient.Builder builder =
-        plan.observed()
-            .map(ObservedCluster::clientBuilder)
-            .orElseGet(BalsaClient::builder)
-            .endpoints(
-                members.stream()
-                    .map(member -> member.addresses().clientUrl())
-                    .toArray(String[]::new));
-    if (InProcessTransport.isUsable()) {
-      return builder.channels(this::channelTo);
-    }
-    return plan.clientScheme().equals("https") ? builder.tls(EmbeddedTls.of(members)) : builder;
+    return group.clientBuilder();
   }
 
-  private ManagedChannelBuilder<?> channelTo(String endpoint) {
-    if (plan.observed().isPresent()) {
-      return members.get(0).channelBuilder(); // also after a sync with the cluster's member list
-    }
-    return members.stream()
-        .filter(member -> member.addresses().clientUrl().equals(endpoint))
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no member has this address: " + endpoint))
-        .channelBuilder();
+  /**
+   * Returns the state of the member. With several members in this JVM, it is {@code RUNNING} while
+   * any of them runs.
+   */
+  public EmbeddedState state() {
+    return group.states().overall().state();
+  }
+
+  /** Returns the cause if the state is {@code FAILED} or {@code REMOVED}. */
+  public Optional<Throwable> failure() {
+    return group.states().overall().cause();
+  }
+
+  /**
+   * Calls the listener with the current state of each member, and then with each change. The calls
+   * come in order on a thread of their own, so the listener may close this or start the member
+   * again.
+   */
+  public void onStateChange(Consumer<StateChange> listener) {
+    group.states().listen(listener);
+  }
+
+  /**
+   * Completes when the first start has succeeded, or fails with what {@link Builder#start} would
+   * have thrown.
+   */
+  public CompletableFuture<EmbeddedBalsa> ready() {
+    return ready.copy();
   }
 
   /**
@@ -120,12 +138,12 @@ public final class EmbeddedBalsa implements AutoCloseable {
    * @throws IllegalStateException if no port was requested
    */
   public List<String> endpoints() {
-    return members.stream().map(EmbeddedMember::endpoint).toList();
+    return members().stream().map(EmbeddedMember::endpoint).toList();
   }
 
   /** Returns all members, including stopped ones. */
   public List<EmbeddedMember> members() {
-    return members;
+    return group.members();
   }
 
   /**
@@ -134,12 +152,12 @@ public final class EmbeddedBalsa implements AutoCloseable {
    * @param index from 0
    */
   public EmbeddedMember member(int index) {
-    return members.get(index);
+    return members().get(index);
   }
 
   /** Returns the member that considers itself leader; empty while there is none. */
   public Optional<EmbeddedMember> leader() {
-    return members.stream().filter(EmbeddedMember::isLeader).findFirst();
+    return members().stream().filter(EmbeddedMember::isLeader).findFirst();
   }
 
   /**
@@ -148,15 +166,17 @@ public final class EmbeddedBalsa implements AutoCloseable {
    * @throws IllegalStateException unless {@link Builder#breakable()} was called
    */
   public Faults faults() {
-    return faults.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "fault injection requires EmbeddedBalsa.builder().breakable()"));
+    return group
+        .faults()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "fault injection requires EmbeddedBalsa.builder().breakable()"));
   }
 
   /** Whether faults can be injected with {@link #faults()}. */
   public boolean isBreakable() {
-    return faults.isPresent();
+    return group.faults().isPresent();
   }
 
   private void requireOpen() {
@@ -166,8 +186,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
   }
 
   /**
-   * Stops all members and discards the data on the heap. An observer without a directory leaves its
-   * cluster. Idempotent.
+   * Stops all members and discards the data on the heap. A member of a cluster with other processes
+   * first hands over leadership and, if it has joined, its vote; if it has joined or observes
+   * without a directory, it also leaves the cluster. Idempotent.
    */
   @Override
   public void close() {
@@ -182,15 +203,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
     if (last != null) {
       last.close();
     }
-    faults.ifPresent(Faults::resumeAll);
-    Map<String, EmbeddedPlan.Step> steps = new LinkedHashMap<>();
-    members.forEach(member -> steps.put("stop " + member.name(), member::stopWithCluster));
-    try {
-      plan.runAll(steps);
-      plan.observed().ifPresent(cluster -> plan.run("leave", () -> members.get(0).leave(cluster)));
-    } finally {
-      plan.heapFiles().delete();
-    }
+    group.close();
   }
 
   /**
@@ -201,23 +214,125 @@ public final class EmbeddedBalsa implements AutoCloseable {
     /** How often to try other free ports when another process took a chosen one first. */
     private static final int PORT_ATTEMPTS = 5;
 
-    private int size = 1;
-    private Optional<BalsaClient.Builder> observed = Optional.empty();
-    private Optional<Path> directory = Optional.empty();
-    private List<Integer> ports = List.of();
-    private boolean anyPorts;
-    private final Map<String, String> flags = new LinkedHashMap<>();
-    private System.Logger log = new ErrorsOnlyLog();
-    private boolean breakable;
+    private final PlanDraft draft = new PlanDraft();
 
     private Builder() {}
 
-    /** Sets the number of members; 1 by default. */
+    /**
+     * Makes this a member of a cluster of application instances, which all start with the same
+     * settings. They found the cluster when all addresses answer; later instances join it. The
+     * member opens a {@linkplain #port peer port} and a {@linkplain #clientPort client port}, and
+     * keeps ten minutes of history. Without a {@link #directory} its data are in temporary files.
+     *
+     * @param addresses {@code host} or {@code host:port}, also separated by commas; a DNS name may
+     *     stand for several instances
+     */
+    public Builder join(String... addresses) {
+      String list = String.join(",", addresses);
+      if (list.replace(',', ' ').isBlank()) {
+        throw new IllegalArgumentException("join() needs addresses, such as app-0,app-1,app-2");
+      }
+      return flag(JoinDefaults.JOIN, list);
+    }
+
+    /**
+     * Sets the port at which the other members reach this one; by default that of the addresses in
+     * {@link #join}, or 2380. Instances on one host need different ports.
+     */
+    public Builder port(int port) {
+      draft.port = checked("port", port, 1);
+      return this;
+    }
+
+    /**
+     * Sets the port for etcd clients, and for other instances whose member is down: 0 for a free
+     * one, -1 for none. By default it is 2379 beside the peer port 2380, and otherwise a free one;
+     * with a join secret but without {@link #tls} there is none, because it would not ask for the
+     * secret.
+     */
+    public Builder clientPort(int port) {
+      draft.clientPort = checked("clientPort", port, -1);
+      return this;
+    }
+
+    private static OptionalInt checked(String name, int port, int lowest) {
+      if (port < lowest || port > 65_535) {
+        throw new IllegalArgumentException(
+            "%s must be from %d to 65535, not %d".formatted(name, lowest, port));
+      }
+      return OptionalInt.of(port);
+    }
+
+    /**
+     * Sets the member's name, which no other running member may have. A member that joins is named
+     * after its host and, unless that is 2380, its port.
+     */
+    public Builder name(String member) {
+      return flag("name", member);
+    }
+
+    /** Sets the name of the cluster. Members with another cluster name are ignored. */
+    public Builder clusterName(String cluster) {
+      return flag("initial-cluster-token", cluster);
+    }
+
+    /** Sets how many members of a new cluster vote; 3 by default. All others are observers. */
+    public Builder voters(int count) {
+      return flag("balsa-voters", String.valueOf(count));
+    }
+
+    /** Sets the member's zone. The cluster spreads the votes over the zones. */
+    public Builder zone(String label) {
+      return flag("balsa-zone", label);
+    }
+
+    /** Admits only members that have the secret in this file, of at least 16 bytes. */
+    public Builder joinSecret(Path file) {
+      return flag("balsa-join-secret-file", file.toString());
+    }
+
+    /**
+     * Uses mutual TLS on all ports: members and clients need a certificate from the same authority.
+     * All files are PEM; the certificate must be valid for a server and for a client.
+     */
+    public Builder tls(Path certificate, Path key, Path authority) {
+      for (String prefix : List.of("", "peer-")) {
+        flag(prefix + "cert-file", certificate.toString());
+        flag(prefix + "key-file", key.toString());
+        flag(prefix + "trusted-ca-file", authority.toString());
+      }
+      return this;
+    }
+
+    /** Encrypts the member's files with the key in this file, 32 bytes in base64. */
+    public Builder encryptionKey(Path file) {
+      return flag("balsa-encryption-key-file", file.toString());
+    }
+
+    /** Sets the user as whom clients log in once authentication is enabled in the cluster. */
+    public Builder user(String name, String password) {
+      draft.login = client -> client.user(name, password);
+      return this;
+    }
+
+    /**
+     * Limits how long a start waits for other members; the exception then says for what. By default
+     * there is no limit, and the reason is logged every few seconds.
+     */
+    public Builder startTimeout(Duration limit) {
+      if (limit.isNegative() || limit.isZero()) {
+        throw new IllegalArgumentException("startTimeout must be positive, not " + limit);
+      }
+      draft.startTimeout = Optional.of(limit);
+      return this;
+    }
+
+    /** Sets the number of members in this JVM; 1 by default. */
     public Builder members(int count) {
       if (count < 1) {
         throw new IllegalArgumentException("members: " + count);
       }
-      size = count;
+      draft.size = count;
       return this;
     }
 
@@ -242,7 +357,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
      *     settings
      */
     public Builder observerOf(BalsaClient.Builder cluster) {
-      observed = Optional.of(cluster.copy());
+      draft.observed = Optional.of(cluster.copy());
       return this;
     }
 
@@ -251,20 +366,20 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * default. With several members, each has its own subdirectory.
      */
     public Builder directory(Path where) {
-      directory = Optional.of(where);
+      draft.directory = Optional.of(where);
       return this;
     }
 
     /** Opens a free client port for each member, on the loopback interface. */
     public Builder listen() {
-      anyPorts = true;
+      draft.anyLoopbackPorts = true;
       return this;
     }
 
     /** Opens these client ports, one for each member, on the loopback interface. */
     public Builder listen(int... chosen) {
-      anyPorts = false;
-      ports = java.util.Arrays.stream(chosen).boxed().toList();
+      draft.anyLoopbackPorts = false;
+      draft.loopbackPorts = java.util.Arrays.stream(chosen).boxed().toList();
       return this;
     }
 
@@ -275,22 +390,22 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * @param name without dashes, such as {@code quota-backend-bytes}
      */
     public Builder flag(String name, String value) {
-      flags.put(name, value);
+      draft.flags.put(name, value);
       return this;
     }
 
     /**
-     * Sets the logger for the members' log. By default, errors go to the JVM's log and everything
-     * else is dropped.
+     * Sets the logger for the members' log. By default, warnings and errors go to the JVM's logger
+     * {@code dev.balsa.embedded}, and so do all messages of a member that joins.
      */
     public Builder log(System.Logger logger) {
-      log = logger;
+      draft.log = Optional.of(logger);
       return this;
     }
 
     /** Enables {@link EmbeddedBalsa#faults()}; only for members on the heap. */
     public Builder breakable() {
-      breakable = true;
+      draft.breakable = true;
       return this;
     }
 
@@ -302,61 +417,36 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * @throws IllegalArgumentException if a flag would have no effect, or contradicts another
      *     setting
      * @throws java.io.UncheckedIOException if a member cannot start because a port or directory is
-     *     in use, files are damaged, or the directory holds a cluster of other members; the message
-     *     is one readable line
+     *     in use, files are damaged, the directory holds a cluster of other members, or the start
+     *     timeout has passed; the message is one readable line
      */
     public EmbeddedBalsa start() {
-      FlagCheck.ports(anyPorts ? List.of() : ports, flags);
-      if (!anyPorts && (InProcessTransport.isUsable() || !ports.isEmpty())) {
-        return start(ports);
-      }
       for (int attempt = 1; ; attempt++) {
+        EmbeddedBalsa balsa = new EmbeddedBalsa(draft.assemble());
         try {
-          return start(FreePorts.choose(size));
-        } catch (java.io.UncheckedIOException e) {
-          if (attempt == PORT_ATTEMPTS
-              || !String.valueOf(e.getMessage()).startsWith("cannot listen")) {
+          balsa.group.start();
+          balsa.ready.complete(balsa);
+          return balsa;
+        } catch (RuntimeException | Error e) {
+          balsa.close();
+          boolean portTaken = String.valueOf(e.getMessage()).startsWith("cannot listen");
+          if (!portTaken || !draft.choosesPorts() || attempt == PORT_ATTEMPTS) {
             throw e;
           }
         }
       }
     }
 
-    private EmbeddedBalsa start(List<Integer> chosen) {
-      if (!chosen.isEmpty() && chosen.size() != size) {
-        throw new IllegalArgumentException(chosen.size() + " ports for " + size + " members");
-      }
-      Optional<Path> home = FlagCheck.directory(directory, flags);
-      HeapFiles files =
-          HeapFiles.make(
-              home.isPresent() ? Map.of() : flags, home.isEmpty() && observed.isPresent());
-      EmbeddedBalsa balsa;
-      try {
-        balsa =
-            ClusterAssembler.of(
-                new EmbeddedPlan(
-                    size,
-                    observed.map(ObservedCluster::new),
-                    home,
-                    files,
-                    chosen,
-                    flags,
-                    log,
-                    breakable),
-                EmbeddedBalsa::new);
-      } catch (RuntimeException | Error e) {
-        files.delete();
-        throw e;
-      }
-      try {
-        if (home.isPresent()) {
-          balsa.plan.run("check", () -> DirectoryCheck.beforeStart(home.get(), balsa.members));
-        }
-        balsa.plan.startAll(balsa.members);
-      } catch (RuntimeException | Error e) {
-        balsa.close();
-        throw e;
-      }
+    /**
+     * Starts in the background, so that the application can open its own ports while the member
+     * waits for others. Requests wait for the member until their timeout. Invalid settings are
+     * thrown as by {@link #start}; for all other outcomes, see {@link EmbeddedBalsa#ready}. The
+     * caller closes the result in any case.
+     */
+    public EmbeddedBalsa startAsync() {
+      EmbeddedBalsa balsa = new EmbeddedBalsa(draft.assemble());
+      balsa.group.startInBackground(
+          () -> balsa.ready.complete(balsa), balsa.ready::completeExceptionally);
       return balsa;
     }
   }

@@ -3,15 +3,22 @@ package dev.balsa.embedded;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerPlatform;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.wal.Wal;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,10 +29,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class EmbeddedMember {
 
+  private static final String CANCELLED = "the start was cancelled";
+
   private final EmbeddedPlan plan;
   private final Addresses addresses;
   private final BalsaConfig config;
   private final MemberStorage storage;
+  private final MemberStates states;
 
   /** The in-process address; null where clients in this JVM have to use the port. */
   private final SocketAddress inProcessAddress = InProcessTransport.newAddress();
@@ -35,14 +45,23 @@ public final class EmbeddedMember {
   /** Null while the member is stopped. */
   private volatile BalsaServer server;
 
+  /** Whether the application has begun to stop {@link #server}. */
+  private volatile boolean ending;
+
   private volatile long id;
+  private volatile List<String> fallback = List.of();
 
   EmbeddedMember(
-      EmbeddedPlan plan, Addresses addresses, BalsaConfig config, MemberStorage storage) {
+      EmbeddedPlan plan,
+      Addresses addresses,
+      BalsaConfig config,
+      MemberStorage storage,
+      MemberStates states) {
     this.plan = plan;
     this.addresses = addresses;
     this.config = config;
     this.storage = storage;
+    this.states = states;
   }
 
   /** Returns the member's name. */
@@ -61,7 +80,45 @@ public final class EmbeddedMember {
    * while.
    */
   public boolean isLeader() {
-    return isRunning() && server.memberApi().cluster().status().leader();
+    return status().filter(ConsensusStatus::leader).isPresent();
+  }
+
+  /** Whether the member is running and has a vote, unlike an observer. */
+  public boolean isVoter() {
+    return status().filter(now -> !now.learner()).isPresent();
+  }
+
+  private Optional<ConsensusStatus> status() {
+    return Optional.ofNullable(server)
+        .filter(running -> !running.hasEnded())
+        .map(running -> running.memberApi().cluster().status());
+  }
+
+  /** Returns the member's state. */
+  public EmbeddedState state() {
+    return states.of(this).state();
+  }
+
+  /** Returns the cause if the state is {@code FAILED} or {@code REMOVED}. */
+  public Optional<Throwable> failure() {
+    return states.of(this).cause();
+  }
+
+  /**
+   * Returns the current values of the member's metrics that have no labels, by their names in
+   * {@code /metrics}, such as {@code etcd_server_has_leader}; empty unless the member is running.
+   * Takes milliseconds.
+   */
+  public Map<String, Double> metrics() {
+    BalsaServer running = server;
+    Map<String, Double> values = new TreeMap<>();
+    if (running != null && !ending && state() == EmbeddedState.RUNNING) {
+      Collections.list(running.metrics().registry().metricFamilySamples()).stream()
+          .flatMap(family -> family.samples.stream())
+          .filter(sample -> sample.labelNames.isEmpty())
+          .forEach(sample -> values.put(sample.name, sample.value));
+    }
+    return Collections.unmodifiableMap(values);
   }
 
   /** Returns the member's id in the cluster; 0 if it has never run. */
@@ -96,7 +153,7 @@ public final class EmbeddedMember {
 
   /**
    * Starts the member again and returns when it serves clients. Without a majority of running
-   * members it waits, until it is stopped.
+   * members it waits, until it is stopped or the start timeout has passed.
    *
    * @throws IllegalStateException if it is running
    * @throws java.io.UncheckedIOException if it cannot start, or is stopped before it serves
@@ -115,25 +172,121 @@ public final class EmbeddedMember {
 
   /**
    * @param cancelled completes when this start is cancelled
+   * @param expired completes when the start timeout has passed
    */
-  synchronized void startHere(CompletableFuture<Void> cancelled) throws IOException {
-    if (isRunning()) {
+  synchronized void startHere(CompletableFuture<Void> cancelled, CompletableFuture<Void> expired)
+      throws IOException {
+    if (isRunning() && state() == EmbeddedState.RUNNING) {
       throw new IllegalStateException(name() + " is already running");
     }
+    if (states.isClosed()) {
+      throw new StartException(CANCELLED);
+    }
     end(BalsaServer::close); // a server that ended by itself
+    states.set(this, EmbeddedState.STARTING, Optional.empty());
     CompletableFuture<Void> stopped = lifecycleLock.startBegins();
+    try {
+      run(CompletableFuture.anyOf(cancelled, stopped, expired));
+    } catch (IOException | RuntimeException | Error e) {
+      if (stopped.isDone()) {
+        states.set(this, EmbeddedState.STOPPED, Optional.empty());
+      } else if (expired.isDone() && e instanceof StartException waiting) {
+        StartException late = timedOut(waiting);
+        failed(late);
+        throw late;
+      } else {
+        failed(e);
+      }
+      throw e;
+    }
+  }
+
+  private StartException timedOut(StartException waiting) {
+    return new StartException(
+        "%s was not ready within the start timeout of %d ms: %s"
+            .formatted(name(), plan.startTimeout().orElseThrow().toMillis(), waiting.getMessage()),
+        waiting);
+  }
+
+  private void run(CompletableFuture<?> cancelled) throws IOException {
     BalsaConfig current =
         plan.observed().isEmpty()
             ? config
             : plan.config(
                 addresses, List.of(addresses), plan.observed().get().join(config, storage));
+    BalsaServer started;
     try {
-      server = launch(current, CompletableFuture.anyOf(cancelled, stopped));
+      started = launch(current, cancelled);
     } catch (IOException | RuntimeException | Error e) {
       storage.release();
       throw e;
     }
-    id = server.memberApi().cluster().memberId();
+    server = started;
+    ending = false;
+    id = started.memberApi().cluster().memberId();
+    states.set(this, EmbeddedState.RUNNING, Optional.empty());
+    var unused = started.failure().thenAccept(cause -> endedByItself(started, cause));
+  }
+
+  /** Runs on a thread of the server, which the server waits for when it closes. */
+  private void endedByItself(BalsaServer ended, Throwable cause) {
+    if (ending || ended != server) {
+      return; // a member without a directory leaves its cluster when it stops
+    }
+    rememberOthers(ended);
+    failed(cause);
+    if (plan.joins() && cause instanceof MemberRemovedException) {
+      plan.spawn("rejoin", this::rejoin);
+    }
+  }
+
+  /** Does what a service manager does for a process: only an operator's removal is final. */
+  private synchronized void rejoin() {
+    CompletableFuture<Void> stopped = lifecycleLock.startBegins();
+    if (server == null || state() != EmbeddedState.REMOVED || states.isClosed()) {
+      return;
+    }
+    try {
+      end(BalsaServer::close);
+      run(stopped);
+    } catch (IOException | RuntimeException e) {
+      if (!stopped.isDone() && !(e instanceof MemberRemovedException)) {
+        plan.log().log(System.Logger.Level.WARNING, name() + " cannot join its cluster again", e);
+      }
+    }
+  }
+
+  /** Records why the member is not running. */
+  void failed(Throwable cause) {
+    boolean removed = cause instanceof MemberRemovedException;
+    states.set(this, removed ? EmbeddedState.REMOVED : EmbeddedState.FAILED, Optional.of(cause));
+  }
+
+  private void rememberOthers(BalsaServer running) {
+    if (plan.hasRemoteMembers()) {
+      fallback =
+          running.memberApi().cluster().members().stream()
+              .filter(each -> each.id() != id)
+              .flatMap(each -> each.clientUrls().stream().filter(url -> leadsTo(each, url)))
+              .toList();
+    }
+  }
+
+  /** Members without a port have a placeholder, and etcd advertises localhost by default. */
+  private static boolean leadsTo(MemberInfo member, String clientUrl) {
+    return !clientUrl.contains(".balsa:")
+        && clientUrl.startsWith("http")
+        && (!isLoopback(clientUrl)
+            || member.peerUrls().stream().allMatch(EmbeddedMember::isLoopback));
+  }
+
+  private static boolean isLoopback(String url) {
+    return JoinDefaults.isLoopback(String.valueOf(URI.create(url).getHost()));
+  }
+
+  /** Returns the client URLs that the other members had when this one last stopped. */
+  List<String> fallback() {
+    return fallback;
   }
 
   private BalsaServer launch(BalsaConfig current, CompletableFuture<?> cancelled)
@@ -164,9 +317,24 @@ public final class EmbeddedMember {
   void stopHere(Ending how) {
     lifecycleLock.stopBegins();
     try {
-      end(how);
+      stopWith(() -> end(how));
     } finally {
       lifecycleLock.stopEnds();
+    }
+  }
+
+  /** A member that has ended by itself keeps its state, and so the cause. */
+  private synchronized void stopWith(Runnable stop) {
+    try {
+      if (server != null) {
+        ending = true;
+        rememberOthers(server);
+      }
+      stop.run();
+    } finally {
+      if (failure().isEmpty()) {
+        states.set(this, EmbeddedState.STOPPED, Optional.empty());
+      }
     }
   }
 
@@ -174,20 +342,22 @@ public final class EmbeddedMember {
     if (server != null) {
       how.end(server);
       server = null;
-      storage.release();
+      if (!states.isClosed()) { // for a next start, a store on the heap is copied
+        storage.release();
+      }
     }
   }
 
-  /** Stops the member as part of stopping the whole cluster, without handing over leadership. */
+  /** Stops the member with all others of this JVM; it hands over only to members elsewhere. */
   void stopWithCluster() {
-    stopHere(BalsaServer::closeWithCluster);
+    stopHere(plan.usesPeerPorts() ? BalsaServer::close : BalsaServer::closeWithCluster);
   }
 
   /** Stops the member as a power failure would: data that were not synced are lost. */
   void kill() {
     lifecycleLock.stopBegins();
     try {
-      abort();
+      stopWith(this::abort);
     } finally {
       lifecycleLock.stopEnds();
     }

@@ -1,11 +1,14 @@
 package dev.balsa.embedded;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.platform.logging.LoggedThread;
+import dev.balsa.server.storage.store.HeapStoreLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -27,6 +33,8 @@ import java.util.stream.Collectors;
  * @param flags etcd flags for all members, by name without dashes
  * @param log receives the members' log
  * @param breakable whether faults can be injected
+ * @param startTimeout how long a start may wait for other members; empty for no limit
+ * @param login adds the application's user to a client
  */
 record EmbeddedPlan(
     int size,
@@ -36,12 +44,21 @@ record EmbeddedPlan(
     List<Integer> ports,
     Map<String, String> flags,
     System.Logger log,
-    boolean breakable) {
+    boolean breakable,
+    Optional<Duration> startTimeout,
+    UnaryOperator<BalsaClient.Builder> login) {
 
   static final String LISTEN_CLIENT_URLS = "listen-client-urls";
-  private static final String ADVERTISE_CLIENT_URLS = "advertise-client-urls";
-  private static final String LISTEN_PEER_URLS = "listen-peer-urls";
-  private static final String PEER_URLS = "initial-advertise-peer-urls";
+  static final String ADVERTISE_CLIENT_URLS = "advertise-client-urls";
+  static final String LISTEN_PEER_URLS = "listen-peer-urls";
+  static final String PEER_URLS = "initial-advertise-peer-urls";
+  private static final String QUOTA = "quota-backend-bytes";
+
+  /** With its log and index, a store takes twice its size; half of the heap is left to the host. */
+  private static final int HEAP_PER_STORED_BYTE = 4;
+
+  /** The map entries and array headers of a record on the heap. */
+  private static final int RECORD_OVERHEAD_BYTES = 160;
 
   /** Flags whose value depends on the member, so that several members cannot share one. */
   private static final List<String> PER_MEMBER_FLAGS =
@@ -75,6 +92,34 @@ record EmbeddedPlan(
     }
   }
 
+  static boolean joins(Map<String, String> flags) {
+    return !flags.getOrDefault(JoinDefaults.JOIN, "").isBlank();
+  }
+
+  /** Whether the single member belongs to a cluster that manages its own membership. */
+  boolean joins() {
+    return joins(flags);
+  }
+
+  /** Whether the single member finds the other members, in other processes, by itself. */
+  boolean hasRemoteMembers() {
+    return joins() || observed.isPresent();
+  }
+
+  /** Whether the log and the store are on the heap. */
+  boolean isOnHeap() {
+    return directory.isEmpty() && !hasRemoteMembers();
+  }
+
+  private boolean hasHeapQuota() {
+    return isOnHeap() && !flags.containsKey(QUOTA);
+  }
+
+  /** Returns an empty store. A quota of the application's counts keys and values, as on disk. */
+  HeapStoreLocation newHeapStore() {
+    return new HeapStoreLocation(hasHeapQuota() ? RECORD_OVERHEAD_BYTES : 0);
+  }
+
   /** Whether client ports are open. */
   boolean listens() {
     return !ports.isEmpty() || flags.containsKey(LISTEN_CLIENT_URLS);
@@ -97,6 +142,14 @@ record EmbeddedPlan(
   /** Returns a thread that logs to {@link #log}. */
   Thread thread(Runnable task) {
     return new LoggedThread(task, log);
+  }
+
+  /** Runs a task on a daemon thread of its own, without waiting for it. */
+  void spawn(String name, Runnable task) {
+    Thread thread = thread(task);
+    thread.setName("balsa-" + name);
+    thread.setDaemon(true);
+    thread.start();
   }
 
   /**
@@ -135,7 +188,7 @@ record EmbeddedPlan(
       asked.put("balsa-observer", "true");
       // Clients of the cluster learn the URLs of all members.
       asked.put(ADVERTISE_CLIENT_URLS, ports.isEmpty() ? "" : self.clientUrl());
-    } else {
+    } else if (!joins()) {
       asked.put("name", self.name());
       asked.put("heartbeat-interval", "50");
       asked.put("election-timeout", "500");
@@ -149,11 +202,25 @@ record EmbeddedPlan(
               .map(each -> each.name() + "=" + each.peerUrl())
               .collect(Collectors.joining(",")));
     }
+    if (hasHeapQuota()) {
+      asked.put("balsa-auto-disarm", "true");
+      long share = Runtime.getRuntime().maxMemory() / HEAP_PER_STORED_BYTE / size;
+      asked.put(QUOTA, String.valueOf(Math.min(share, BalsaConfig.defaults().quotaBytes())));
+    }
+    if (log instanceof FilteredLog) {
+      // After each pause of the host, every request in progress would be reported.
+      asked.put("warning-unary-request-duration", joins() ? "2s" : "1h");
+      asked.put("warning-apply-duration", "2s");
+    }
     asked.putAll(flags);
     asked.putAll(membership);
     List<String> args = new ArrayList<>();
     asked.forEach((flag, value) -> args.add("--" + flag + "=" + value));
-    return CommandLine.parse(args, Map.of()).config();
+    CommandLine parsed = CommandLine.parse(args, Map.of());
+    if (joins()) {
+      parsed.warnings().forEach(warning -> log.log(System.Logger.Level.WARNING, "{0}", warning));
+    }
+    return parsed.config();
   }
 
   private Path home(Addresses self) {
@@ -193,9 +260,33 @@ record EmbeddedPlan(
     CompletableFuture<Void> failure = new CompletableFuture<>();
     CompletableFuture<Void> cancelled = failure.exceptionally(why -> null);
     Map<String, Step> steps = new LinkedHashMap<>();
-    members.forEach(
-        member -> steps.put("start " + member.name(), () -> member.startHere(cancelled)));
+    CompletableFuture<Void> expired = new CompletableFuture<>();
+    CountDownLatch starting = new CountDownLatch(members.size());
+    for (EmbeddedMember member : members) {
+      steps.put(
+          "start " + member.name(),
+          () -> {
+            try {
+              member.startHere(cancelled, expired);
+            } finally {
+              starting.countDown();
+            }
+          });
+    }
+    startTimeout.ifPresent(
+        limit -> steps.put("time the start", () -> expireAfter(limit, starting, expired)));
     runAll(steps, failure);
+  }
+
+  private static void expireAfter(
+      Duration limit, CountDownLatch starting, CompletableFuture<Void> expired) {
+    try {
+      if (!starting.await(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)) {
+        expired.complete(null);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // so are the starts, which report it
+    }
   }
 
   /**

@@ -40,6 +40,17 @@ final class EmbeddedTls {
     }
   }
 
+  /** Returns the settings for the client ports of members that share this member's authority. */
+  static Tls forOtherMembers(BalsaConfig config) {
+    String authority = config.get(ClientTlsSettings.TRUSTED_CA_FILE);
+    return authority.isEmpty()
+        ? Tls.system()
+        : Tls.trusting(Path.of(authority))
+            .identity(
+                file(config, ClientTlsSettings.CERT_FILE, "cert.pem"),
+                file(config, ClientTlsSettings.KEY_FILE, "key.pem"));
+  }
+
   /** Returns the configured file, or else the one that the member generated. */
   private static Path file(BalsaConfig config, Setting<String> given, String made) {
     String path = config.get(given);

@@ -29,6 +29,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
 
   FaultInjectingStorage(EmbeddedPlan plan, String name, LocalNetwork network, ShiftedClock clock) {
     this.plan = plan;
+    home = plan.newHeapStore();
     this.name = name;
     this.network = network;
     this.clock = clock;

@@ -17,6 +17,9 @@ final class FlagCheck {
   private static final List<String> EXTRA_PORT_FLAGS =
       List.of("listen-metrics-urls", "listen-client-http-urls");
 
+  private static final List<String> JOIN_FLAGS =
+      List.of("balsa-voters", "balsa-voter-timeout", "balsa-join-secret-file", "balsa-bootstrap");
+
   /** Flags that only a server process acts on, and that are harmless to ignore. */
   private static final List<String> PROCESS_ONLY_FLAGS =
       List.of(
@@ -59,7 +62,7 @@ final class FlagCheck {
 
   /** Checks the flags against the other settings. */
   static void of(EmbeddedPlan plan) {
-    boolean onHeap = plan.directory().isEmpty() && plan.observed().isEmpty();
+    boolean onHeap = plan.isOnHeap();
     plan.flags()
         .forEach(
             (flag, value) -> {
@@ -81,8 +84,13 @@ final class FlagCheck {
                     "requires a peer port: also set listen-peer-urls and initial-advertise-peer-urls");
               } else if (plan.observed().isPresent() && flag.equals("initial-cluster")) {
                 throw refused(flag, "has no effect with observerOf(), which discovers the members");
+              } else if (plan.joins()
+                  && flag.equals("initial-cluster")
+                  && plan.directory().isEmpty()) {
+                throw refused(flag, "has no effect with join(), which finds the members");
+              } else if (!plan.joins() && JOIN_FLAGS.contains(flag)) {
+                throw refused(flag, "has no effect on a member that does not join(addresses)");
               } else if (PROCESS_ONLY_FLAGS.contains(flag)) {
-                // The members' log drops warnings by default.
                 System.getLogger(EmbeddedBalsa.class.getName())
                     .log(
                         System.Logger.Level.WARNING,

@@ -15,19 +15,18 @@ import java.util.Map;
 record HeapFiles(Path directory, boolean exist) {
 
   /**
-   * @param observer whether the member observes another cluster; its store is a file then, too,
-   *     because it receives a copy of the files of other members
+   * @param storeOnDisk whether the store is in files, too, because the member receives a copy of
+   *     the files of other members
    */
-  static HeapFiles make(Map<String, String> flags, boolean observer) {
-    if (!observer && flags.keySet().stream().noneMatch(flag -> flag.endsWith("auto-tls"))) {
+  static HeapFiles make(Map<String, String> flags, boolean storeOnDisk) {
+    if (!storeOnDisk && flags.keySet().stream().noneMatch(flag -> flag.endsWith("auto-tls"))) {
       return new HeapFiles(
           Path.of(System.getProperty("java.io.tmpdir"), "balsa-on-the-heap"), false);
     }
     try {
       return new HeapFiles(Files.createTempDirectory("balsa-"), true);
     } catch (IOException e) {
-      throw new UncheckedIOException(
-          "cannot create a directory for certificates: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot create a temporary directory: " + e.getMessage(), e);
     }
   }
 

@@ -24,10 +24,11 @@ final class HeapStorage implements MemberStorage {
   private final LocalNetwork network;
 
   private MemoryDisk disk = new MemoryDisk();
-  private HeapStoreLocation home = new HeapStoreLocation();
+  private HeapStoreLocation home;
 
   HeapStorage(EmbeddedPlan plan, String name, LocalNetwork network) {
     this.plan = plan;
+    home = plan.newHeapStore();
     this.name = name;
     this.network = network;
   }
@@ -54,7 +55,7 @@ final class HeapStorage implements MemberStorage {
   @Override
   public synchronized void discard() {
     disk = new MemoryDisk();
-    home = new HeapStoreLocation();
+    home = plan.newHeapStore();
   }
 
   @Override

@@ -38,6 +38,8 @@ public final class MemoryBackend implements Backend {
 
   private final List<ConcurrentNavigableMap<byte[], byte[]>> live = emptySpaces();
   private final AtomicLong liveBytes = new AtomicLong();
+  private final AtomicLong liveRecords = new AtomicLong();
+  private volatile int recordOverhead;
 
   /** Guards the two fields below; held by the writer and by flush, never by readers. */
   private final Object durability = new Object();
@@ -186,6 +188,7 @@ public final class MemoryBackend implements Backend {
     long grown = value == null ? 0 : key.length + value.length;
     long shrunk = before == null ? 0 : key.length + before.length;
     liveBytes.addAndGet(grown - shrunk);
+    liveRecords.addAndGet((value == null ? 0 : 1) - (before == null ? 0 : 1));
     undurable.add(new Undurable(space, key, value));
   }
 
@@ -278,14 +281,19 @@ public final class MemoryBackend implements Backend {
     checkOpen();
   }
 
+  /** Adds this many bytes for each record to the size, for the objects that hold it on the heap. */
+  public void countRecordOverhead(int bytes) {
+    recordOverhead = bytes;
+  }
+
   @Override
   public long sizeBytes() {
-    return liveBytes.get();
+    return liveBytes.get() + liveRecords.get() * recordOverhead;
   }
 
   @Override
   public long sizeInUseBytes(long historyRecords) {
-    return liveBytes.get();
+    return sizeBytes();
   }
 
   @Override

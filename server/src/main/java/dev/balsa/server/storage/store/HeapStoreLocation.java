@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
@@ -13,18 +14,34 @@ import java.nio.file.Path;
  */
 public final class HeapStoreLocation extends MemoryStoreLocation {
 
+  private final int recordOverhead;
+
   /** The store of a member that has never run. */
   public HeapStoreLocation() {
-    this(new MemoryBackend());
+    this(0);
   }
 
-  private HeapStoreLocation(MemoryBackend backend) {
+  /**
+   * @param recordOverhead bytes that each record adds to the store's size beside its key and value
+   */
+  public HeapStoreLocation(int recordOverhead) {
+    this(new MemoryBackend(), recordOverhead);
+  }
+
+  private HeapStoreLocation(MemoryBackend backend, int recordOverhead) {
     super(backend);
+    this.recordOverhead = recordOverhead;
+  }
+
+  @Override
+  protected Backend wrapBackend(MemoryBackend real) {
+    real.countRecordOverhead(recordOverhead);
+    return real;
   }
 
   @Override
   public synchronized HeapStoreLocation crashed() {
-    return closeInto(new HeapStoreLocation(backend().crashed()));
+    return closeInto(new HeapStoreLocation(backend().crashed(), recordOverhead));
   }
 
   @Override

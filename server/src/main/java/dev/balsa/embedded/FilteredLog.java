@@ -2,12 +2,15 @@ package dev.balsa.embedded;
 
 import java.util.ResourceBundle;
 
-/**
- * The default log of embedded members: passes errors to the JVM's log and drops everything else.
- */
-final class ErrorsOnlyLog implements System.Logger {
+/** The default log of embedded members: passes messages from some level on to the JVM's log. */
+final class FilteredLog implements System.Logger {
 
   private final System.Logger jvm = System.getLogger("dev.balsa.embedded");
+  private final Level lowest;
+
+  FilteredLog(Level lowest) {
+    this.lowest = lowest;
+  }
 
   @Override
   public String getName() {
@@ -16,7 +19,7 @@ final class ErrorsOnlyLog implements System.Logger {
 
   @Override
   public boolean isLoggable(Level level) {
-    return level.compareTo(Level.ERROR) >= 0 && jvm.isLoggable(level);
+    return level.compareTo(lowest) >= 0 && jvm.isLoggable(level);
   }
 
   @Override

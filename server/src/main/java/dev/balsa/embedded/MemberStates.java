@@ -1,0 +1,135 @@
+package dev.balsa.embedded;
+
+import dev.balsa.client.LocalChannelFactory.Outage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * The states of the members of an {@link EmbeddedBalsa}. Clients learn of a change before the
+ * application does, so that a listener can use them at once. Thread-safe.
+ */
+final class MemberStates {
+
+  private final EmbeddedPlan plan;
+  private final List<Runnable> clients = new CopyOnWriteArrayList<>();
+  private volatile Optional<Outage> outage = Optional.empty();
+  private volatile boolean closed;
+
+  // Guarded by this.
+  private final Map<EmbeddedMember, StateChange> latest = new LinkedHashMap<>();
+  private final List<Consumer<StateChange>> listeners = new ArrayList<>();
+  private final Queue<Runnable> undelivered = new ArrayDeque<>();
+  private boolean delivering;
+
+  MemberStates(EmbeddedPlan plan) {
+    this.plan = plan;
+  }
+
+  /** Records the state of a member, unless it is in that state already. */
+  synchronized void set(EmbeddedMember member, EmbeddedState state, Optional<Throwable> cause) {
+    StateChange change = new StateChange(member, state, cause);
+    if (!change.equals(latest.put(member, change))) {
+      updateClients();
+      listeners.forEach(listener -> deliver(listener, change));
+    }
+  }
+
+  synchronized StateChange of(EmbeddedMember member) {
+    return latest.get(member);
+  }
+
+  /** Returns the state of a running member if there is one, or else of one that may run again. */
+  synchronized StateChange overall() {
+    for (EmbeddedState state :
+        List.of(EmbeddedState.RUNNING, EmbeddedState.STARTING, EmbeddedState.STOPPED)) {
+      for (StateChange each : latest.values()) {
+        if (each.state() == state) {
+          return each;
+        }
+      }
+    }
+    return latest.values().iterator().next();
+  }
+
+  private void updateClients() {
+    StateChange now = overall();
+    if (now.state() == EmbeddedState.RUNNING) {
+      outage = Optional.empty();
+    } else if (closed) {
+      outage = Optional.of(new Outage("the EmbeddedBalsa is closed", now.cause(), true, List.of()));
+    } else {
+      // A test repairs the members that it has broken, and expects its clients to continue.
+      boolean permanent = now.cause().isPresent() && !plan.breakable();
+      outage =
+          Optional.of(
+              new Outage("the embedded " + now, now.cause(), permanent, now.member().fallback()));
+    }
+    for (Runnable client : clients) {
+      try {
+        client.run();
+      } catch (RuntimeException e) { // such as an unreadable certificate
+        plan.log().log(System.Logger.Level.ERROR, "a client cannot use the other members", e);
+      }
+    }
+  }
+
+  /** Returns why no member serves clients; empty if one does. */
+  Optional<Outage> outage() {
+    return outage;
+  }
+
+  void addClient(Runnable onChange) {
+    clients.add(onChange);
+  }
+
+  void removeClient(Runnable onChange) {
+    clients.remove(onChange);
+  }
+
+  /** Adds a listener, which first receives the current state of each member. */
+  synchronized void listen(Consumer<StateChange> listener) {
+    listeners.add(listener);
+    latest.values().forEach(change -> deliver(listener, change));
+  }
+
+  /** Uses a thread of its own, because a listener may stop or start the member, or end the JVM. */
+  private void deliver(Consumer<StateChange> listener, StateChange change) {
+    undelivered.add(() -> listener.accept(change));
+    if (!delivering) {
+      delivering = true;
+      plan.spawn("state-listener", this::deliverAll);
+    }
+  }
+
+  private void deliverAll() {
+    for (Runnable next = nextDelivery(); next != null; next = nextDelivery()) {
+      try {
+        next.run();
+      } catch (RuntimeException | Error e) {
+        plan.log().log(System.Logger.Level.ERROR, "a listener of onStateChange() failed", e);
+      }
+    }
+  }
+
+  private synchronized Runnable nextDelivery() {
+    delivering = !undelivered.isEmpty();
+    return undelivered.poll();
+  }
+
+  /** Notes that no member will start again. */
+  synchronized void close() {
+    closed = true;
+    updateClients();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+}

@@ -1,0 +1,100 @@
+package dev.balsa.embedded;
+
+import dev.balsa.client.BalsaClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
+
+/** The values that an {@link EmbeddedBalsa.Builder} has collected. Not thread-safe. */
+final class PlanDraft {
+
+  int size = 1;
+  Optional<BalsaClient.Builder> observed = Optional.empty();
+  Optional<Path> directory = Optional.empty();
+  List<Integer> loopbackPorts = List.of();
+  boolean anyLoopbackPorts;
+  OptionalInt port = OptionalInt.empty();
+  OptionalInt clientPort = OptionalInt.empty();
+  final Map<String, String> flags = new LinkedHashMap<>();
+  Optional<System.Logger> log = Optional.empty();
+  Optional<Duration> startTimeout = Optional.empty();
+  UnaryOperator<BalsaClient.Builder> login = UnaryOperator.identity();
+  boolean breakable;
+
+  /** Whether {@link #assemble} chooses free ports, which another process may take first. */
+  boolean choosesPorts() {
+    return anyLoopbackPorts || (!InProcessTransport.isUsable() && loopbackPorts.isEmpty());
+  }
+
+  /**
+   * Checks the values, adds the defaults and creates the members without starting them.
+   *
+   * @throws IllegalArgumentException if the values contradict each other
+   */
+  MemberGroup assemble() {
+    FlagCheck.ports(anyLoopbackPorts ? List.of() : loopbackPorts, flags);
+    List<Integer> ports = choosesPorts() ? FreePorts.choose(size) : loopbackPorts;
+    if (!ports.isEmpty() && ports.size() != size) {
+      throw new IllegalArgumentException(ports.size() + " ports for " + size + " members");
+    }
+    Optional<Path> home = FlagCheck.directory(directory, flags);
+    boolean joins = EmbeddedPlan.joins(flags);
+    checkJoin(joins);
+    Map<String, String> all =
+        joins
+            ? new JoinDefaults(flags, port, clientPort).apply(home.isEmpty(), !ports.isEmpty())
+            : flags;
+    HeapFiles files =
+        HeapFiles.make(
+            home.isPresent() ? Map.of() : flags, home.isEmpty() && (joins || observed.isPresent()));
+    try {
+      return ClusterAssembler.of(
+          new EmbeddedPlan(
+              size,
+              observed.map(ObservedCluster::new),
+              home,
+              files,
+              ports,
+              all,
+              log.orElseGet(() -> defaultLog(joins)),
+              breakable,
+              startTimeout,
+              login));
+    } catch (RuntimeException | Error e) {
+      files.delete();
+      throw e;
+    }
+  }
+
+  private void checkJoin(boolean joins) {
+    if (!joins && (port.isPresent() || clientPort.isPresent())) {
+      throw new IllegalArgumentException(
+          "port() and clientPort() require join(); without it, listen() opens a client port");
+    }
+    if (joins && (size > 1 || breakable || observed.isPresent())) {
+      throw new IllegalArgumentException(
+          "join() starts one member of a cluster, and cannot be combined with members(),"
+              + " breakable() or observerOf()");
+    }
+    if (clientPort.isPresent()
+        && (anyLoopbackPorts
+            || !loopbackPorts.isEmpty()
+            || flags.containsKey(EmbeddedPlan.LISTEN_CLIENT_URLS))) {
+      throw new IllegalArgumentException(
+          "set only one of clientPort(), listen() and --listen-client-urls");
+    }
+  }
+
+  /** A cluster that manages itself explains its decisions; injected faults are no news. */
+  private System.Logger defaultLog(boolean joins) {
+    return new FilteredLog(
+        joins
+            ? System.Logger.Level.ALL
+            : breakable ? System.Logger.Level.ERROR : System.Logger.Level.WARNING);
+  }
+}

@@ -1,0 +1,29 @@
+package dev.balsa.embedded;
+
+import java.util.Optional;
+
+/**
+ * The new state of a member.
+ *
+ * @param cause present if the state is {@code FAILED} or {@code REMOVED}
+ */
+public record StateChange(EmbeddedMember member, EmbeddedState state, Optional<Throwable> cause) {
+
+  /** Returns a sentence for a log, such as {@code member app-0 has failed: No space left}. */
+  @Override
+  public String toString() {
+    return "member "
+        + member.name()
+        + switch (state) {
+          case STARTING -> " is still starting; its log says what it waits for";
+          case RUNNING -> " is running";
+          case STOPPED -> " is stopped";
+          case FAILED -> " has failed: " + cause.map(StateChange::describe).orElse("no cause");
+          case REMOVED -> " was removed from its cluster";
+        };
+  }
+
+  private static String describe(Throwable cause) {
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+}

@@ -1,0 +1,53 @@
+package dev.balsa.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A store on the heap refuses writes before the heap of its host is full. */
+@Timeout(300)
+class HeapQuotaTest {
+
+  @Test
+  void rewritingOneKeyIsRefusedInTime() throws Exception {
+    assertRefused(1_000, 1);
+  }
+
+  @Test
+  @Tag("extended")
+  void tinyAndHugeValuesAreRefusedInTime() throws Exception {
+    assertRefused(1, Integer.MAX_VALUE);
+    assertRefused(500_000, 1);
+  }
+
+  private static void assertRefused(int valueBytes, int keys) throws Exception {
+    Process application =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx96m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                HeapFiller.class.getName(),
+                String.valueOf(valueBytes),
+                String.valueOf(keys))
+            .redirectErrorStream(true)
+            .start();
+    try {
+      String output =
+          new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      System.out.print(output);
+      assertEquals(0, application.waitFor(), output);
+      assertTrue(output.contains("refused: etcdserver: mvcc: database space exceeded"), output);
+      assertTrue(output.contains("still readable: true"), output);
+    } finally {
+      application.destroyForcibly();
+    }
+  }
+}
