@@ -74,6 +74,14 @@
     <bouncycastle.version>1.84</bouncycastle.version>
     <!-- Encrypts backups to a public key, in age's format. Optional for applications that embed the server. -->
     <jagged.version>1.0.0</jagged.version>
+    <!--
+      Backups in S3: the SDK has the usual credentials, retries and paging. With the JDK's HTTP client instead of Netty and Apache's, it is
+      9 MB. It logs through SLF4J, which the launchers silence. Optional for applications that embed the server.
+    -->
+    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <slf4j.version>2.0.18</slf4j.version>
+    <!-- A real S3 server for tests, which run it as a process. -->
+    <s3proxy.version>2.6.0</s3proxy.version>
     <!-- The starter is compiled against the oldest supported Spring Boot, and tested with both versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
@@ -239,6 +247,49 @@
         <groupId>com.exceptionfactory.jagged</groupId>
         <artifactId>jagged-x25519</artifactId>
         <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>net.jqwik</groupId>

@@ -164,6 +164,37 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- Optional: backups in S3. The launcher includes it. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- Turns the token of a Kubernetes service account into credentials. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>${slf4j.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
@@ -255,6 +286,10 @@
                     <include>com.exceptionfactory.jagged:jagged-bech32</include>
                     <include>com.exceptionfactory.jagged:jagged-framework</include>
                     <include>com.exceptionfactory.jagged:jagged-x25519</include>
+                    <include>software.amazon.awssdk:*</include>
+                    <include>org.reactivestreams:reactive-streams</include>
+                    <include>org.slf4j:slf4j-api</include>
+                    <include>org.slf4j:slf4j-nop</include>
                     <include>io.opentelemetry:opentelemetry-sdk</include>
                     <include>io.opentelemetry:opentelemetry-sdk-common</include>
                     <include>io.opentelemetry:opentelemetry-sdk-trace</include>

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.server.api.transport.HttpCalls;
+import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.HistorySettings;
 import dev.balsa.server.platform.tls.TestAuthority;
@@ -87,7 +88,8 @@ class DeploymentsTest {
       variables.put("ETCD_" + script, "x");
     }
     CommandLine line = assertServes(variables, "");
-    assertEquals(6, line.warnings().size(), line.warnings().toString());
+    assertEquals("x", line.config().get(AuthSettings.ROOT_PASSWORD));
+    assertEquals(5, line.warnings().size(), line.warnings().toString());
   }
 
   /** Flags of the pod, variables of its ConfigMap, then the user's flags. */

@@ -1,23 +1,30 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.EncryptionSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.storage.archive.ArchiveAgent;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchivePlan;
 import dev.balsa.server.storage.archive.ArchiveSource;
 import dev.balsa.server.storage.archive.BackupCommand;
 import dev.balsa.server.storage.archive.BackupCoordination;
 import dev.balsa.server.storage.archive.BackupMount;
+import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.BackupUploader;
 import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.server.storage.backup.BackupAgent;
+import dev.balsa.server.storage.backup.BackupDirectory;
+import dev.balsa.server.storage.backup.BackupLocation;
 import dev.balsa.server.storage.backup.BackupPlan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,22 +37,35 @@ public final class BackupSetup implements AutoCloseable {
 
   private static final Log LOG = Log.of(BackupSetup.class);
 
+  /** How long a stopping member waits for a bucket, to archive its last entries. */
+  private static final long STOP_NANOS = 5_000_000_000L;
+
   /** In the order in which they are closed. */
   private final List<AgentHandle> agents;
 
   /** Null if no upload command is configured. */
   private final BackupCommand command;
 
-  private BackupSetup(List<AgentHandle> agents, BackupCommand command) {
+  private final BackupStore store;
+  private final Environment environment;
+
+  private BackupSetup(
+      List<AgentHandle> agents, BackupCommand command, BackupStore store, Environment environment) {
+    this.store = store;
+    this.environment = environment;
     this.agents = agents;
     this.command = command;
   }
 
   static BackupSetup start(
       BalsaConfig config, Environment environment, Metrics metrics, MemberApi memberApi) {
-    Path target = Path.of(config.get(BackupSettings.DIRECTORY));
-    BackupMount mount = BackupMount.of(target, config.dataDir());
-    warnAboutLocation(target, config);
+    BackupStore store = store(config, environment);
+    Path target = store.path("");
+    BackupMount mount = BackupMount.NONE;
+    if (store.isLocal()) {
+      mount = BackupMount.of(target, config.dataDir());
+      warnAboutLocation(target, config);
+    }
     warnIfUnencrypted(config);
     Recipients recipients = recipients(config);
     BackupPlan backupConfig =
@@ -65,6 +85,7 @@ public final class BackupSetup implements AutoCloseable {
                 config.get(BackupSettings.LAG).toNanos(),
                 recipients,
                 mount),
+            store,
             environment,
             metrics.archive,
             new LocalSource(memberApi),
@@ -73,9 +94,14 @@ public final class BackupSetup implements AutoCloseable {
         environment.start(
             new BackupAgent(
                 backupConfig,
+                new BackupDirectory(
+                    store,
+                    memberApi.cluster().memberId(),
+                    JoinSettings.isOn(config)
+                        ? config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN)
+                        : ""),
                 environment,
                 metrics.backup,
-                memberApi.cluster().memberId(),
                 memberApi.maintenance()::pin,
                 () -> memberApi.reads().view().revision(),
                 coordination));
@@ -83,7 +109,7 @@ public final class BackupSetup implements AutoCloseable {
     List<AgentHandle> agents = new ArrayList<>(List.of(backups, environment.start(archive)));
     String text = config.get(BackupSettings.COMMAND);
     if (text.isBlank()) {
-      return new BackupSetup(agents, null);
+      return new BackupSetup(agents, null, store, environment);
     }
     BackupCommand command =
         new BackupCommand(
@@ -98,7 +124,34 @@ public final class BackupSetup implements AutoCloseable {
                 config.memberDir().resolve("uploaded-backups"),
                 command,
                 coordination)));
-    return new BackupSetup(agents, command);
+    return new BackupSetup(agents, command, store, environment);
+  }
+
+  /**
+   * Checks the settings without accessing the backups.
+   *
+   * @throws ConfigException if they are invalid
+   */
+  static void check(BalsaConfig config, Environment environment) {
+    if (!config.get(BackupSettings.RECIPIENT).isEmpty()) {
+      recipients(config);
+    }
+    if (BackupSettings.isUrl(config.get(BackupSettings.DIRECTORY))) {
+      store(config, environment).close();
+      if (!config.get(BackupSettings.COMMAND).isBlank()) {
+        throw new ConfigException(
+            "--balsa-backup-command uploads local files, but --balsa-backup-dir is a bucket: remove one of them");
+      }
+    }
+  }
+
+  static BackupStore store(BalsaConfig config, Environment environment) {
+    try {
+      return BackupLocation.open(
+          config.get(BackupSettings.DIRECTORY), ArchiveDirectory.disk(environment));
+    } catch (IOException e) {
+      throw new ConfigException("--balsa-backup-dir: " + e.getMessage());
+    }
   }
 
   private static void warnIfUnencrypted(BalsaConfig config) {
@@ -147,7 +200,7 @@ public final class BackupSetup implements AutoCloseable {
    * @throws ConfigException if the recipient is invalid: backups must not be written unencrypted by
    *     mistake
    */
-  static Recipients recipients(BalsaConfig config) {
+  private static Recipients recipients(BalsaConfig config) {
     try {
       return Recipients.parse(config.get(BackupSettings.RECIPIENT));
     } catch (IOException e) {
@@ -160,7 +213,56 @@ public final class BackupSetup implements AutoCloseable {
     if (command != null) {
       command.close();
     }
-    agents.forEach(AgentHandle::close);
+    if (store.isLocal()) {
+      agents.forEach(AgentHandle::close);
+      return;
+    }
+    AgentHandle timeout =
+        environment.start(new StopTimeout(store, environment.clock().nanoTime() + STOP_NANOS));
+    try (timeout) {
+      agents.forEach(AgentHandle::close);
+    }
+  }
+
+  /** Closes the store at a deadline at the latest, which ends the calls that wait for it. */
+  private static final class StopTimeout implements Agent {
+
+    private final BackupStore store;
+    private long deadlineNanos;
+
+    StopTimeout(BackupStore store, long deadlineNanos) {
+      this.store = store;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    @Override
+    public String name() {
+      return "balsa-backup-stop";
+    }
+
+    @Override
+    public int doWork(long nowNanos) {
+      if (nowNanos - deadlineNanos >= 0) {
+        store.close();
+        deadlineNanos = nowNanos + STOP_NANOS;
+      }
+      return 0;
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return deadlineNanos;
+    }
+
+    @Override
+    public void onFailure(Throwable cause) {
+      LOG.warn("failed to close the connection to the bucket", cause);
+    }
+
+    @Override
+    public void onClose() {
+      store.close();
+    }
   }
 
   /** The member whose log is archived. */

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.DiscoverySettings;
@@ -35,7 +36,8 @@ public final class EtcdStartupLog {
             List.of("etcd-version", config.apiVersion(), "balsa-version", Versions.balsa()));
     for (SettingGroup group : Settings.groups()) {
       for (Setting<?> setting : group.settings()) {
-        if (setting != DiscoverySettings.DISCOVERY_PASSWORD) {
+        if (setting != DiscoverySettings.DISCOVERY_PASSWORD
+            && setting != AuthSettings.ROOT_PASSWORD) {
           fields.add(setting.name());
           fields.add(loggedValue(config, setting));
         }

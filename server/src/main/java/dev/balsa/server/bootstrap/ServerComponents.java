@@ -112,9 +112,11 @@ public final class ServerComponents implements AutoCloseable {
       lockDirectories(config);
     }
     // Invalid settings, unreadable files and ports in use are reported before anything is written.
-    if (!config.get(BackupSettings.RECIPIENT).isEmpty()) {
-      BackupSetup.recipients(config);
+    if (!config.get(BackupSettings.DIRECTORY).isEmpty()
+        || !config.get(BackupSettings.RECIPIENT).isEmpty()) {
+      BackupSetup.check(config, environment);
     }
+    RootUserSetup rootUser = RootUserSetup.of(config);
     metrics = new Metrics(config.get(MonitoringSettings.METRICS).equals("extensive"));
     if (platform.listens()) {
       NetworkLibraries.load(config.dataDir());
@@ -155,6 +157,7 @@ public final class ServerComponents implements AutoCloseable {
     if (config.initialCorruptCheck()) {
       startup.untilCompared();
     }
+    rootUser.run(member, cancelled);
 
     ApiServices api =
         new ApiServices(

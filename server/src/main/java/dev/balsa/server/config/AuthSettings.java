@@ -2,7 +2,7 @@ package dev.balsa.server.config;
 
 import java.util.List;
 
-/** Settings for authentication: tokens and the cost of password hashes. */
+/** Settings for authentication: tokens, the first user, and the cost of password hashes. */
 public final class AuthSettings {
 
   private AuthSettings() {}
@@ -32,7 +32,20 @@ public final class AuthSettings {
           "10",
           "Bcrypt cost factor for password hashes, from 4 to 31.");
 
+  /** Named after the variable that images of etcd use; empty for none. */
+  public static final Setting<String> ROOT_PASSWORD =
+      Setting.text(
+          "root-password",
+          "PASSWORD",
+          "Create the user root with this password and enable authentication before a new cluster serves clients. Other users can see flags: prefer the variable or the file.");
+
+  /** Empty for none. */
+  public static final Setting<String> ROOT_PASSWORD_FILE =
+      Setting.text("root-password-file", "FILE", "File with the password for --root-password.");
+
   static SettingGroup group() {
-    return new SettingGroup("Users", List.of(AUTH_TOKEN, AUTH_TOKEN_TTL, BCRYPT_COST));
+    return new SettingGroup(
+        "Users",
+        List.of(AUTH_TOKEN, AUTH_TOKEN_TTL, BCRYPT_COST, ROOT_PASSWORD, ROOT_PASSWORD_FILE));
   }
 }

@@ -11,7 +11,9 @@ public final class BackupSettings {
   /** Empty for no backups. */
   public static final Setting<String> DIRECTORY =
       Setting.text(
-          "balsa-backup-dir", "DIR", "Directory for periodic backups; empty disables backups.");
+          "balsa-backup-dir",
+          "DIR|URL",
+          "Directory for periodic backups, or s3://BUCKET/PREFIX with the usual AWS_* variables; empty disables backups.");
 
   /** Time from one backup to the next. */
   public static final Setting<Duration> INTERVAL =
@@ -61,6 +63,11 @@ public final class BackupSettings {
           ValueTypes.duration(),
           "1h",
           "Timeout after which the backup command is killed and retried.");
+
+  /** Whether a value of {@link #DIRECTORY} is a URL and not a path. */
+  public static boolean isUrl(String location) {
+    return location.matches("(?s)\\s*[A-Za-z][A-Za-z0-9]+://.*");
+  }
 
   static SettingGroup group() {
     return new SettingGroup(

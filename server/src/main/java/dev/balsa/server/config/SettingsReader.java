@@ -24,6 +24,7 @@ final class SettingsReader {
    */
   private static final Set<Setting<?>> VERBATIM =
       Set.of(
+          AuthSettings.ROOT_PASSWORD,
           ClusterSettings.INITIAL_CLUSTER_TOKEN,
           DiscoverySettings.DISCOVERY_TOKEN,
           DiscoverySettings.DISCOVERY_USER,

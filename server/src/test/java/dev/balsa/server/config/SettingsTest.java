@@ -64,6 +64,8 @@ class SettingsTest {
       balsa-warm-up true
       balsa-zone ""
       experimental-initial-corrupt-check false
+      root-password ""
+      root-password-file ""
       """;
 
   private final Map<String, Setting<?>> byName =

@@ -7,14 +7,12 @@ import dev.balsa.server.state.history.Moment;
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchiveReplay;
+import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.TimestampSearch;
-import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -39,7 +37,7 @@ final class ArchiveRestore {
     }
   }
 
-  private final Path path;
+  private final BackupStore backups;
   private final Identities identities;
   private final ArchiveDirectory directory;
   private final PrintWriter err;
@@ -47,14 +45,14 @@ final class ArchiveRestore {
   /** Starting with the newest backup's. */
   private final List<Archive.RestorePath> restorePaths;
 
-  private ArchiveRestore(Path path, Identities identities, String cluster, PrintWriter err)
+  private ArchiveRestore(
+      BackupStore backups, Identities identities, String cluster, PrintWriter err)
       throws IOException {
-    this.path = path;
+    this.backups = backups;
     this.identities = identities;
-    this.directory = new ArchiveDirectory(new FileDisk(), path, identities);
+    this.directory = new ArchiveDirectory(backups, identities);
     this.err = err;
-    this.restorePaths =
-        new ArrayList<>(ClusterChoice.in(path, directory).choose(cluster).restorePaths());
+    this.restorePaths = new ArrayList<>(ClusterChoice.in(directory).choose(cluster).restorePaths());
     Collections.reverse(restorePaths);
   }
 
@@ -66,11 +64,10 @@ final class ArchiveRestore {
    * @param err receives warnings
    * @throws UtlException if the directory has no backup, or those of several clusters
    */
-  static ArchiveRestore of(Path directory, Identities identities, String cluster, PrintWriter err)
+  static ArchiveRestore of(
+      BackupStore directory, Identities identities, String cluster, PrintWriter err)
       throws IOException {
-    if (!Files.isDirectory(directory)) {
-      throw new UtlException(directory + " is not a directory");
-    }
+
     return new ArchiveRestore(directory, identities, cluster, err);
   }
 
@@ -94,7 +91,7 @@ final class ArchiveRestore {
     Archive.RestorePath oldest = restorePaths.get(restorePaths.size() - 1);
     throw new UtlException(
         "%s reaches back to revision %d, written at %s"
-            .formatted(path, oldest.backup().revision(), oldest.backup().at()));
+            .formatted(backups, oldest.backup().revision(), oldest.backup().at()));
   }
 
   /**
@@ -143,7 +140,8 @@ final class ArchiveRestore {
               + "; a restore is possible until --at "
               + time(restorePath.lastMillis()));
     }
-    err.println("the latest change in " + path + " was made at " + time(restorePath.lastMillis()));
+    err.println(
+        "the latest change in " + backups + " was made at " + time(restorePath.lastMillis()));
     err.flush();
   }
 
@@ -184,7 +182,7 @@ final class ArchiveRestore {
   private BackupFile open(Archive.RestorePath restorePath, ClusterFlags.Plan plan)
       throws IOException {
     return BackupFile.open(
-        directory.file(restorePath.backup()), identities, plan.dataDir().toAbsolutePath());
+        backups, restorePath.backup(), identities, plan.dataDir().toAbsolutePath());
   }
 
   private long records(BackupFile backup) throws IOException {
@@ -233,7 +231,7 @@ final class ArchiveRestore {
           "%s the newest revision in %s is %d, written at %s"
               .formatted(
                   restorePath.obstacle().isEmpty() ? "" : restorePath.obstacle() + ";",
-                  path,
+                  backups,
                   store.revision(),
                   time(restorePath.lastMillis()))
               .strip());

@@ -3,15 +3,14 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.ChunkHeader;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.LogSegmentName;
-import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -34,8 +33,8 @@ final class ArchiveVerify {
   private final List<OutputFlags.Row> rows = new ArrayList<>();
   private boolean intact = true;
 
-  ArchiveVerify(Path path, Identities identities, PrintWriter err) {
-    this.directory = new ArchiveDirectory(new FileDisk(), path, identities);
+  ArchiveVerify(BackupStore store, Identities identities, PrintWriter err) {
+    this.directory = new ArchiveDirectory(store, identities);
     this.identities = identities;
     this.err = err;
   }
@@ -98,20 +97,21 @@ final class ArchiveVerify {
     if (name.sealed() && identities.isEmpty()) {
       if (sha256 == null) {
         return "encrypted, and the log has no checksum for it: use --identity FILE to verify it";
-      } else if (!sha256.equals(sha256(file))) {
+      } else if (!sha256.equals(sha256(name.text()))) {
         throw new UtlException(file + " is damaged: its SHA-256 does not match the recorded one");
       }
       return SEALED;
     }
-    try (BackupFile backup = BackupFile.open(file, identities)) {
+    try (BackupFile backup =
+        BackupFile.open(directory.store(), name, identities, Path.of("").toAbsolutePath())) {
       backup.verifyChecksum(err);
       return "ok, " + backup.checkPages(err).getOrDefault("key", 0L) + " revisions";
     }
   }
 
-  private String sha256(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return HexFormat.of().formatHex(Sha256.of(in, Files.size(file), err));
+  private String sha256(String name) throws IOException {
+    try (InputStream in = directory.store().open(name)) {
+      return HexFormat.of().formatHex(Sha256.of(in, directory.store().sizeBytes(name), err));
     }
   }
 }

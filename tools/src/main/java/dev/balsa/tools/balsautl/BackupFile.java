@@ -1,6 +1,8 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.bolt.BoltFile;
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,7 +31,7 @@ final class BackupFile implements Closeable {
 
   private final Path path;
 
-  /** The readable content: the file itself, or a decrypted copy. */
+  /** The readable content: the file itself, or a downloaded or decrypted copy. */
   private final FileChannel plain;
 
   private final long sizeBytes;
@@ -60,16 +62,50 @@ final class BackupFile implements Closeable {
     if (Files.isDirectory(path)) {
       throw new UtlException(path + " is a directory; expected a snapshot file");
     }
+    if (path.toString().startsWith("s3:") && !Files.exists(path)) {
+      throw new UtlException(
+          "expected a local file; for a bucket, use --backup-dir s3://BUCKET/PREFIX");
+    }
     if (!isSealed(path)) {
       return new BackupFile(path, FileChannel.open(path, StandardOpenOption.READ));
     }
+    try (InputStream in = Files.newInputStream(path)) {
+      return copy(path, in, identities, scratch);
+    }
+  }
+
+  /**
+   * Opens a backup in a store.
+   *
+   * @param scratch a downloaded or decrypted copy goes into this directory, or one above it
+   */
+  static BackupFile open(BackupStore store, BackupName name, Identities identities, Path scratch)
+      throws IOException {
+    Path path = store.path(name.text());
+    if (store.isLocal()) {
+      return open(path, identities, scratch);
+    }
+    try (InputStream in = store.open(name.text())) {
+      return copy(path, in, name.sealed() ? identities : null, scratch);
+    }
+  }
+
+  /**
+   * @param identities null if the content is not encrypted
+   */
+  private static BackupFile copy(Path path, InputStream in, Identities identities, Path scratch)
+      throws IOException {
     Path tempDirectory = scratch;
     while (!Files.isDirectory(tempDirectory)) {
       tempDirectory = tempDirectory.getParent();
     }
     FileChannel plain = openAnonymousFile(tempDirectory);
     try {
-      decrypt(path, identities, plain);
+      if (identities == null) {
+        in.transferTo(Channels.newOutputStream(plain));
+      } else {
+        decrypt(path, in, identities, plain);
+      }
     } catch (IOException | RuntimeException e) {
       plain.close();
       throw e;
@@ -97,9 +133,9 @@ final class BackupFile implements Closeable {
     }
   }
 
-  private static void decrypt(Path path, Identities identities, FileChannel plain)
-      throws IOException {
-    try (ReadableByteChannel in = identities.open(Files.newByteChannel(path))) {
+  private static void decrypt(
+      Path path, InputStream sealed, Identities identities, FileChannel plain) throws IOException {
+    try (ReadableByteChannel in = identities.open(Channels.newChannel(sealed))) {
       Channels.newInputStream(in).transferTo(Channels.newOutputStream(plain));
     } catch (IOException e) {
       throw new UtlException(path + " cannot be opened: " + e.getMessage(), e);

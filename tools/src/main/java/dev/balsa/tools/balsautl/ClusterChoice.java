@@ -7,6 +7,8 @@ import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchivedCluster;
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.Identities;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,29 +25,31 @@ final class ClusterChoice {
 
   private static final int HEX = 16;
 
-  private final Path path;
+  private final BackupStore store;
   private final List<ArchivedCluster> clusters;
 
-  private ClusterChoice(Path path, List<ArchivedCluster> clusters) {
-    this.path = path;
+  private ClusterChoice(BackupStore store, List<ArchivedCluster> clusters) {
+    this.store = store;
     this.clusters = clusters;
   }
 
-  static ClusterChoice in(Path path, ArchiveDirectory directory) throws IOException {
+  static ClusterChoice in(ArchiveDirectory directory) throws IOException {
     return new ClusterChoice(
-        path,
+        directory.store(),
         Archive.of(directory)
-            .clusters(backup -> membersIn(directory.file(backup), backup), Instant.now())
+            .clusters(backup -> membersIn(directory.store(), backup), Instant.now())
             .stream()
             .filter(cluster -> !cluster.restorePaths().isEmpty())
             .toList());
   }
 
   /** A damaged backup is ignored here; a restore that needs it reports the damage. */
-  private static Set<Long> membersIn(Path file, BackupName backup) throws IOException {
+  private static Set<Long> membersIn(BackupStore store, BackupName backup) throws IOException {
     Set<Long> ids = new TreeSet<>();
     if (!backup.sealed()) {
-      try (BackupFile open = BackupFile.open(file)) {
+      try (BackupFile open =
+          BackupFile.open(
+              store, backup, Identities.NONE, Path.of(System.getProperty("java.io.tmpdir")))) {
         new BoltBackend(open.bolt())
             .scan(
                 Space.MEMBERS,
@@ -70,7 +74,7 @@ final class ClusterChoice {
    */
   ArchivedCluster choose(String name) throws UtlException {
     if (clusters.isEmpty()) {
-      throw new UtlException(path + " contains no backups (balsa-….db)");
+      throw new UtlException(store + " contains no backups (balsa-….db)");
     }
     String wanted = name == null ? null : name.strip();
     List<ArchivedCluster> matching =
@@ -80,8 +84,8 @@ final class ClusterChoice {
     }
     throw new UtlException(
         (matching.isEmpty()
-                ? path + " has no backups of " + name.strip() + "; "
-                : path + " has backups of " + matching.size() + " clusters; ")
+                ? store + " has no backups of " + name.strip() + "; "
+                : store + " has backups of " + matching.size() + " clusters; ")
             + "choose one of these:"
             + (matching.isEmpty() ? clusters : matching)
                 .stream().map(this::option).collect(Collectors.joining()));

@@ -2,10 +2,9 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
-import dev.balsa.wal.disk.FileDisk;
+import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.Identities;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -23,20 +22,23 @@ final class ListCommand implements Callable<Integer> {
 
   @Option(
       names = "--backup-dir",
-      paramLabel = "DIR",
+      paramLabel = "DIR|URL",
       required = true,
-      description = "The directory.")
-  private Path directory;
+      description = "The directory, or s3://BUCKET/PREFIX.")
+  private String directory;
 
   @Mixin private OutputFlags output;
 
   @Override
   public Integer call() throws IOException {
-    if (!Files.isDirectory(directory)) {
-      throw new UtlException(directory + " is not a directory");
+    try (BackupStore store = BackupStores.open(directory)) {
+      print(new ArchiveDirectory(store, Identities.NONE));
     }
-    ArchiveDirectory archive = new ArchiveDirectory(new FileDisk(), directory);
-    ClusterChoice clusters = ClusterChoice.in(directory, archive);
+    return 0;
+  }
+
+  private void print(ArchiveDirectory archive) throws IOException {
+    ClusterChoice clusters = ClusterChoice.in(archive);
     output.print(
         List.of("BACKUP", "REVISION", "FROM", "UNTIL", "ENTRIES", "MORE", "CLUSTER"),
         Archive.of(archive).restorePaths().stream()
@@ -45,7 +47,6 @@ final class ListCommand implements Callable<Integer> {
                     row(restorePath)
                         .put("CLUSTER", "cluster", clusters.clusterOf(restorePath.backup())))
             .toList());
-    return 0;
   }
 
   private static OutputFlags.Row row(Archive.RestorePath restorePath) {

@@ -1,7 +1,6 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.server.state.history.Moment;
-import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import picocli.CommandLine.Option;
@@ -11,12 +10,12 @@ final class MomentFlags {
 
   @Option(
       names = "--backup-dir",
-      paramLabel = "DIR",
+      paramLabel = "DIR|URL",
       description = {
         "Instead of FILE: a member's --balsa-backup-dir. Selects a backup and replays the"
             + " archived log on it, up to the latest change or the point set by the options below."
       })
-  private Path backupDir;
+  private String backupDir;
 
   @Option(
       names = "--cluster",
@@ -50,7 +49,7 @@ final class MomentFlags {
       })
   private String[] before;
 
-  Path backupDir() {
+  String backupDir() {
     return backupDir;
   }
 

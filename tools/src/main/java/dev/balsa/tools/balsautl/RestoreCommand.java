@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.server.state.history.Moment;
+import dev.balsa.server.storage.archive.BackupStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -97,8 +98,10 @@ final class RestoreCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw output.usageError(e.getMessage());
     }
-    return ArchiveRestore.of(moment.backupDir(), identity.identities(), moment.cluster(), err)
-        .run(at, before, plan, bumpBy);
+    try (BackupStore store = BackupStores.open(moment.backupDir())) {
+      return ArchiveRestore.of(store, identity.identities(), moment.cluster(), err)
+          .run(at, before, plan, bumpBy);
+    }
   }
 
   private RestoredMemberWriter.Result fromFile(ClusterFlags.Plan plan, PrintWriter err)

@@ -2,6 +2,7 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.server.storage.archive.BackupStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,9 +27,10 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Option(
       names = "--backup-dir",
-      paramLabel = "DIR",
-      description = "Instead of FILE: verify all backups and the archived log in this directory.")
-  private Path backupDir;
+      paramLabel = "DIR|URL",
+      description =
+          "Instead of FILE: verify all backups and the archived log in this directory or s3://BUCKET/PREFIX.")
+  private String backupDir;
 
   @Mixin private IdentityFlag identity;
 
@@ -44,9 +46,11 @@ final class VerifyCommand implements Callable<Integer> {
     }
     PrintWriter err = output.err();
     if (file == null) {
-      ArchiveVerify all = new ArchiveVerify(backupDir, identity.identities(), err);
-      output.print(List.of("FILE", "FOUND"), all.run());
-      return all.isIntact() ? 0 : BalsaUtl.FAILED;
+      try (BackupStore store = BackupStores.open(backupDir)) {
+        ArchiveVerify all = new ArchiveVerify(store, identity.identities(), err);
+        output.print(List.of("FILE", "FOUND"), all.run());
+        return all.isIntact() ? 0 : BalsaUtl.FAILED;
+      }
     }
     try (BackupFile backup = BackupFile.open(file, identity.identities())) {
       if (!skipHashCheck) {

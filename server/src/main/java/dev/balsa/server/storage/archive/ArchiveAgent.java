@@ -86,11 +86,28 @@ public final class ArchiveAgent implements Agent {
   private boolean failing;
   private long nextWarningNanos;
 
+  /** Archives into the plan's directory on the environment's disk. */
+  public ArchiveAgent(
+      ArchivePlan plan,
+      Environment environment,
+      ArchiveMetrics metrics,
+      ArchiveSource member,
+      BackupCoordination coordination) {
+    this(
+        plan,
+        new DirectoryStore(ArchiveDirectory.disk(environment), plan.directory()),
+        environment,
+        metrics,
+        member,
+        coordination);
+  }
+
   /**
    * @param coordination shared with the agent that takes backups
    */
   public ArchiveAgent(
       ArchivePlan plan,
+      BackupStore store,
       Environment environment,
       ArchiveMetrics metrics,
       ArchiveSource member,
@@ -101,7 +118,7 @@ public final class ArchiveAgent implements Agent {
     this.member = member;
     this.coordination = coordination;
     coordination.expect();
-    this.directory = new ArchiveDirectory(ArchiveDirectory.disk(environment), plan.directory());
+    this.directory = new ArchiveDirectory(store, Identities.NONE);
     this.log = new MemberLogReader(environment.disk(), plan.log());
     this.random = environment.random("archive");
     this.merger = new LogSegmentMerger(directory, member.memberId());
@@ -166,7 +183,8 @@ public final class ArchiveAgent implements Agent {
       // The member that started a lineage takes its first backup, unless it has stopped since.
       coordination.follows(found.line(), !hasBaseBackup && found.writer() == member.memberId());
       noBaseBackupSinceNanos = nowNanos;
-      LOG.info("resuming log archive", "directory", plan.directory(), "index", archived);
+      LOG.info(
+          "resuming log archive", "directory", directory.store().toString(), "index", archived);
     } else if (isTurn(nowNanos, search.isAhead())) {
       begin(applied);
     }
@@ -192,7 +210,8 @@ public final class ArchiveAgent implements Agent {
     hasBaseBackup = false;
     coordination.follows(id == 0 ? 1 : id, true);
     metrics.started.inc();
-    LOG.info("starting new log archive", "directory", plan.directory(), "index", archived);
+    LOG.info(
+        "starting new log archive", "directory", directory.store().toString(), "index", archived);
     write(applied);
   }
 
@@ -288,7 +307,7 @@ public final class ArchiveAgent implements Agent {
         "reason",
         cause.getMessage(),
         "directory",
-        plan.directory());
+        directory.store().toString());
     log.close();
     coordination.follows(0, false);
     noLineage = false;
@@ -310,7 +329,7 @@ public final class ArchiveAgent implements Agent {
     if (failing) {
       failing = false;
       metrics.failing.set(0);
-      LOG.info("log archiving recovered", "directory", plan.directory());
+      LOG.info("log archiving recovered", "directory", directory.store().toString());
     }
   }
 
@@ -321,7 +340,11 @@ public final class ArchiveAgent implements Agent {
     if (!failing || nowNanos - nextWarningNanos >= 0) {
       failing = true;
       nextWarningNanos = nowNanos + WARN_INTERVAL_NANOS;
-      LOG.error("failed to archive the log; will retry", cause, "directory", plan.directory());
+      LOG.error(
+          "failed to archive the log; will retry",
+          cause,
+          "directory",
+          directory.store().toString());
     }
   }
 

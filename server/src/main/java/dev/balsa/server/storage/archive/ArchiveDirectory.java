@@ -5,8 +5,6 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.disk.BackupDisk;
 import dev.balsa.wal.disk.Disk;
-import dev.balsa.wal.disk.DiskFile;
-import dev.balsa.wal.disk.DiskInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -23,8 +21,7 @@ public final class ArchiveDirectory {
 
   private static final Log LOG = Log.of(ArchiveDirectory.class);
 
-  private final Disk disk;
-  private final Path directory;
+  private final BackupStore store;
   private final Identities identities;
 
   /** The disk for backups, which need not support everything that a member's own disk must. */
@@ -43,7 +40,7 @@ public final class ArchiveDirectory {
 
   /** For writing, and for reading unencrypted headers. */
   public ArchiveDirectory(Disk disk, Path directory) {
-    this(disk, directory, Identities.NONE);
+    this(new DirectoryStore(disk, directory), Identities.NONE);
   }
 
   /**
@@ -51,19 +48,21 @@ public final class ArchiveDirectory {
    *
    * @param identities the private keys for encrypted entries
    */
-  public ArchiveDirectory(Disk disk, Path directory, Identities identities) {
-    this.disk = disk;
-    this.directory = directory;
+  public ArchiveDirectory(BackupStore store, Identities identities) {
+    this.store = store;
     this.identities = identities;
+  }
+
+  /** Where the files are. */
+  public BackupStore store() {
+    return store;
   }
 
   /** All segments in chronological order, those of a lineage in log order. */
   public List<LogSegmentName> segments() throws IOException {
     List<LogSegmentName> found = new ArrayList<>();
-    if (disk.exists(directory)) {
-      for (String name : disk.list(directory)) {
-        LogSegmentName.parse(name).ifPresent(found::add);
-      }
+    for (String name : store.list()) {
+      LogSegmentName.parse(name).ifPresent(found::add);
     }
     found.sort(
         Comparator.comparing(LogSegmentName::at)
@@ -75,10 +74,8 @@ public final class ArchiveDirectory {
   /** All complete backups, oldest first. */
   public List<BackupName> backups() throws IOException {
     List<BackupName> found = new ArrayList<>();
-    if (disk.exists(directory)) {
-      for (String name : disk.list(directory)) {
-        BackupName.parse(name).ifPresent(found::add);
-      }
+    for (String name : store.list()) {
+      BackupName.parse(name).ifPresent(found::add);
     }
     found.sort(Comparator.comparing(BackupName::at).thenComparing(BackupName::revision));
     return found;
@@ -86,12 +83,12 @@ public final class ArchiveDirectory {
 
   /** The path of a backup. */
   public Path file(BackupName name) {
-    return directory.resolve(name.text());
+    return store.path(name.text());
   }
 
   /** The path of a segment. */
   public Path file(LogSegmentName name) {
-    return directory.resolve(name.text());
+    return store.path(name.text());
   }
 
   /**
@@ -101,25 +98,17 @@ public final class ArchiveDirectory {
    * @return its size in bytes
    */
   long write(LogSegmentName name, long writer, List<Chunk> chunks) throws IOException {
-    disk.createDirectories(directory);
-    Path target = file(name);
-    Path unfinished = directory.resolve(unfinished(writer));
-    if (disk.exists(unfinished)) {
-      disk.delete(unfinished); // left by an interrupted attempt
-    }
-    long size = 0;
-    try (DiskFile file = disk.open(unfinished, Disk.Access.CREATE)) {
+    BackupStore.Upload upload = store.create(name.text(), unfinished(writer));
+    try (upload) {
       for (Chunk chunk : chunks) {
         ByteBuffer bytes = chunk.encode();
-        int length = bytes.remaining();
-        file.write(bytes, size);
-        size += length;
+        upload
+            .out()
+            .write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
       }
-      file.sync();
+      upload.commit();
     }
-    disk.rename(unfinished, target);
-    disk.syncDirectory(directory);
-    return size;
+    return upload.sizeBytes();
   }
 
   private static String unfinished(long writer) {
@@ -128,16 +117,12 @@ public final class ArchiveDirectory {
 
   /** The size of a segment in bytes. */
   long size(LogSegmentName name) throws IOException {
-    try (DiskFile file = disk.open(file(name), Disk.Access.READ)) {
-      return file.sizeBytes();
-    }
+    return store.sizeBytes(name.text());
   }
 
   /** Removes a segment, unless another member has already done so. */
   void delete(LogSegmentName name) throws IOException {
-    if (disk.exists(file(name))) {
-      disk.delete(file(name));
-    }
+    store.delete(name.text());
   }
 
   /**
@@ -160,7 +145,7 @@ public final class ArchiveDirectory {
 
   private List<Chunk> read(LogSegmentName name, boolean skipBodies) throws IOException {
     List<Chunk> chunks = new ArrayList<>();
-    try (InputStream in = new DiskInputStream(disk.open(file(name), Disk.Access.READ))) {
+    try (InputStream in = store.open(name.text())) {
       Chunk chunk = Chunk.read(in, skipBodies);
       while (chunk != null) {
         chunks.add(chunk);

@@ -10,6 +10,7 @@ import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.BackupCoordination;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.ChunkHeader;
+import dev.balsa.server.storage.archive.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ public final class BackupAgent implements Agent {
   private final BackupPlan plan;
   private final Environment environment;
   private final BackupMetrics metrics;
-  private final long memberId;
+
   private final Supplier<BackendSnapshot> pin;
   private final LongSupplier revision;
   private final BackupCoordination coordination;
@@ -78,11 +79,7 @@ public final class BackupAgent implements Agent {
   /** When the running backup continues after a rest. */
   private long resumeNanos;
 
-  /**
-   * @param pin pins the current state; the caller closes it
-   * @param revision the current revision of the key space
-   * @param coordination shared with the agent that archives the log
-   */
+  /** Writes into the plan's directory on the environment's disk. */
   public BackupAgent(
       BackupPlan plan,
       Environment environment,
@@ -91,15 +88,38 @@ public final class BackupAgent implements Agent {
       Supplier<BackendSnapshot> pin,
       LongSupplier revision,
       BackupCoordination coordination) {
+    this(
+        plan,
+        new BackupDirectory(
+            new DirectoryStore(ArchiveDirectory.disk(environment), plan.directory()), memberId, ""),
+        environment,
+        metrics,
+        pin,
+        revision,
+        coordination);
+  }
+
+  /**
+   * @param pin pins the current state; the caller closes it
+   * @param revision the current revision of the key space
+   * @param coordination shared with the agent that archives the log
+   */
+  public BackupAgent(
+      BackupPlan plan,
+      BackupDirectory directory,
+      Environment environment,
+      BackupMetrics metrics,
+      Supplier<BackendSnapshot> pin,
+      LongSupplier revision,
+      BackupCoordination coordination) {
     this.coordination = coordination;
     this.plan = plan;
     this.environment = environment;
     this.metrics = metrics;
-    this.memberId = memberId;
+
     this.pin = pin;
     this.revision = revision;
-    this.directory =
-        new BackupDirectory(ArchiveDirectory.disk(environment), plan.directory(), memberId);
+    this.directory = directory;
   }
 
   @Override
@@ -204,7 +224,7 @@ public final class BackupAgent implements Agent {
     LOG.info(
         "backup completed",
         "file",
-        plan.directory().resolve(name.text()),
+        directory.store().path(name.text()),
         "size-bytes",
         size,
         "removed",
@@ -216,14 +236,15 @@ public final class BackupAgent implements Agent {
     try {
       BackupRetention.Result result =
           new BackupRetention(
-                  environment.disk(), plan.directory(), memberId, plan.retention(), removedMembers)
+                  directory.store(), directory.memberId(), plan.retention(), removedMembers)
               .run(
                   new BackupRetention.Taken(name, backupLineage, backupIndex),
                   name.at().minusNanos(2 * plan.intervalNanos()));
       coordination.unneeded(result.unneeded());
       return result.removed();
     } catch (IOException e) {
-      LOG.warn("failed to scan for old backups to delete", e, "directory", plan.directory());
+      LOG.warn(
+          "failed to scan for old backups to delete", e, "directory", directory.store().toString());
       return List.of();
     }
   }
@@ -239,7 +260,7 @@ public final class BackupAgent implements Agent {
         "backup failed; will retry",
         cause,
         "directory",
-        plan.directory(),
+        directory.store().toString(),
         "next-attempt-in",
         retry / NANOS_PER_MILLI + "ms");
     abandon();
@@ -256,7 +277,7 @@ public final class BackupAgent implements Agent {
           "failed to delete incomplete backup; will retry at next backup",
           e,
           "directory",
-          plan.directory());
+          directory.store().toString());
     } finally {
       writer.close();
       writer = null;

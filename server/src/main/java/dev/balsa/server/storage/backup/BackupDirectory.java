@@ -2,19 +2,22 @@ package dev.balsa.server.storage.backup;
 
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.Recipients;
-import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The backups of one member in a directory that may contain other files. Only files with names of
  * this member's backups are modified.
+ *
+ * @param clusterName recorded as the {@link ClusterLabel} of the backups; empty for none
  */
-record BackupDirectory(Disk disk, Path directory, long memberId) {
+public record BackupDirectory(BackupStore store, long memberId, String clusterName) {
 
   /**
    * When the newest backup was started; empty if there is none.
@@ -22,7 +25,7 @@ record BackupDirectory(Disk disk, Path directory, long memberId) {
    * @param now the wall-clock time; backups with a later time are ignored
    */
   Optional<Instant> newest(Instant now) throws IOException {
-    return new ArchiveDirectory(disk, directory)
+    return new ArchiveDirectory(store, Identities.NONE)
         .backups().stream()
             .filter(backup -> backup.memberId() == memberId)
             .map(BackupName::at)
@@ -36,7 +39,8 @@ record BackupDirectory(Disk disk, Path directory, long memberId) {
    */
   BackupName unusedName(Instant at, long revision, boolean sealed) throws IOException {
     BackupName name = new BackupName(memberId, at, revision, sealed);
-    while (disk.exists(directory.resolve(name.text()))) {
+    List<String> used = store.list();
+    while (used.contains(name.text())) {
       name = new BackupName(memberId, name.at().plusSeconds(1), revision, sealed);
     }
     return name;
@@ -44,16 +48,11 @@ record BackupDirectory(Disk disk, Path directory, long memberId) {
 
   /** Starts a backup file, and removes what an earlier attempt has left. */
   BackupWriter begin(BackupName name, StateFile state, Recipients recipients) throws IOException {
-    disk.createDirectories(directory);
-    for (String found : disk.list(directory)) {
-      if (found.endsWith(BackupName.UNFINISHED)) {
-        String whole = found.substring(0, found.length() - BackupName.UNFINISHED.length());
-        boolean own = BackupName.parse(whole).filter(n -> n.memberId() == memberId).isPresent();
-        if (own) {
-          disk.delete(directory.resolve(found));
-        }
-      }
+    store.deleteUnfinished(
+        found -> BackupName.parse(found).filter(each -> each.memberId() == memberId).isPresent());
+    if (!clusterName.isEmpty()) {
+      ClusterLabel.write(store, memberId, clusterName);
     }
-    return new BackupWriter(disk, directory.resolve(name.text()), state, recipients);
+    return new BackupWriter(store, name.text(), state, recipients);
   }
 }

@@ -5,10 +5,10 @@ import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
 import dev.balsa.server.storage.archive.ArchivedCluster;
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.LogSegmentName;
-import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +25,7 @@ import java.util.TreeSet;
  * @param count the number of backups to keep; 0 for all
  * @param removedMembers the IDs of the members that were removed from the cluster
  */
-record BackupRetention(
-    Disk disk, Path directory, long memberId, long count, Set<Long> removedMembers) {
+record BackupRetention(BackupStore store, long memberId, long count, Set<Long> removedMembers) {
 
   private static final Log LOG = Log.of(BackupRetention.class);
 
@@ -54,7 +53,7 @@ record BackupRetention(
    *     but not the log for them
    */
   Result run(Taken taken, Instant alive) throws IOException {
-    Archive archive = Archive.of(new ArchiveDirectory(disk, directory));
+    Archive archive = Archive.of(new ArchiveDirectory(store, Identities.NONE));
     Instant now = taken.name().at();
     List<ArchivedCluster> clusters = archive.clusters(Archive.MemberLookup.NONE, now);
     List<ArchivedCluster> own = clustersOf(memberId, clusters);
@@ -78,6 +77,7 @@ record BackupRetention(
     backups.removeAll(orphans);
     List<String> removed = remove(old);
     removed.addAll(remove(orphans));
+    ClusterLabel.deleteUnused(store, removedMembers);
     Set<String> needed = new TreeSet<>();
     for (BackupName backup : backups) {
       if (backup.memberId() == memberId || isAlive(backup.memberId(), backups, alive)) {
@@ -132,7 +132,7 @@ record BackupRetention(
               + " this member ID, and the archived log does not yet show which belong to this"
               + " member",
           "directory",
-          directory,
+          store.toString(),
           "local-member-id",
           Long.toHexString(memberId),
           "backups",
@@ -159,12 +159,12 @@ record BackupRetention(
   private List<String> remove(List<BackupName> old) {
     List<String> removed = new ArrayList<>();
     for (BackupName each : old) {
-      Path file = directory.resolve(each.text());
+
       try {
-        disk.delete(file);
+        store.delete(each.text());
         removed.add(each.text());
       } catch (IOException e) {
-        LOG.warn("failed to delete old backup", e, "file", file);
+        LOG.warn("failed to delete old backup", e, "file", store.path(each.text()));
       }
     }
     return removed;

@@ -1,32 +1,28 @@
 package dev.balsa.server.storage.backup;
 
 import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Recipients;
-import dev.balsa.wal.disk.Disk;
-import dev.balsa.wal.disk.DiskFile;
-import dev.balsa.wal.disk.DiskOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Writes one backup in bounded steps: the bbolt file, its SHA-256, a sync, and then the rename. So
- * a file with the final name is always complete.
+ * Writes one backup in bounded steps: the bbolt file, its SHA-256, and then the commit that gives
+ * it its name.
  */
 final class BackupWriter implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int RECORDS_PER_STEP = 2_000;
 
-  private final Disk disk;
-  private final Path target;
-  private final Path unfinished;
+  private final BackupStore store;
+  private final String name;
   private final StateFile state;
   private final MessageDigest sha256;
   private final byte[] buffer = new byte[BUFFER_BYTES];
@@ -35,19 +31,16 @@ final class BackupWriter implements AutoCloseable {
   /** The hash of the stored file, if it is encrypted. */
   private final MessageDigest sealedSha256;
 
-  private DiskFile file;
-
-  private DiskOutputStream stored;
+  private BackupStore.Upload file;
 
   /** Writes to the file, through encryption if configured. */
   private OutputStream out;
 
   private boolean measured;
 
-  BackupWriter(Disk disk, Path target, StateFile state, Recipients recipients) {
-    this.disk = disk;
-    this.target = target;
-    this.unfinished = target.resolveSibling(target.getFileName() + BackupName.UNFINISHED);
+  BackupWriter(BackupStore store, String name, StateFile state, Recipients recipients) {
+    this.store = store;
+    this.name = name;
     this.state = state;
     this.recipients = recipients;
     try {
@@ -65,9 +58,8 @@ final class BackupWriter implements AutoCloseable {
       return true;
     }
     if (file == null) {
-      file = disk.open(unfinished, Disk.Access.CREATE);
-      stored = new DiskOutputStream(file);
-      out = recipients.isEmpty() ? stored : sealed();
+      file = store.create(name, name + BackupName.UNFINISHED);
+      out = recipients.isEmpty() ? file.out() : sealed();
     }
     int count = state.read(buffer);
     if (count > 0) {
@@ -77,15 +69,12 @@ final class BackupWriter implements AutoCloseable {
     }
     out.write(sha256.digest());
     out.close(); // writes the end of the encrypted data
-    file.sync();
-    file.close();
-    disk.rename(unfinished, target);
-    disk.syncDirectory(target.getParent());
+    file.commit();
     return false;
   }
 
   private OutputStream sealed() throws IOException {
-    OutputStream hashed = new DigestOutputStream(stored, sealedSha256);
+    OutputStream hashed = new DigestOutputStream(file.out(), sealedSha256);
     OutputStream buffered = new BufferedOutputStream(hashed, BUFFER_BYTES);
     return Channels.newOutputStream(recipients.seal(Channels.newChannel(buffered)));
   }
@@ -97,14 +86,13 @@ final class BackupWriter implements AutoCloseable {
 
   /** The number of bytes written. */
   long sizeBytes() {
-    return stored.position();
+    return file.sizeBytes();
   }
 
   /** Aborts the backup and removes the unfinished file, if possible. */
   void abandon() throws IOException {
     if (file != null) {
       file.close();
-      disk.delete(unfinished);
     }
   }
 

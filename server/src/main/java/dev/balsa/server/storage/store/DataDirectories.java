@@ -42,7 +42,9 @@ public final class DataDirectories {
   static Set<Path> expected(BalsaConfig config) {
     Set<Path> paths = new HashSet<>();
     paths.add(config.walDir());
-    paths.add(Path.of(config.get(BackupSettings.DIRECTORY)));
+    if (!BackupSettings.isUrl(config.get(BackupSettings.DIRECTORY))) {
+      paths.add(Path.of(config.get(BackupSettings.DIRECTORY)));
+    }
     for (String output : config.get(LoggingSettings.LOG_OUTPUTS).split(",", -1)) {
       paths.add(Path.of(output));
     }

@@ -1,0 +1,173 @@
+package dev.balsa.server.bootstrap;
+
+import com.google.protobuf.MessageLite;
+import dev.balsa.api.AuthEnableRequest;
+import dev.balsa.api.AuthRoleAddRequest;
+import dev.balsa.api.AuthUserAddRequest;
+import dev.balsa.api.AuthUserGrantRoleRequest;
+import dev.balsa.server.config.AuthSettings;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.auth.AuthSnapshot;
+import dev.balsa.server.state.auth.Passwords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Creates the user root and enables authentication in a new cluster, before the member opens its
+ * client ports.
+ *
+ * <p>It uses the commands that a client would, and reads the next step from the replicated state.
+ * So several members may do it at once, and any member finishes what a crashed one has begun.
+ */
+final class RootUserSetup {
+
+  private static final Log LOG = Log.of(RootUserSetup.class);
+
+  private static final String ROOT = "root";
+  private static final long RETRY_MILLIS = 250;
+
+  /** Empty if none is configured. */
+  private final String password;
+
+  private RootUserSetup(String password) {
+    this.password = password;
+  }
+
+  /**
+   * Reads the password.
+   *
+   * @throws ConfigException if it is unusable: the server must not start open by mistake
+   */
+  static RootUserSetup of(BalsaConfig config) {
+    String password = config.get(AuthSettings.ROOT_PASSWORD);
+    String file = config.get(AuthSettings.ROOT_PASSWORD_FILE);
+    if (!file.isEmpty() && !password.isEmpty()) {
+      throw new ConfigException(
+          "the root password is given twice: remove ETCD_ROOT_PASSWORD or "
+              + AuthSettings.ROOT_PASSWORD_FILE);
+    } else if (!file.isEmpty()) {
+      password = read(Path.of(file));
+    }
+    if (Passwords.isTooLong(password)) {
+      throw new ConfigException(
+          "the root password is longer than " + Passwords.MAX_BYTES + " bytes");
+    }
+    return new RootUserSetup(password);
+  }
+
+  private static String read(Path file) {
+    try {
+      String password = Files.readString(file).replaceFirst("\\r?\\n\\z", "");
+      if (password.isBlank() || password.contains("\n")) {
+        throw new ConfigException(
+            AuthSettings.ROOT_PASSWORD_FILE + ": " + file + " must hold the password on one line");
+      }
+      return password;
+    } catch (IOException e) {
+      throw new ConfigException(
+          AuthSettings.ROOT_PASSWORD_FILE
+              + ": cannot read "
+              + file
+              + ": "
+              + (e instanceof NoSuchFileException ? "no such file" : e));
+    }
+  }
+
+  /** Returns when authentication is on, or if the cluster is not new. The member must be ready. */
+  void run(Member member, CompletableFuture<?> cancelled) throws StartException {
+    MemberApi api = member.api();
+    if (password.isEmpty() || api.authority().isEnabled()) {
+      return;
+    }
+    CompletableFuture<?> ended = CompletableFuture.anyOf(member.failure(), cancelled);
+    while (!ended.isDone()) {
+      // Read first: other members open their ports, and so take writes, only after the last step.
+      long revision = api.reads().view().revision();
+      AuthSnapshot auth = api.authority().snapshot();
+      if (auth.isEnabled()) {
+        LOG.info("created the user root and enabled authentication");
+        return;
+      } else if (revision > 1 || auth.revision() != 1 + stepsDone(auth)) {
+        LOG.warn(
+            "authentication is off: the root password is only used for a new cluster; run"
+                + " balsactl user add root, then balsactl auth enable");
+        return;
+      }
+      await(nextStep(api, auth), ended);
+    }
+    throw new StartException("stopped before authentication was enabled");
+  }
+
+  /** Each of these raises the auth revision once; any other change shows an operator at work. */
+  private static int stepsDone(AuthSnapshot auth) {
+    if (auth.role(ROOT) == null) {
+      return 0;
+    } else if (auth.user(ROOT) == null) {
+      return 1;
+    }
+    return auth.user(ROOT).getRolesList().contains(ROOT) ? 3 : 2;
+  }
+
+  private CompletableFuture<CommandOutcome> nextStep(MemberApi api, AuthSnapshot auth) {
+    return switch (stepsDone(auth)) {
+      case 0 ->
+          propose(
+              api,
+              CommandKind.AUTH_ROLE_ADD,
+              AuthRoleAddRequest.newBuilder().setName(ROOT).build());
+      case 1 ->
+          propose(
+              api,
+              CommandKind.AUTH_USER_ADD,
+              AuthUserAddRequest.newBuilder()
+                  .setName(ROOT)
+                  // etcd 3.4 cannot read hashes in the log.
+                  .setPassword(api.cluster().isEtcdLog() ? password : "")
+                  .setHashedPassword(api.authority().hash(password))
+                  .build());
+      case 2 ->
+          propose(
+              api,
+              CommandKind.AUTH_USER_GRANT_ROLE,
+              AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
+      default -> propose(api, CommandKind.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance());
+    };
+  }
+
+  private static CompletableFuture<CommandOutcome> propose(
+      MemberApi api, CommandKind kind, MessageLite request) {
+    CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
+    api.writes().propose(kind, request.toByteArray(), outcome::complete);
+    return outcome;
+  }
+
+  /** A step fails if another member was faster or the leader has changed; then this pauses. */
+  private static void await(CompletableFuture<CommandOutcome> step, CompletableFuture<?> ended)
+      throws StartException {
+    try {
+      if (CompletableFuture.anyOf(step, ended).get() instanceof CommandOutcome.Failed) {
+        ended.get(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (TimeoutException paused) {
+      LOG.debug("repeating a step to enable authentication");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("interrupted while starting", e);
+    } catch (ExecutionException e) {
+      throw new StartException("stopped before authentication was enabled", e);
+    }
+  }
+}

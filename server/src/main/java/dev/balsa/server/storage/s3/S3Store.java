@@ -1,0 +1,129 @@
+package dev.balsa.server.storage.s3;
+
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.archive.BackupStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+
+/**
+ * Keeps backups as the objects directly below a prefix. An object appears only when its upload is
+ * complete, so there are no temporary names.
+ */
+public final class S3Store implements BackupStore {
+
+  private static final Log LOG = Log.of(S3Store.class);
+
+  private final S3Location location;
+  private final S3Connection connection;
+
+  /**
+   * Does not use the network yet.
+   *
+   * @throws IllegalArgumentException if the endpoint in the environment is invalid
+   */
+  public S3Store(S3Location location) {
+    this.location = location;
+    this.connection = new S3Connection(location);
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    ListObjectsV2Request request =
+        ListObjectsV2Request.builder()
+            .bucket(location.bucket())
+            .prefix(location.prefix())
+            .delimiter("/")
+            .build();
+    return connection.call(
+        "list",
+        "",
+        s3 ->
+            s3.listObjectsV2Paginator(request).contents().stream()
+                .map(object -> nameOf(object.key()))
+                .sorted()
+                .toList());
+  }
+
+  private String nameOf(String key) {
+    return key.substring(location.prefix().length());
+  }
+
+  @Override
+  public InputStream open(String name) throws IOException {
+    return new S3Download(connection, location, name);
+  }
+
+  @Override
+  public long sizeBytes(String name) throws IOException {
+    return connection
+        .call(
+            "read",
+            name,
+            s3 ->
+                s3.headObject(head -> head.bucket(location.bucket()).key(location.prefix() + name)))
+        .contentLength();
+  }
+
+  @Override
+  public Upload create(String name, String temporaryName) {
+    return new S3Upload(connection, location, name);
+  }
+
+  /** The parts of an interrupted upload are invisible, but cost money until it is aborted. */
+  @Override
+  public void deleteUnfinished(Predicate<String> names) {
+    ListMultipartUploadsRequest request =
+        ListMultipartUploadsRequest.builder()
+            .bucket(location.bucket())
+            .prefix(location.prefix())
+            .build();
+    try {
+      for (MultipartUpload upload :
+          connection.call(
+              "list the uploads in",
+              "",
+              s3 -> s3.listMultipartUploadsPaginator(request).uploads().stream().toList())) {
+        if (upload.key().startsWith(location.prefix()) && names.test(nameOf(upload.key()))) {
+          S3Upload.abort(connection, location, nameOf(upload.key()), upload.uploadId());
+        }
+      }
+    } catch (IOException e) {
+      // This needs a permission of its own, whose absence must not prevent backups.
+      LOG.warn("failed to remove interrupted uploads", "error", e.getMessage());
+    }
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    connection.call(
+        "delete",
+        name,
+        s3 -> s3.deleteObject(one -> one.bucket(location.bucket()).key(location.prefix() + name)));
+  }
+
+  @Override
+  public Path path(String name) {
+    return Path.of(location.bucket(), location.prefix(), name);
+  }
+
+  @Override
+  public boolean isLocal() {
+    return false;
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+
+  @Override
+  public String toString() {
+    return location.toString();
+  }
+}
