@@ -16,4 +16,7 @@ class SpringBoot4Test extends SampleTest {
 
   @Nested
   class LiveConfiguration extends LiveConfigurationTest {}
+
+  @Nested
+  class EmbeddedMember extends EmbeddedMemberTest {}
 }

@@ -3,6 +3,7 @@ package dev.balsa.spring.config;
 import dev.balsa.spring.BalsaConnectionDetails;
 import dev.balsa.spring.BalsaProperties;
 import dev.balsa.spring.ClientFactory;
+import dev.balsa.spring.embedded.MemberHolder;
 import java.util.List;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
@@ -33,7 +34,10 @@ final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
             context
                 .getBinder()
                 .bind(BalsaConnectionDetails.EARLY_PROPERTY, BalsaConnectionDetails.class)
-                .orElse(() -> ClientFactory.at(cluster)),
+                .orElseGet(
+                    () ->
+                        MemberHolder.forImport(context.getBinder(), !location.isOptional())
+                            .orElse(() -> ClientFactory.at(cluster))),
             cluster,
             EarlyBundle.of(context.getBinder(), cluster.ssl().bundle()),
             profiles,

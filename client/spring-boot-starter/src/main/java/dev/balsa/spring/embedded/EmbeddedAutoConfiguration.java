@@ -1,0 +1,113 @@
+package dev.balsa.spring.embedded;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.spring.BalsaAutoConfiguration;
+import dev.balsa.spring.BalsaConnectionDetails;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/**
+ * Auto-configuration of the application's own member, with its health and metrics. The server of
+ * {@code @WithBalsa}, or any other bean of type {@link EmbeddedBalsa}, takes its place.
+ */
+@AutoConfiguration(before = BalsaAutoConfiguration.class)
+@Conditional(EmbeddedAutoConfiguration.Enabled.class)
+public class EmbeddedAutoConfiguration {
+
+  /** Matches if the properties ask for a member. */
+  static final class Enabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      boolean enabled = EmbeddedProperties.from(Binder.get(context.getEnvironment())).isEnabled();
+      if (enabled) {
+        MemberHolder.requireServer();
+      }
+      return enabled;
+    }
+  }
+
+  /** For a context that no {@code SpringApplication} has started. */
+  @Bean
+  @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+  MemberLifetime.HolderBean balsaMemberHolder() {
+    return new MemberLifetime.HolderBean(new MemberHolder());
+  }
+
+  /** The holder closes it. It is never lazy, because the other instances need it. */
+  @Bean(destroyMethod = "")
+  @Lazy(false)
+  @ConditionalOnMissingBean
+  EmbeddedBalsa embeddedBalsa(MemberLifetime.HolderBean early, Environment environment) {
+    return early.holder().member(Binder.get(environment));
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  BalsaConnectionDetails balsaEmbeddedConnectionDetails(EmbeddedBalsa balsa) {
+    return balsa::clientBuilder;
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class Metered {
+
+    @Bean
+    MeterBinder balsaMemberMetrics(EmbeddedBalsa balsa) {
+      return new MemberMetrics(balsa.member(0));
+    }
+  }
+
+  /** The health indicator for Spring Boot 3. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+  @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator(
+      "balsa-member")
+  static class MemberHealth3 {
+
+    @Bean
+    @ConditionalOnMissingBean(name = "balsaMemberHealthIndicator")
+    org.springframework.boot.actuate.health.HealthIndicator balsaMemberHealthIndicator(
+        EmbeddedBalsa balsa) {
+      return () -> {
+        MemberCheck check = MemberCheck.of(balsa.member(0));
+        return org.springframework.boot.actuate.health.Health.status(check.status())
+            .withDetails(check.details())
+            .build();
+      };
+    }
+  }
+
+  /** The health indicator for Spring Boot 4, whose API is in another package. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(org.springframework.boot.health.contributor.HealthIndicator.class)
+  @ConditionalOnMissingClass("org.springframework.boot.actuate.health.HealthIndicator")
+  @org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator(
+      "balsa-member")
+  static class MemberHealth4 {
+
+    @Bean
+    @ConditionalOnMissingBean(name = "balsaMemberHealthIndicator")
+    org.springframework.boot.health.contributor.HealthIndicator balsaMemberHealthIndicator(
+        EmbeddedBalsa balsa) {
+      return () -> {
+        MemberCheck check = MemberCheck.of(balsa.member(0));
+        return org.springframework.boot.health.contributor.Health.status(check.status())
+            .withDetails(check.details())
+            .build();
+      };
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package dev.balsa.spring.embedded;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
+
+/**
+ * The properties under {@code balsa.embedded}, which start a member inside the application.
+ *
+ * @param join the addresses or DNS names at which the instances look for each other; without them
+ *     the member is a cluster of its own
+ * @param directory where the member keeps its data; without it they end with the process
+ * @param port the port at which the other members reach this one; by default 2380
+ * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
+ *     one, -1 for none
+ * @param name the member's name; by default that of the host
+ * @param clusterName the name of the cluster; members of other clusters are ignored
+ * @param voters how many members of a new cluster vote; by default 3
+ * @param joinSecret a file with a secret that all members share
+ * @param encryptionKey a file with the key that encrypts the member's data
+ * @param tls the files for mutual TLS on all ports
+ * @param startTimeout how long the start may wait for other members; by default without a limit
+ * @param async whether the application starts without waiting for its member
+ * @param flags further flags of the server, by name without dashes
+ */
+@ConfigurationProperties(EmbeddedProperties.PREFIX)
+public record EmbeddedProperties(
+    @DefaultValue List<String> join,
+    String directory,
+    Integer port,
+    Integer clientPort,
+    String name,
+    String clusterName,
+    Integer voters,
+    String joinSecret,
+    String encryptionKey,
+    @DefaultValue TlsFiles tls,
+    Duration startTimeout,
+    @DefaultValue("false") boolean async,
+    @DefaultValue Map<String, String> flags) {
+
+  static final String PREFIX = "balsa.embedded";
+
+  /**
+   * The PEM files for mutual TLS.
+   *
+   * @param certificate the member's certificate, valid for a server and for a client
+   * @param key its private key
+   * @param authority the authority that has signed the certificates of all members and clients
+   */
+  public record TlsFiles(String certificate, String key, String authority) {}
+
+  static EmbeddedProperties from(Binder binder) {
+    return binder.bindOrCreate(PREFIX, EmbeddedProperties.class);
+  }
+
+  /** An empty value, such as from an empty variable, does not count. */
+  boolean joins() {
+    return join.stream().anyMatch(StringUtils::hasText);
+  }
+
+  boolean isEnabled() {
+    return joins() || StringUtils.hasText(directory);
+  }
+
+  /** Ignores the name, which may be random. */
+  boolean describesSameMemberAs(EmbeddedProperties other) {
+    return essentials().equals(other.essentials());
+  }
+
+  private List<Object> essentials() {
+    return Arrays.asList(
+        join,
+        directory,
+        port,
+        clientPort,
+        clusterName,
+        voters,
+        joinSecret,
+        encryptionKey,
+        tls,
+        flags);
+  }
+}

@@ -1,0 +1,35 @@
+package dev.balsa.spring.embedded;
+
+import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.embedded.EmbeddedState;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Health of the application's own member. It stays up without a quorum, which a restart of this
+ * instance would not bring back; the indicator {@code balsa} checks that.
+ *
+ * @param status one of Spring Boot's status codes
+ */
+record MemberCheck(String status, Map<String, Object> details) {
+
+  static MemberCheck of(EmbeddedMember member) {
+    EmbeddedState state = member.state();
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("name", member.name());
+    details.put("state", state.name());
+    if (state == EmbeddedState.RUNNING) {
+      details.put("id", Long.toHexString(member.id()));
+      details.put("role", member.isLeader() ? "leader" : member.isVoter() ? "voter" : "observer");
+    }
+    member.failure().ifPresent(cause -> details.put("error", cause.toString()));
+    String status =
+        switch (state) {
+          case RUNNING -> "UP";
+          case STARTING -> "UNKNOWN";
+          case STOPPED -> "OUT_OF_SERVICE";
+          case FAILED, REMOVED -> "DOWN";
+        };
+    return new MemberCheck(status, details);
+  }
+}

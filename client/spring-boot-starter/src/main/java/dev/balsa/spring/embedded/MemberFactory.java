@@ -1,0 +1,50 @@
+package dev.balsa.spring.embedded;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.util.StringUtils;
+
+/** Starts the member that the properties describe. */
+final class MemberFactory {
+
+  private MemberFactory() {}
+
+  static EmbeddedBalsa start(EmbeddedProperties properties, String zone) {
+    EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
+    if (properties.joins()) {
+      builder.join(properties.join().toArray(String[]::new));
+    }
+    text(properties.directory()).map(Path::of).ifPresent(builder::directory);
+    Optional.ofNullable(properties.port()).ifPresent(builder::port);
+    Optional.ofNullable(properties.clientPort()).ifPresent(builder::clientPort);
+    text(properties.name()).ifPresent(builder::name);
+    text(properties.clusterName()).ifPresent(builder::clusterName);
+    Optional.ofNullable(properties.voters()).ifPresent(builder::voters);
+    text(zone).ifPresent(builder::zone);
+    text(properties.joinSecret()).map(Path::of).ifPresent(builder::joinSecret);
+    text(properties.encryptionKey()).map(Path::of).ifPresent(builder::encryptionKey);
+    secure(builder, properties.tls());
+    Optional.ofNullable(properties.startTimeout()).ifPresent(builder::startTimeout);
+    properties.flags().forEach(builder::flag);
+    return properties.async() ? builder.startAsync() : builder.start();
+  }
+
+  private static void secure(EmbeddedBalsa.Builder builder, EmbeddedProperties.TlsFiles tls) {
+    long given =
+        Stream.of(tls.certificate(), tls.key(), tls.authority())
+            .filter(StringUtils::hasText)
+            .count();
+    if (given == 3) {
+      builder.tls(Path.of(tls.certificate()), Path.of(tls.key()), Path.of(tls.authority()));
+    } else if (given > 0) {
+      throw new IllegalArgumentException(
+          "balsa.embedded.tls needs all of certificate, key and authority");
+    }
+  }
+
+  private static Optional<String> text(String value) {
+    return Optional.ofNullable(value).filter(StringUtils::hasText);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.balsa.spring.embedded;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.spring.BalsaConnectionDetails;
+import java.util.Optional;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The member of one application. It starts when it is first needed: for a configuration import,
+ * before there are beans, or else as a bean. For the starter's own packages. Thread-safe.
+ */
+public final class MemberHolder implements AutoCloseable {
+
+  /** The property with this object, through which the import finds it. */
+  static final String PROPERTY = "balsa.embedded-member";
+
+  private EmbeddedProperties startedWith;
+  private EmbeddedBalsa balsa;
+
+  MemberHolder() {}
+
+  /**
+   * Returns the connection for a configuration import; empty if the application has no member.
+   *
+   * @param required whether the import has to wait even for a member that starts in the background
+   */
+  public static Optional<BalsaConnectionDetails> forImport(Binder binder, boolean required) {
+    if (!EmbeddedProperties.from(binder).isEnabled()) {
+      return Optional.empty();
+    }
+    MemberHolder holder =
+        binder
+            .bind(PROPERTY, MemberHolder.class)
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "an import from the member of balsa.embedded requires a SpringApplication"));
+    EmbeddedBalsa member = holder.member(binder);
+    return Optional.of(() -> (required ? member.ready().join() : member).clientBuilder());
+  }
+
+  static void requireServer() {
+    if (!ClassUtils.isPresent(
+        "dev.balsa.embedded.EmbeddedBalsa", MemberHolder.class.getClassLoader())) {
+      throw new IllegalStateException(
+          "balsa.embedded requires the dependency dev.balsa:balsa-server");
+    }
+  }
+
+  /** Returns the member, and starts it at the first call. */
+  synchronized EmbeddedBalsa member(Binder binder) {
+    EmbeddedProperties properties = EmbeddedProperties.from(binder);
+    if (balsa == null) {
+      requireServer();
+      balsa = MemberFactory.start(properties, binder.bind("balsa.zone", String.class).orElse(""));
+      startedWith = properties;
+    } else if (!properties.describesSameMemberAs(startedWith)) {
+      throw new IllegalStateException(
+          "balsa.embedded was changed by a profile or an import after the member had started for"
+              + " spring.config.import: put the import into the file that has the final values");
+    }
+    return balsa;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (balsa != null) {
+      balsa.close();
+    }
+  }
+}

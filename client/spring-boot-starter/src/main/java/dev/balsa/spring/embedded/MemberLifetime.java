@@ -1,0 +1,59 @@
+package dev.balsa.spring.embedded;
+
+import java.util.Map;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.MapPropertySource;
+
+/** Makes the member available before the configuration is read, and stops it after all beans. */
+final class MemberLifetime implements ApplicationListener<SpringApplicationEvent>, Ordered {
+
+  private static final String BEAN = "balsaEarlyMember";
+
+  /** Null until the application starts; a {@code SpringApplication} may run several times. */
+  private MemberHolder holder;
+
+  @Override
+  public void onApplicationEvent(SpringApplicationEvent event) {
+    if (event instanceof ApplicationEnvironmentPreparedEvent begun) {
+      holder = new MemberHolder();
+      begun
+          .getEnvironment()
+          .getPropertySources()
+          .addLast(
+              new MapPropertySource(
+                  MemberHolder.PROPERTY, Map.<String, Object>of(MemberHolder.PROPERTY, holder)));
+    } else if (event instanceof ApplicationPreparedEvent prepared
+        && prepared.getApplicationContext().getBeanFactory()
+            instanceof DefaultSingletonBeanRegistry beans
+        && holder != null
+        && !beans.containsSingleton(BEAN)) {
+      beans.registerSingleton(BEAN, new HolderBean(holder));
+      beans.registerDisposableBean(BEAN, holder::close); // the first is destroyed last
+    } else if (event instanceof ApplicationFailedEvent && holder != null) {
+      holder.close();
+    }
+  }
+
+  /** Before Spring Boot's listener that reads the configuration. */
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
+  }
+
+  /**
+   * The holder as a bean. Spring inspects the methods of beans, and those of the holder refer to
+   * the server, which most applications do not have.
+   */
+  record HolderBean(MemberHolder holder) implements AutoCloseable {
+    @Override
+    public void close() {
+      holder.close();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.EmbeddedState;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.NestedExceptionUtils;
+
+/** Properties start a member inside the application. */
+public class EmbeddedMemberTest {
+
+  @TempDir Path directory;
+
+  @EnableAutoConfiguration
+  static class Application {
+
+    @Bean
+    LastWords lastWords() {
+      return new LastWords();
+    }
+  }
+
+  /** A bean whose dependency on the member is unknown to Spring. */
+  static final class LastWords implements DisposableBean {
+    Runnable action = () -> {};
+
+    @Override
+    public void destroy() {
+      action.run();
+    }
+  }
+
+  private ConfigurableApplicationContext run(String... more) {
+    List<String> arguments = new ArrayList<>(List.of(more));
+    arguments.add("--spring.main.banner-mode=off");
+    arguments.add("--logging.level.root=off");
+    return SpringApplication.run(Application.class, arguments.toArray(String[]::new));
+  }
+
+  private String data() {
+    return "--balsa.embedded.directory=" + directory.resolve("data");
+  }
+
+  /** Returns the health as text, because its types differ between the versions of Spring Boot. */
+  private static String health(ConfigurableApplicationContext app)
+      throws ReflectiveOperationException {
+    Object indicator = app.getBean("balsaMemberHealthIndicator");
+    return indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator).toString();
+  }
+
+  @Test
+  void theMemberStartsBeforeTheImportAndStopsAfterEveryBean() throws Exception {
+    EmbeddedBalsa first;
+    try (ConfigurableApplicationContext app = run(data(), "--balsa.embedded.name=app-0")) {
+      first = app.getBean(EmbeddedBalsa.class);
+      app.getBean(BalsaClient.class).kv().put("config/limit", "7").await();
+      app.getBean(LastWords.class).action =
+          () -> first.client().kv().put("config/last", "bye").await();
+    }
+    assertEquals(EmbeddedState.STOPPED, first.state());
+    try (ConfigurableApplicationContext app =
+        run(data(), "--balsa.embedded.name=app-0", "--spring.config.import=balsa:config/")) {
+      assertEquals("7", app.getEnvironment().getProperty("limit"));
+      assertEquals("bye", app.getEnvironment().getProperty("last"));
+
+      MeterRegistry meters = app.getBean(MeterRegistry.class);
+      assertEquals(2, meters.get("balsa.member.keys").gauge().value());
+      assertTrue(meters.get("balsa.member.ranges").functionCounter().count() > 0);
+      meters.getMeters().stream()
+          .filter(meter -> meter.getId().getName().startsWith("balsa.member."))
+          .forEach(
+              meter ->
+                  meter
+                      .measure()
+                      .forEach(
+                          value ->
+                              assertFalse(
+                                  Double.isNaN(value.getValue()), meter.getId().getName())));
+      String up = health(app);
+      assertTrue(up.startsWith("UP {name=app-0, state=RUNNING") && up.endsWith("role=leader}"), up);
+
+      app.getBean(EmbeddedBalsa.class).member(0).stop();
+      assertEquals("OUT_OF_SERVICE {name=app-0, state=STOPPED}", health(app));
+      assertEquals(0, meters.get("balsa.member.running").gauge().value());
+    }
+  }
+
+  @Test
+  void aProfileThatChangesTheMemberAfterTheImportIsReportedAndTheMemberStops() throws Exception {
+    Files.writeString(
+        directory.resolve("application.properties"),
+        "spring.config.import=balsa:config/\n" + data().substring(2).replace('\\', '/'));
+    Files.writeString(
+        directory.resolve("application-production.properties"), "balsa.embedded.join=orders");
+    RuntimeException refused =
+        assertThrows(
+            RuntimeException.class,
+            () ->
+                run(
+                        "--spring.config.location=file:" + directory + "/",
+                        "--spring.profiles.active=production")
+                    .close());
+    String message = NestedExceptionUtils.getMostSpecificCause(refused).getMessage();
+    assertTrue(message.startsWith("balsa.embedded was changed by a profile"), message);
+    try (EmbeddedBalsa next =
+        EmbeddedBalsa.builder().directory(directory.resolve("data")).start()) {
+      assertEquals(EmbeddedState.RUNNING, next.state());
+    }
+  }
+}
