@@ -3,6 +3,7 @@ package dev.balsa.server;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.server.bootstrap.ClientEndpoints;
 import dev.balsa.server.bootstrap.ServerComponents;
+import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
@@ -78,7 +79,11 @@ public final class BalsaServer implements AutoCloseable {
    *     or the disk fails; the message is one line for the operator
    */
   public static BalsaServer start(BalsaConfig config) throws IOException {
-    return start(config, ServerPlatform.ofTheMachine(config));
+    try {
+      return start(config, ServerPlatform.ofTheMachine(config));
+    } catch (RestartRequiredException filesExchanged) {
+      return start(config);
+    }
   }
 
   /**
@@ -86,6 +91,8 @@ public final class BalsaServer implements AutoCloseable {
    *
    * @param platform the platform, owned by the server from here on, whether the start succeeds or
    *     not
+   * @throws RestartRequiredException with {@code --balsa-join}, if the member has to be started
+   *     again, on a new platform
    * @throws IOException as {@link #start(BalsaConfig)} does
    */
   public static BalsaServer start(BalsaConfig config, ServerPlatform platform) throws IOException {

@@ -5,14 +5,17 @@ import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.bootstrap.AuditLogFactory;
 import dev.balsa.server.bootstrap.ClassArchive;
 import dev.balsa.server.bootstrap.EtcdStartupLog;
+import dev.balsa.server.bootstrap.JoinDefaults;
 import dev.balsa.server.bootstrap.ServiceManager;
 import dev.balsa.server.bootstrap.Shutdown;
 import dev.balsa.server.bootstrap.StartupBanner;
 import dev.balsa.server.bootstrap.Versions;
+import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.HelpText;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.RawArguments;
 import dev.balsa.server.member.MemberRemovedException;
@@ -35,6 +38,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The main class of the server process: reads flags, writes the log, and stops on signals.
@@ -134,18 +138,25 @@ public final class ServerMain {
           .fatal("cannot write the log: " + FileErrors.say(e), "outputs", config.logOutputs());
       return EXIT_FAILED;
     }
-    Optional<StartupBanner> banner = StartupBanner.of(config, StartupBanner.command());
+    Optional<String> command = StartupBanner.command();
     ServerLogging logging =
         ServerLogging.install(
             config.get(LoggingSettings.LOG_LEVEL),
-            banner.isPresent() ? LineFormat.TERMINAL : formatOf(config),
+            StartupBanner.of(config, command).isPresent() ? LineFormat.TERMINAL : formatOf(config),
             targets);
+    BalsaConfig derived;
+    try {
+      derived = JoinDefaults.apply(config);
+    } catch (IOException | RuntimeException e) {
+      return failedStart(e, logging);
+    }
+    Optional<StartupBanner> banner = StartupBanner.of(derived, command);
     banner.ifPresent(text -> logging.print(text.beginning()));
     Log log = Log.of(ServerMain.class);
     commandLine.warnings().forEach(warning -> log.warn(warning));
     config.notices().forEach(notice -> log.warn(notice));
     if (banner.isEmpty()) {
-      EtcdStartupLog.settings(config);
+      EtcdStartupLog.settings(derived);
     }
     EtcdStartupLog.withoutEffect(config);
     BalsaServer server;
@@ -153,34 +164,63 @@ public final class ServerMain {
       CompletableFuture.runAsync(
               RocksBackend::startMergeThreads, platform.environment()::executeLongRead)
           .join();
-      server = BalsaServer.startStandalone(config, platform.withLogLevel(logging));
-    } catch (MemberRemovedException e) {
-      logging.close(); // logged already; etcd also exits with 0 here
-      return EXIT_REMOVED;
-    } catch (ConfigException | IOException | UncheckedIOException e) {
-      logging.fatal(messageOf(e));
-      return EXIT_FAILED;
-    } catch (RuntimeException | Error e) {
-      log.error("cannot start", e);
-      logging.fatal("cannot start: " + e);
-      return EXIT_FAILED;
+      server = start(derived, platform, logging);
+    } catch (IOException | RuntimeException | Error e) {
+      return failedStart(e, logging);
     }
     if (banner.isEmpty()) {
       EtcdStartupLog.serving(server.endpoints());
     }
     ServiceManager manager = ServiceManager.of(System.getenv());
-    Shutdown shutdown = Shutdown.install(server::close, logging, manager);
+    AtomicReference<BalsaServer> running = new AtomicReference<>(server);
+    Shutdown shutdown = Shutdown.install(() -> running.get().close(), logging, manager);
     manager.report(ServiceManager.READY);
     banner.ifPresent(text -> logging.print(text.ready(server.endpoints())));
     checkClassArchive();
     server.awaitTermination();
+    // The next start finds out whether a removed member may join again.
+    while (JoinSettings.isOn(config) && running.get().wasRemoved() && !shutdown.isRequested()) {
+      try {
+        running.set(start(derived, ServerPlatform.ofTheMachine(config), logging));
+      } catch (IOException | RuntimeException | Error e) {
+        return failedStart(e, logging);
+      }
+      running.get().awaitTermination();
+    }
     if (shutdown.isRequested()) {
       shutdown.awaitEnd();
-    } else if (server.wasRemoved()) {
+    } else if (running.get().wasRemoved()) {
       logging.close();
       return EXIT_REMOVED;
     } else {
       logging.fatal("the server stopped after a fatal error");
+    }
+    return EXIT_FAILED;
+  }
+
+  private static BalsaServer start(BalsaConfig config, ServerPlatform first, ServerLogging logging)
+      throws IOException {
+    for (ServerPlatform platform = first; ; platform = ServerPlatform.ofTheMachine(config)) {
+      try {
+        return BalsaServer.startStandalone(config, platform.withLogLevel(logging));
+      } catch (RestartRequiredException e) {
+        Log.of(ServerMain.class).debug(e.getMessage());
+      }
+    }
+  }
+
+  /** Logs why a start failed, and returns the exit code. */
+  private static int failedStart(Throwable cause, ServerLogging logging) {
+    if (cause instanceof MemberRemovedException) {
+      logging.close(); // logged already; etcd also exits with 0 here
+      return EXIT_REMOVED;
+    } else if (cause instanceof ConfigException
+        || cause instanceof IOException
+        || cause instanceof UncheckedIOException) {
+      logging.fatal(messageOf(cause));
+    } else {
+      Log.of(ServerMain.class).error("cannot start", cause);
+      logging.fatal("cannot start: " + cause);
     }
     return EXIT_FAILED;
   }

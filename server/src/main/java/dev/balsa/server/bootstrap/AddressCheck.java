@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.platform.logging.Log;
@@ -57,6 +58,9 @@ record AddressCheck(BalsaConfig config, ClusterView cluster) {
 
   /** The URLs that the flags give a member; empty if they give none. */
   private List<String> configured(MemberInfo member) {
+    if (JoinSettings.isOn(config)) {
+      return List.of(); // the member list follows the addresses by itself
+    }
     List<URI> urls = List.of();
     if (member.id() == cluster.memberId()) {
       if (config.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)) {

@@ -7,6 +7,7 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.FeatureGates;
 import dev.balsa.server.config.GuardSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.MemberSettings;
@@ -14,6 +15,7 @@ import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.member.MaintenanceConfig;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.NodeConfig;
+import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.auth.AuthConfig;
@@ -91,8 +93,19 @@ final class MemberConfigFactory {
                 Math.toIntExact(config.get(ClusterSettings.MAX_LEARNERS)),
                 config.get(UnsafeSettings.FORCE_NEW_CLUSTER),
                 texts(own))
-            .observing(config.get(ClusterSettings.OBSERVER)),
+            .observing(config.get(ClusterSettings.OBSERVER))
+            .managing(autopilot(config)),
         auth(config));
+  }
+
+  private static AutopilotConfig autopilot(BalsaConfig config) {
+    return JoinSettings.isOn(config)
+        ? new AutopilotConfig(
+            true,
+            Math.toIntExact(config.get(JoinSettings.VOTERS)),
+            config.get(JoinSettings.VOTER_TIMEOUT).toNanos(),
+            config.get(JoinSettings.EPHEMERAL))
+        : AutopilotConfig.OFF;
   }
 
   private static MaintenanceConfig upkeep(BalsaConfig config) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.cluster.join.JoinSecret;
 import dev.balsa.server.cluster.peer.PeerPort;
 import dev.balsa.server.cluster.peer.PeerTiming;
 import dev.balsa.server.cluster.peer.PeerTls;
@@ -59,6 +60,7 @@ final class PeerPortOpener implements AutoCloseable {
     this.transport =
         new PeerTransport(
             metrics.network, environment, timing, this::openThen, tls, config.apiVersion());
+    transport.prove(JoinSecret.of(config));
     List<String> urls = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
     this.etcd = new EtcdLink(environment, timing, tls, urls, transport::loops);
     this.electionTicks = node.electionTicks();

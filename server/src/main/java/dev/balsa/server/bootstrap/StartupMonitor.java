@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberRemovedException;
@@ -54,13 +55,7 @@ final class StartupMonitor {
           addresses.withoutLeader();
           addressesChecked = true;
         }
-        LOG.warn(
-            reason(
-                member.api().cluster().status(),
-                member.unreachable(),
-                member::refusalBy,
-                member.unableToConnect(),
-                advertised()));
+        LOG.warn(reason());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -76,7 +71,9 @@ final class StartupMonitor {
       throw new StartException("cannot start: " + cause.getMessage(), cause);
     }
     if (!member.ready().isDone()) {
-      throw new StartException("the start was cancelled");
+      throw new StartException(
+          "the start was cancelled"
+              + (JoinSettings.isOn(addresses.config()) ? ": " + reason() : ""));
     }
     addresses.whenReady();
   }
@@ -129,6 +126,16 @@ final class StartupMonitor {
         .filter(each -> each.id() == member.api().cluster().memberId())
         .flatMap(each -> each.peerUrls().stream())
         .collect(Collectors.joining(" "));
+  }
+
+  /** Returns the reason why this member is not ready. Any thread. */
+  String reason() {
+    return reason(
+        member.api().cluster().status(),
+        member.unreachable(),
+        member::refusalBy,
+        member.unableToConnect(),
+        advertised());
   }
 
   /**

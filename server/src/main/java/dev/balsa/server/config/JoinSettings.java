@@ -32,6 +32,15 @@ public final class JoinSettings {
           "Number of members that vote; all others are observers. Stored in the cluster when it"
               + " is founded.");
 
+  /** 0 for the number of voters. */
+  public static final Setting<Long> FOUNDERS =
+      Setting.of(
+          "balsa-founders",
+          ValueTypes.number("N", 0, 100),
+          "0",
+          "Number of empty members that the join list must lead to before they found a cluster; 0"
+              + " means --balsa-voters.");
+
   public static final Setting<Duration> VOTER_TIMEOUT =
       Setting.of(
           "balsa-voter-timeout",
@@ -61,7 +70,7 @@ public final class JoinSettings {
   static SettingGroup group() {
     return new SettingGroup(
         "Self-managing cluster",
-        List.of(JOIN, VOTERS, VOTER_TIMEOUT, SECRET_FILE, BOOTSTRAP, EPHEMERAL));
+        List.of(JOIN, VOTERS, FOUNDERS, VOTER_TIMEOUT, SECRET_FILE, BOOTSTRAP, EPHEMERAL));
   }
 
   /** Whether the member takes part in a self-managing cluster. */
@@ -120,7 +129,8 @@ public final class JoinSettings {
   static List<String> check(BalsaConfig config) {
     if (!isOn(config)) {
       return group().settings().stream()
-          .filter(setting -> !setting.equals(JOIN) && config.isGiven(setting))
+          .filter(setting -> !setting.equals(JOIN) && !setting.equals(SECRET_FILE))
+          .filter(config::isGiven)
           .map(setting -> setting + " has no effect without --balsa-join")
           .toList();
     }
@@ -128,6 +138,11 @@ public final class JoinSettings {
       throw new ConfigException(
           "--balsa-join finds the members by itself: remove --discovery-srv and"
               + " --discovery-endpoints");
+    }
+    if (config.get(ClusterSettings.OBSERVER)) {
+      throw new ConfigException(
+          "--balsa-observer contradicts --balsa-join, with which the cluster decides who votes and"
+              + " all other members are observers: remove one of them");
     }
     if (peerUrl(config).getScheme().startsWith("unix") || peerPort(config) == 0) {
       throw new ConfigException(
@@ -176,8 +191,6 @@ public final class JoinSettings {
 
   /** Whether the member may take part in founding a cluster. */
   public static boolean mayFound(BalsaConfig config) {
-    return config.get(BOOTSTRAP)
-        && !config.get(ClusterSettings.OBSERVER)
-        && config.get(ClusterSettings.INITIAL_CLUSTER_STATE).equals("new");
+    return config.get(BOOTSTRAP) && config.get(ClusterSettings.INITIAL_CLUSTER_STATE).equals("new");
   }
 }

@@ -127,7 +127,10 @@ record Bootstrap(
     if (fresh && isFounder(metadata, firstMembers)) {
       // A new log, or one whose first batch was cut short by a crash: nothing was acknowledged
       // yet, so the batch is simply written again.
-      entries = FirstEntries.of(firstMembers);
+      entries =
+          membership.foundingVoters() == 0
+              ? FirstEntries.of(firstMembers)
+              : FirstEntries.selfManaging(firstMembers, membership.foundingVoters());
       state = new HardState(FirstEntries.TERM, 0, entries.size());
       recovered.wal().append(state, entries, true);
     } else if (fresh) {

@@ -269,6 +269,16 @@ public final class Member implements AutoCloseable {
     return node.failure();
   }
 
+  /** Whether this member's state says that the member with that ID was removed. */
+  public boolean wasRemoved(long memberId) {
+    return cluster.state().cluster().snapshot().removed().contains(memberId);
+  }
+
+  /** Stops this member, because another one reports that it was removed from the cluster. */
+  public void stopAsRemoved() {
+    fail(new MemberRemovedException());
+  }
+
   /** The connections to the other members. */
   public PeerLink peers() {
     return peers;

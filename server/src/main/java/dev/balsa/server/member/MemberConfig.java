@@ -44,6 +44,8 @@ public record MemberConfig(
    * @param originCheck called at every start except the first
    * @param observer whether this member serves clients even as a learner
    * @param autopilot settings for a cluster that manages its own membership
+   * @param foundingVoters the number of voters that the first log of a self-managing cluster
+   *     stores; 0 for any other first log
    */
   public record Membership(
       boolean strict,
@@ -53,7 +55,8 @@ public record MemberConfig(
       List<String> peerUrls,
       OriginCheck originCheck,
       boolean observer,
-      AutopilotConfig autopilot) {
+      AutopilotConfig autopilot,
+      int foundingVoters) {
 
     /** etcd's defaults. */
     public static final Membership DEFAULT = new Membership(true, 1, false, List.of());
@@ -74,7 +77,8 @@ public record MemberConfig(
           peerUrls,
           OriginCheck.NONE,
           false,
-          AutopilotConfig.OFF);
+          AutopilotConfig.OFF,
+          0);
     }
 
     /** Returns a copy for a member that joins a running cluster. */
@@ -90,12 +94,41 @@ public record MemberConfig(
     /** Returns a copy with other settings for the autopilot. */
     public Membership managing(AutopilotConfig wanted) {
       return new Membership(
-          strict, maxLearners, joined, forceNewCluster, peerUrls, originCheck, observer, wanted);
+          strict,
+          maxLearners,
+          joined,
+          forceNewCluster,
+          peerUrls,
+          originCheck,
+          observer,
+          wanted,
+          foundingVoters);
     }
 
     private Membership with(Optional<JoinedCluster> cluster, OriginCheck check, boolean observing) {
       return new Membership(
-          strict, maxLearners, cluster, forceNewCluster, peerUrls, check, observing, autopilot);
+          strict,
+          maxLearners,
+          cluster,
+          forceNewCluster,
+          peerUrls,
+          check,
+          observing,
+          autopilot,
+          foundingVoters);
+    }
+
+    private Membership founding(int voters) {
+      return new Membership(
+          strict,
+          maxLearners,
+          joined,
+          forceNewCluster,
+          peerUrls,
+          originCheck,
+          observer,
+          autopilot,
+          voters);
     }
   }
 
@@ -111,6 +144,15 @@ public record MemberConfig(
    */
   public MemberConfig joining(long id, JoinedCluster cluster) {
     return with(id, List.of(), membership.joining(cluster));
+  }
+
+  /**
+   * Returns a copy for a founder of a self-managing cluster.
+   *
+   * @param voters the number of voters that the founders agreed on
+   */
+  public MemberConfig founding(long id, List<MemberInfo> founders, int voters) {
+    return with(id, founders, membership.founding(voters));
   }
 
   /**

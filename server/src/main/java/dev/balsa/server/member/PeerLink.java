@@ -61,6 +61,13 @@ public interface PeerLink extends Transport, LeaseForwarder, AutoCloseable {
     return isConnected(memberId);
   }
 
+  /**
+   * Also dials a member at URLs that the member list does not have yet. Any thread.
+   *
+   * @param urls empty to use only those of the member list again
+   */
+  default void redirect(long memberId, List<String> urls) {}
+
   /** Why a reachable member refuses this one; empty if it does not. */
   default String refusal(long memberId) {
     return "";

@@ -37,6 +37,7 @@ class JoinSettingsTest {
     assertRefused("\"a=http://a:2380\" is not an address", "--balsa-join=a=http://a:2380");
     assertRefused("\"a:99999\" is not an address", "--balsa-join=a:99999");
     assertRefused("at least one address", "--balsa-join=,");
+    assertRefused("--balsa-observer contradicts", "--balsa-join=a", "--balsa-observer");
     assertRefused("has no TLS", "--balsa-join=https://a");
     assertRefused("remove --discovery-srv", "--balsa-join=a", "--discovery-srv=b");
     assertRefused("at least the election timeout", "--balsa-join=a", "--balsa-voter-timeout=0s");

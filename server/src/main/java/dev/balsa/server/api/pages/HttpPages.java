@@ -3,6 +3,7 @@ package dev.balsa.server.api.pages;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.console.Console;
 import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.logging.LogLevel;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Routes HTTP requests of one server to its pages. Thread-safe. */
 public final class HttpPages {
@@ -22,7 +24,9 @@ public final class HttpPages {
   private static final String NOT_HEALTHY =
       "{\"health\":\"false\",\"reason\":\"NOT SERVING CLIENTS\"}";
 
+  /** Null while the member waits for its cluster. */
   private final MemberApi memberApi;
+
   private final ApiSettings settings;
   private final Map<String, HttpPage> pages = new HashMap<>();
 
@@ -74,6 +78,42 @@ public final class HttpPages {
             pages.put(path, page);
           }
         });
+  }
+
+  private HttpPages(Map<String, HttpPage> waiting) {
+    this.memberApi = null;
+    this.settings = null;
+    this.operator = null;
+    pages.putAll(waiting);
+  }
+
+  /**
+   * Returns the pages of a member that waits for its cluster: it is alive, and not ready.
+   *
+   * @param reason what it waits for
+   */
+  public static HttpPages whileWaiting(
+      Supplier<String> reason, BackgroundExecutor background, Metrics metrics) {
+    return new HttpPages(
+        Map.of(
+            "/metrics",
+            new MetricsPage(background, metrics),
+            "/livez",
+            (query, reply) -> reply.accept(HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, "ok\n")),
+            "/readyz",
+            (query, reply) ->
+                reply.accept(HttpAnswer.error(UNAVAILABLE, "[-]cluster failed: " + reason.get())),
+            "/health",
+            (query, reply) ->
+                reply.accept(
+                    HealthPage.isLocal(query)
+                        ? HttpAnswer.ok(HttpAnswer.JSON, "{\"health\":\"true\",\"reason\":\"\"}")
+                        : HttpAnswer.error(UNAVAILABLE, NOT_HEALTHY))));
+  }
+
+  /** Whether these are the pages of a member that waits for its cluster. */
+  public boolean isWaiting() {
+    return memberApi == null;
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.balsa.server.platform.tls.HandshakeErrors;
 import dev.balsa.server.platform.tls.HandshakeHandler;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
@@ -122,6 +123,9 @@ final class PortSniffer extends ByteToMessageDecoder {
         refuse(ctx, in, WrongProtocolReply.ofPlainHttp2());
       } else if (rules.grpc()) {
         becomeGrpc(ctx);
+      } else if (rules.http() != null && rules.http().pages().isWaiting()) {
+        // Without a reply, gRPC clients take the member for unavailable and try another one.
+        refuse(ctx, in, Unpooled.EMPTY_BUFFER);
       } else {
         refuse(ctx, in, WrongProtocolReply.ofHttp2());
       }

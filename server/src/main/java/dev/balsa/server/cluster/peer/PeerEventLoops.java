@@ -107,6 +107,13 @@ public final class PeerEventLoops implements AutoCloseable {
 
   /** Creates a channel to another member's peer URL; it connects on first use. */
   ManagedChannel open(URI url, EventLoopGroup threads, int connectMillis) {
+    return open(url, threads, connectMillis, "");
+  }
+
+  /**
+   * @param serverName the name that the server's certificate must contain; empty for the usual one
+   */
+  ManagedChannel open(URI url, EventLoopGroup threads, int connectMillis, String serverName) {
     boolean file = SocketFiles.isSocketUrl(url);
     SocketAddress socketAddress = file ? SocketFiles.of(url) : INTERNET;
     NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
@@ -121,8 +128,9 @@ public final class PeerEventLoops implements AutoCloseable {
     if (url.getScheme().equals("http") || url.getScheme().equals("unix")) {
       return builder.usePlaintext().build();
     }
-    if (!tls.serverName().isEmpty()) {
-      builder.overrideAuthority(tls.serverName());
+    String name = serverName.isEmpty() ? tls.serverName() : serverName;
+    if (!name.isEmpty()) {
+      builder.overrideAuthority(name);
     }
     return builder.sslContext(outgoing()).build();
   }

@@ -1,5 +1,7 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.server.cluster.join.JoinSecret;
+import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.platform.logging.Log;
@@ -12,6 +14,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param process distinguishes processes that run with copies of the same data; empty in older
  *     releases
  * @param history the value of the caller's {@link HistoryId}
+ * @param proof proves the join secret; empty if the caller has none
  */
 record PeerHandshake(
     String protocol,
@@ -36,7 +41,8 @@ record PeerHandshake(
     long to,
     List<String> urls,
     String process,
-    long history) {
+    long history,
+    String proof) {
 
   /** The protocol version of this release. */
   static final String PROTOCOL = "1";
@@ -52,14 +58,41 @@ record PeerHandshake(
 
   private static final Metadata.Key<String> PROCESS_KEY = key("balsa-process");
   private static final Metadata.Key<String> HISTORY_KEY = key("balsa-history");
+  private static final Metadata.Key<String> PROOF_KEY = key("balsa-proof");
+  private static final String PROOF_PURPOSE = "peer handshake";
 
   PeerHandshake(String protocol, long clusterId, long from, long to, List<String> urls) {
-    this(protocol, clusterId, from, to, urls, "", HistoryId.UNKNOWN);
+    this(protocol, clusterId, from, to, urls, "", HistoryId.UNKNOWN, "");
   }
 
   /** Returns a copy with the id of the calling process. */
   PeerHandshake by(String sender) {
-    return new PeerHandshake(protocol, clusterId, from, to, urls, sender, history);
+    return new PeerHandshake(protocol, clusterId, from, to, urls, sender, history, proof);
+  }
+
+  /**
+   * Returns a copy with the proof of a secret.
+   *
+   * @param current where the caller is now; empty if the member list says so
+   */
+  PeerHandshake signed(JoinSecret secret, List<String> current) {
+    List<String> own = current.isEmpty() ? urls : current;
+    String signature = HexFormat.of().formatHex(secret.prove(PROOF_PURPOSE, signedPart(own)));
+    return new PeerHandshake(protocol, clusterId, from, to, own, process, history, signature);
+  }
+
+  private byte[] signedPart(List<String> own) {
+    return (clusterId + " " + from + " " + to + " " + own).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Why a member with this secret must reject the caller; null if it must not. */
+  String proofError(JoinSecret secret, boolean required) {
+    byte[] bytes = proof.matches("|[0-9a-f]{64}") ? HexFormat.of().parseHex(proof) : new byte[1];
+    return switch (secret.check(PROOF_PURPOSE, signedPart(urls), bytes)) {
+      case VALID, NOT_NEEDED -> null;
+      case MISSING -> required ? "it has no join secret (--balsa-join-secret-file)" : null;
+      case WRONG -> "it has another join secret (--balsa-join-secret-file)";
+    };
   }
 
   /** The headers for calls to the given member. */
@@ -69,7 +102,7 @@ record PeerHandshake(
       urls = member.id() == host.memberId() ? member.peerUrls() : urls;
     }
     return new PeerHandshake(
-        PROTOCOL, host.clusterId(), host.memberId(), to, urls, "", host.historyId());
+        PROTOCOL, host.clusterId(), host.memberId(), to, urls, "", host.historyId(), "");
   }
 
   private static Metadata.Key<String> key(String name) {
@@ -85,6 +118,9 @@ record PeerHandshake(
     metadata.put(HISTORY_KEY, Long.toHexString(history));
     if (!urls.isEmpty()) {
       metadata.put(URLS_KEY, String.join(",", urls));
+    }
+    if (!proof.isEmpty()) {
+      metadata.put(PROOF_KEY, proof);
     }
     if (!process.isEmpty()) {
       metadata.put(PROCESS_KEY, process);
@@ -104,6 +140,7 @@ record PeerHandshake(
     String urls = metadata.get(URLS_KEY);
     String process = metadata.get(PROCESS_KEY);
     String history = metadata.get(HISTORY_KEY);
+    String proof = metadata.get(PROOF_KEY);
     try {
       return new PeerHandshake(
           protocol,
@@ -112,7 +149,8 @@ record PeerHandshake(
           id(to),
           urls == null ? List.of() : List.of(urls.split(",")),
           process == null ? "" : process,
-          history == null ? HistoryId.UNKNOWN : id(history));
+          history == null ? HistoryId.UNKNOWN : id(history),
+          proof == null ? "" : proof);
     } catch (NumberFormatException e) {
       return null;
     }
@@ -184,6 +222,11 @@ record PeerHandshake(
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+      if (call.getMethodDescriptor()
+          .getFullMethodName()
+          .equals(PeerMethods.JOIN.getFullMethodName())) {
+        return next.startCall(call, headers); // its messages carry their own proofs
+      }
       PeerHost host = transport.host();
       if (host == null) {
         return refuse(call, Status.UNAVAILABLE.withDescription("this member is starting"));
@@ -194,6 +237,10 @@ record PeerHandshake(
       PeerHandshake handshake = PeerHandshake.of(headers);
       String rejection =
           handshake == null ? "it sent no handshake" : handshake.rejectionReason(host);
+      Joiner joiner = transport.joiner();
+      if (rejection == null && joiner != null) {
+        rejection = handshake.proofError(transport.secret(), joiner.requiresProof());
+      }
       if (rejection == null && handshake.hasOtherHistory(host) && isQuery(call)) {
         // Messages pass: they are checked one by one, and the caller learns of the mismatch.
         rejection = "it has a different history ID, " + HistoryId.format(handshake.history());

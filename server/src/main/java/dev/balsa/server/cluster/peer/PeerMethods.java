@@ -119,6 +119,13 @@ final class PeerMethods {
           .setFullMethodName(SERVICE + "/Reverse")
           .build();
 
+  /** The messages are those of {@link dev.balsa.server.cluster.join.Joiner}. */
+  static final MethodDescriptor<byte[], byte[]> JOIN =
+      MethodDescriptor.newBuilder(BYTES, BYTES)
+          .setType(MethodType.UNARY)
+          .setFullMethodName(SERVICE + "/Join")
+          .build();
+
   static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
       request(
           "KeepAlive",

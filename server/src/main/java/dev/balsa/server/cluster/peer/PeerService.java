@@ -15,6 +15,7 @@ import dev.balsa.api.ResponseHeader;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Message;
+import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.cluster.peer.PeerMethods.Pong;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.PeerHost;
@@ -57,6 +58,7 @@ record PeerService(PeerTransport transport) {
         .addMethod(PeerMethods.KEEP_ALIVE, ServerCalls.asyncUnaryCall(this::keepAlive))
         .addMethod(PeerMethods.TIME_TO_LIVE, ServerCalls.asyncUnaryCall(this::timeToLive))
         .addMethod(PeerMethods.MEMBERS, ServerCalls.asyncUnaryCall(this::members))
+        .addMethod(PeerMethods.JOIN, ServerCalls.asyncUnaryCall(this::join))
         .addMethod(PeerMethods.PROMOTE, ServerCalls.asyncUnaryCall(this::promote))
         .addMethod(PeerMethods.HASH_KV, ServerCalls.asyncUnaryCall(this::hashKv))
         .addMethod(PeerMethods.VERSION, ServerCalls.asyncUnaryCall(this::version))
@@ -74,6 +76,22 @@ record PeerService(PeerTransport transport) {
     stream.request(1);
     transport.offered(PeerHandshake.PeerAuthInterceptor.CALLER.get().from(), relay);
     return relay;
+  }
+
+  private void join(byte[] request, StreamObserver<byte[]> observer) {
+    Joiner joiner = transport.joiner();
+    if (joiner == null) {
+      observer.onError(Status.UNIMPLEMENTED.asException());
+      return;
+    }
+    // With a handler, the reply to a caller that has given up is dropped instead of throwing.
+    ((ServerCallStreamObserver<byte[]>) observer).setOnCancelHandler(() -> {});
+    joiner.handle(
+        request,
+        reply -> {
+          observer.onNext(reply);
+          observer.onCompleted();
+        });
   }
 
   private void version(StatusRequest request, StreamObserver<StatusResponse> observer) {

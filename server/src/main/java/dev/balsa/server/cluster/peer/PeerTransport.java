@@ -4,6 +4,8 @@ import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
+import dev.balsa.server.cluster.join.JoinSecret;
+import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.cluster.peer.PeerMethods.Pong;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.PeerLink;
@@ -55,6 +57,14 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   private final ConcurrentSkipListMap<Long, RemoteMember> learned = new ConcurrentSkipListMap<>();
 
   private volatile PeerHost host;
+
+  private volatile JoinSecret secret = JoinSecret.NONE;
+
+  /** Null without {@code --balsa-join}. */
+  private volatile Joiner joiner;
+
+  /** This member's URLs, if they may be newer than those in the member list. */
+  private volatile List<String> currentUrls = List.of();
 
   /** Distinguishes this process from another one with a copy of its data. */
   private final String process;
@@ -111,6 +121,25 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     return this;
   }
 
+  /** Proves this secret in all calls to other members. */
+  public void prove(JoinSecret joinSecret) {
+    secret = joinSecret;
+  }
+
+  /** Passes join calls to a joiner, and tells other members where this one is now. */
+  public void serve(Joiner handler, List<String> peerUrls) {
+    currentUrls = List.copyOf(peerUrls);
+    joiner = handler;
+  }
+
+  JoinSecret secret() {
+    return secret;
+  }
+
+  Joiner joiner() {
+    return joiner;
+  }
+
   /** This member's node; null before it has started. */
   PeerHost host() {
     return host;
@@ -138,7 +167,12 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   /** The handshake with which this member opens a stream. */
   PeerHandshake handshake(long to) {
-    return PeerHandshake.from(host, to).by(process);
+    return callHandshake(to).by(process);
+  }
+
+  /** The handshake for all other calls. */
+  PeerHandshake callHandshake(long to) {
+    return PeerHandshake.from(host, to).signed(secret, currentUrls);
   }
 
   /** Silence after which another member may be dead: about an election timeout. */
@@ -204,12 +238,25 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   /** Remembers the addresses of a calling member. Called on any thread. */
   void learn(PeerHandshake caller) {
-    RemoteMember known = remotes.get(caller.from());
-    RemoteMember before = learned.get(caller.from());
+    learn(caller.from(), caller.urls());
+  }
+
+  @Override
+  public void redirect(long memberId, List<String> urls) {
+    RemoteMember outdated = urls.isEmpty() ? learned.remove(memberId) : null;
+    if (outdated != null) {
+      outdated.close();
+    }
+    learn(memberId, urls);
+  }
+
+  private void learn(long memberId, List<String> urls) {
+    RemoteMember known = remotes.get(memberId);
+    RemoteMember before = learned.get(memberId);
     boolean changed =
-        !caller.urls().isEmpty()
-            && (known == null || !known.urls().equals(caller.urls()))
-            && (before == null || !before.urls().equals(caller.urls()));
+        !urls.isEmpty()
+            && (known == null || !known.urls().equals(urls))
+            && (before == null || !before.urls().equals(urls));
     if (!changed || learned.size() >= MAX_LEARNED) {
       return;
     }
@@ -217,7 +264,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
       if (closed) {
         return;
       }
-      RemoteMember old = learned.put(caller.from(), remote(caller.from(), caller.urls()));
+      RemoteMember old = learned.put(memberId, remote(memberId, urls));
       if (old != null) {
         old.close();
       }
@@ -238,7 +285,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
 
   @Override
   public void sendSnapshot(Message message, StoreLocation.Outgoing snapshot) {
-    RemoteMember remote = remotes.get(message.to());
+    RemoteMember remote = remotes.containsKey(message.to()) ? remote(message.to()) : null;
     OutgoingSnapshot sending = null;
     synchronized (this) {
       if (remote != null && !closed) {

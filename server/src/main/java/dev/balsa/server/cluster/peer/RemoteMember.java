@@ -83,7 +83,7 @@ final class RemoteMember {
     this.transport = transport;
     this.timing = timing;
     this.reverse = new ReverseConnections(transport.loops(), timing.connectMillis());
-    this.offers = new ReverseOffers(id, host, transport, timing.timeoutTicks());
+    this.offers = new ReverseOffers(id, transport, timing.timeoutTicks());
     NetworkMetrics metrics = transport.metrics();
     String remote = Long.toHexString(id);
     String local = Long.toHexString(host.memberId());
@@ -208,7 +208,7 @@ final class RemoteMember {
   }
 
   private PeerQueryService queries(ManagedChannel channel) {
-    return new RemoteQueryClient(channel, PeerHandshake.from(host, id), timing.callTimeoutNanos());
+    return new RemoteQueryClient(channel, transport.callHandshake(id), timing.callTimeoutNanos());
   }
 
   /** Prepares the transfer of a store snapshot to the member, over a dedicated connection. */
@@ -226,7 +226,7 @@ final class RemoteMember {
 
   /** Starts a prepared transfer. */
   void start(OutgoingSnapshot sending) {
-    sending.start(PeerHandshake.from(host, id));
+    sending.start(transport.callHandshake(id));
   }
 
   /** Ends the connections; returns at once. */

@@ -1,6 +1,5 @@
 package dev.balsa.server.cluster.peer;
 
-import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
@@ -30,7 +29,6 @@ final class ReverseOffers implements AutoCloseable {
   private static final Log LOG = Log.of(ReverseOffers.class);
 
   private final long to;
-  private final PeerHost host;
   private final PeerTransport transport;
   private final int timeoutTicks;
   private final Set<Offer> offers = ConcurrentHashMap.newKeySet();
@@ -48,9 +46,8 @@ final class ReverseOffers implements AutoCloseable {
    * @param to the other member
    * @param timeoutTicks how long to wait for it to connect by itself
    */
-  ReverseOffers(long to, PeerHost host, PeerTransport transport, int timeoutTicks) {
+  ReverseOffers(long to, PeerTransport transport, int timeoutTicks) {
     this.to = to;
-    this.host = host;
     this.transport = transport;
     this.timeoutTicks = timeoutTicks;
   }
@@ -91,7 +88,7 @@ final class ReverseOffers implements AutoCloseable {
           "peer-id",
           Long.toHexString(to),
           "advertised-peer-urls",
-          String.join(",", PeerHandshake.from(host, to).urls()));
+          String.join(",", transport.callHandshake(to).urls()));
     }
   }
 
@@ -122,7 +119,7 @@ final class ReverseOffers implements AutoCloseable {
           ClientInterceptors.intercept(
                   connection,
                   MetadataUtils.newAttachHeadersInterceptor(
-                      PeerHandshake.from(host, to).toMetadata()))
+                      transport.callHandshake(to).toMetadata()))
               .newCall(PeerMethods.REVERSE, CallOptions.DEFAULT),
           this);
     }

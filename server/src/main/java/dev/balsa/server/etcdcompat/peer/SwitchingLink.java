@@ -98,6 +98,13 @@ public final class SwitchingLink implements PeerLink {
     }
   }
 
+  @Override
+  public void redirect(long memberId, List<String> urls) {
+    if (switched) {
+      balsa.redirect(memberId, urls);
+    }
+  }
+
   /** In the background, because loading gRPC and its TLS contexts would delay heartbeats. */
   private void prepare() {
     Members current = members;

@@ -314,7 +314,8 @@ public final class DataEncryption implements FileKeys {
     }
     Path path = absolute(file);
     String name = String.valueOf(path.getFileName());
-    if (name.startsWith(KeyRing.NAME)) {
+    // The file "join" has only IDs and addresses, and is not rewritten when the key changes.
+    if (name.startsWith(KeyRing.NAME) || name.equals("join") || name.equals("join.new")) {
       return false;
     }
     return path.startsWith(walDir)

@@ -1,0 +1,189 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.api.pages.HttpPages;
+import dev.balsa.server.api.transport.HttpPort;
+import dev.balsa.server.api.transport.Listener;
+import dev.balsa.server.cluster.join.Backups;
+import dev.balsa.server.cluster.join.DataMoves;
+import dev.balsa.server.cluster.join.Identity;
+import dev.balsa.server.cluster.join.JoinConfig;
+import dev.balsa.server.cluster.join.JoinRules;
+import dev.balsa.server.cluster.join.Joiner;
+import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.cluster.peer.JoinCalls;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.storage.store.StoreDirectory;
+import dev.balsa.wal.Wal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+
+/** The parts of a server that exist only with {@code --balsa-join}. */
+final class JoinSetup implements AutoCloseable {
+
+  private static final Log LOG = Log.of(JoinSetup.class);
+
+  private final BalsaConfig config;
+  private final MemberPlatform platform;
+  private final JoinConfig joinConfig;
+
+  /** Null until the search has begun. */
+  private Joiner joiner;
+
+  /** Answers probes until the real ports open; null before and after. */
+  private HttpPort probes;
+
+  private volatile Supplier<String> waitingFor = () -> "the member is starting";
+
+  /**
+   * @throws ConfigException if the join secret cannot be used, or the platform has no peer port
+   */
+  JoinSetup(BalsaConfig config, MemberPlatform platform) {
+    if (platform.peers().isPresent()) {
+      throw new ConfigException("--balsa-join needs a peer port, which this member does not have");
+    }
+    this.config = config;
+    this.platform = platform;
+    this.joinConfig = JoinConfig.of(config);
+  }
+
+  /**
+   * Answers health checks on all ports for clients and monitoring, so that a supervisor does not
+   * take a waiting member for a dead one. Also finishes what the last start has ordered.
+   */
+  void begin(TlsServer tls, Metrics metrics) throws IOException {
+    if (platform.store() instanceof StoreDirectory directory) {
+      DataMoves.finish(directory.encryption().plainDisk(), config.dataDir(), config.walDir());
+    }
+    if (platform.listens()) {
+      List<Listener> listeners = new ArrayList<>(ListenAddresses.forClients(config));
+      listeners.addAll(ListenAddresses.forHttp(config));
+      listeners.addAll(ListenAddresses.forMonitoring(config));
+      HttpPages pages =
+          HttpPages.whileWaiting(() -> waitingFor.get(), platform.environment(), metrics);
+      probes = HttpPort.forMonitoring(listeners, tls, pages);
+    }
+  }
+
+  /**
+   * Blocks until the member knows who it is.
+   *
+   * @throws IOException as {@link Joiner#outcome} fails, or with the reason of the wait if the
+   *     start is cancelled
+   */
+  Identity awaitIdentity(PeerPortOpener peerPort, CompletableFuture<?> cancelled)
+      throws IOException {
+    boolean hasLog = Wal.exists(platform.environment().disk(), config.walDir());
+    if (!hasLog) {
+      JoinSettings.checkFirstStart(config);
+      requireEmptyStore();
+    }
+    LOG.info(
+        "looking for the members of a self-managing cluster",
+        "join",
+        config.get(JoinSettings.JOIN),
+        "name",
+        config.name(),
+        "peer-urls",
+        String.join(",", joinConfig.peerUrls()),
+        "has-data",
+        hasLog);
+    JoinCalls network =
+        new JoinCalls(
+            peerPort.transport(),
+            JoinSettings.addresses(config),
+            config.initialAdvertisePeerUrls().get(0));
+    joiner = Joiner.start(joinConfig, platform.environment(), network, backups(), JoinRules.SAFE);
+    waitingFor = () -> joiner.outcome().isDone() ? "the member is starting" : joiner.waitingFor();
+    peerPort.transport().serve(joiner, joinConfig.peerUrls());
+    if (!hasLog) { // otherwise the log says which protocol the port has to speak
+      peerPort.open();
+    }
+    return await(cancelled);
+  }
+
+  private Backups backups() {
+    return Backups.NONE;
+  }
+
+  /** A member whose log is merely misplaced must not tell the others that it is empty. */
+  private void requireEmptyStore() throws IOException {
+    if (platform.store() instanceof StoreDirectory directory
+        && platform.environment().disk().exists(config.memberDir().resolve("store"))) {
+      try (StoreDirectory copy = new StoreDirectory(config, directory.encryption())) {
+        if (copy.open(0).appliedIndex() > 0) {
+          throw new StartException(
+              "the log in %s is missing, but the store has data: set --wal-dir to the directory of the log; if it is lost, move %s away, and this member joins anew"
+                  .formatted(config.walDir(), config.dataDir()));
+        }
+      }
+    }
+  }
+
+  private Identity await(CompletableFuture<?> cancelled) throws IOException {
+    try {
+      CompletableFuture.anyOf(joiner.outcome(), cancelled).get();
+      String reason = joiner.waitingFor();
+      if (!joiner.outcome().isDone()) {
+        throw new StartException("the start was cancelled: " + reason);
+      }
+      return joiner.outcome().get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("interrupted while starting: " + joiner.waitingFor(), e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw cause;
+      }
+      throw new StartException("cannot start: " + e.getCause(), e.getCause());
+    }
+  }
+
+  /** Hands the started member to the joiner. */
+  void attach(Member member) {
+    joiner.attach(member);
+  }
+
+  /** Sets the source of the reason that probes get from now on. */
+  void explainWith(Supplier<String> reason) {
+    waitingFor = reason;
+  }
+
+  /** Returns the exception with which a start ends that has learnt of the member's removal. */
+  IOException afterRemoval(MemberRemovedException removal, boolean attached) {
+    boolean staysOut = joiner.outcome().isCompletedExceptionally();
+    return !staysOut && (attached || joiner.removed())
+        ? new RestartRequiredException("this member was removed")
+        : removal;
+  }
+
+  /** Frees the addresses for the real ports. */
+  void closeProbes() {
+    if (probes != null) {
+      probes.close();
+      probes = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      closeProbes();
+    } finally {
+      if (joiner != null) {
+        joiner.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package dev.balsa.server.cluster.join;
+
+import dev.balsa.server.cluster.join.JoinContext.Answer;
+import dev.balsa.server.cluster.join.JoinProto.Report;
+import dev.balsa.server.cluster.join.JoinProto.Request;
+import dev.balsa.server.cluster.join.JoinProto.Stored;
+import dev.balsa.server.cluster.join.JoinSecret.Proof;
+import dev.balsa.server.member.JoinedCluster;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberIds;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** An empty member's request to be admitted to a running cluster. Agent only. */
+final class Application {
+
+  private static final Log LOG = Log.of(Application.class);
+  private static final long TIMEOUT_MILLIS = 3_000;
+
+  private final JoinContext context;
+  private final JoinRules rules;
+
+  /** Never stored: a start that ends before its log exists leaves nothing that needs the ID. */
+  private long drawnId;
+
+  /** Counts the calls, to ask the members in turn and to recognize late answers. */
+  private int attempt;
+
+  private boolean pending;
+  private long deadlineNanos;
+
+  Application(JoinContext context, JoinRules rules) {
+    this.context = context;
+    this.rules = rules;
+    draw();
+  }
+
+  private void draw() {
+    drawnId = MemberIds.ofObserver(context.environment().secrets("join-id").nextLong());
+  }
+
+  boolean isPending() {
+    return pending;
+  }
+
+  void tick() {
+    pending &= context.now() - deadlineNanos < 0;
+  }
+
+  /** Asks one of the members with data, if one of them can admit this one. */
+  void submit(Report self, List<Answer> withData) {
+    List<Answer> trusted = withData.stream().filter(each -> each.proof() != Proof.WRONG).toList();
+    if (trusted.isEmpty()) {
+      refused(withData.get(0), Admission.WRONG_SECRET);
+      return;
+    }
+    boolean proven = trusted.stream().anyMatch(each -> each.proof() == Proof.VALID);
+    List<Answer> able =
+        trusted.stream()
+            .filter(each -> each.report().getHasLeader())
+            .filter(each -> !proven || each.proof() == Proof.VALID)
+            .toList();
+    if (able.isEmpty()) {
+      context
+          .driver()
+          .waitFor(
+              "the cluster exists but has no leader to admit this member; members with data: "
+                  + names(trusted));
+    } else if (able.stream().map(each -> each.report().getClusterId()).distinct().count() > 1) {
+      context
+          .driver()
+          .waitFor("two clusters of this name answer; stop the wrong one: " + names(able));
+    } else {
+      ask(self, able.get(Math.floorMod(attempt, able.size())));
+    }
+  }
+
+  private void ask(Report self, Answer contact) {
+    long id =
+        rules.applicantId(
+            drawnId, context.config().name(), Reports.members(contact.report().getMembersList()));
+    int current = ++attempt;
+    pending = true;
+    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+    context
+        .driver()
+        .waitFor("asking " + Reports.describe(contact.report().getSelf()) + " for admission");
+    context.call(
+        contact.url(),
+        Request.newBuilder()
+            .setFrom(self)
+            .setAdmit(id)
+            .setVotersGiven(context.config().votersGiven()),
+        TIMEOUT_MILLIS,
+        answer -> {
+          if (pending && attempt == current) {
+            pending = false;
+            answered(id, contact, answer);
+          }
+        });
+  }
+
+  private void answered(long id, Answer contact, Answer answer) throws IOException {
+    if (answer.reply() == null || answer.proof() != contact.proof()) {
+      notYet(contact, answer.reply() == null ? answer.error() : "its join secret has changed");
+      return;
+    }
+    switch (answer.reply().getVerdict()) {
+      case ADMITTED -> admitted(id, answer);
+      case REFUSED -> refused(answer, answer.reply().getReason());
+      case REMOVED_AUTOMATICALLY, REMOVED_BY_OPERATOR -> draw();
+      case TRY_AGAIN -> notYet(answer, answer.reply().getReason());
+      default -> notYet(contact, "it is not running");
+    }
+  }
+
+  private void admitted(long id, Answer answer) throws IOException {
+    Report report = answer.report();
+    // The ID of an unfinished founding is dropped; the proofs begin once all voters give them.
+    context
+        .file()
+        .write(
+            Stored.newBuilder()
+                .setRequiresProof(report.getRequiresProof() && answer.proof() == Proof.VALID));
+    LOG.info(
+        "joining the cluster as an observer: this member has no data",
+        "cluster-id",
+        Long.toHexString(report.getClusterId()),
+        "member-id",
+        Long.toHexString(id),
+        "admitted-by",
+        Reports.describe(report.getSelf()));
+    JoinedCluster cluster =
+        new JoinedCluster(report.getClusterId(), "", Reports.members(report.getMembersList()));
+    context.driver().start(Identity.admitted(id, cluster), new StartingPhase(context));
+  }
+
+  private void notYet(Answer contact, String reason) {
+    context
+        .driver()
+        .waitFor(
+            Reports.describe(contact.report().getSelf())
+                + " cannot admit this member yet: "
+                + reason);
+  }
+
+  private void refused(Answer contact, String reason) {
+    context
+        .driver()
+        .fail(
+            new StartException(
+                "cannot join the cluster of %s: %s"
+                    .formatted(Reports.describe(contact.report().getSelf()), reason)));
+  }
+
+  private static String names(List<Answer> answers) {
+    return answers.stream()
+        .map(Answer::report)
+        .map(
+            report ->
+                Reports.describe(report.getSelf())
+                    + (report.getClusterId() == 0
+                        ? " (starting)"
+                        : " (cluster %x)".formatted(report.getClusterId())))
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.balsa.server.cluster.join;
+
+import dev.balsa.server.state.apply.MemberInfo;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The backups of this cluster's name, which keep an empty cluster from taking the place of a lost
+ * one. The methods may block; they are called in the background, one at a time.
+ */
+public interface Backups {
+
+  /** For a member without a place for backups. */
+  Backups NONE =
+      new Backups() {
+        @Override
+        public Finding check() {
+          return Finding.NONE;
+        }
+
+        @Override
+        public void restore(MemberInfo self, Path dataDir) throws IOException {
+          throw new IOException("this member has no backups");
+        }
+      };
+
+  /**
+   * What a member has found.
+   *
+   * @param reason why no empty cluster may be founded, and what the operator can do; or empty
+   * @param restorable whether this member can and may restore a backup
+   * @param freshness of all members that can, the one with the highest value restores
+   */
+  record Finding(String reason, boolean restorable, long freshness) {
+
+    /** There are no backups. */
+    public static final Finding NONE = new Finding("", false, 0);
+
+    /** There are backups that this member may not restore, or it cannot tell. */
+    public static Finding waitFor(String reason) {
+      return new Finding(reason, false, 0);
+    }
+
+    /** There is a backup that this member may restore. */
+    public static Finding restorable(long freshness) {
+      return new Finding("", true, freshness);
+    }
+  }
+
+  /** Looks for backups. Repeated every few seconds while no cluster is found. */
+  Finding check();
+
+  /**
+   * Creates the data directory of a cluster whose only member is {@code self}, with its log in
+   * {@code member/wal}.
+   *
+   * @param dataDir does not exist yet; the caller moves its content into place
+   */
+  void restore(MemberInfo self, Path dataDir) throws IOException;
+}

@@ -1,0 +1,74 @@
+package dev.balsa.server.cluster.join;
+
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.MemberSettings;
+import dev.balsa.server.config.PeerTlsSettings;
+import dev.balsa.server.config.UrlList;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The settings of a {@link Joiner}.
+ *
+ * @param clusterName members of other names are ignored
+ * @param peerUrls where this member can be reached now
+ * @param votersGiven whether {@code voters} is set explicitly, and so has to fit the cluster
+ * @param founders how many members that may found a cluster it takes to do so
+ * @param forgetNanos how long a member that has left the join list still holds up a founding
+ * @param peerCertificates whether the peer port accepts only callers with a valid certificate
+ */
+public record JoinConfig(
+    String clusterName,
+    String name,
+    List<String> peerUrls,
+    String zone,
+    int voters,
+    boolean votersGiven,
+    int founders,
+    boolean mayFound,
+    boolean ephemeral,
+    long forgetNanos,
+    JoinSecret secret,
+    boolean peerCertificates,
+    Path dataDir,
+    Path walDir) {
+
+  public JoinConfig {
+    peerUrls = peerUrls.stream().sorted().toList();
+  }
+
+  /**
+   * Takes the values from the operator's settings.
+   *
+   * @throws ConfigException if the secret cannot be read
+   */
+  public static JoinConfig of(BalsaConfig config) {
+    int voters = Math.toIntExact(config.get(JoinSettings.VOTERS));
+    int founders = Math.toIntExact(config.get(JoinSettings.FOUNDERS));
+    return new JoinConfig(
+        config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN),
+        config.name(),
+        config.initialAdvertisePeerUrls().stream().map(URI::toString).toList(),
+        config.get(MemberSettings.ZONE).strip(),
+        voters,
+        config.isGiven(JoinSettings.VOTERS),
+        founders == 0 ? voters : founders,
+        JoinSettings.mayFound(config),
+        config.get(JoinSettings.EPHEMERAL),
+        config.get(JoinSettings.VOTER_TIMEOUT).toNanos(),
+        JoinSecret.of(config),
+        checksCertificates(config),
+        config.dataDir(),
+        config.walDir());
+  }
+
+  private static boolean checksCertificates(BalsaConfig config) {
+    return config.listenPeerUrls().stream().allMatch(UrlList::isSecure)
+        && !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()
+        && !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty();
+  }
+}

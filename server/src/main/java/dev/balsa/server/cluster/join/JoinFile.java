@@ -1,0 +1,92 @@
+package dev.balsa.server.cluster.join;
+
+import dev.balsa.server.cluster.join.JoinProto.Stored;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.wal.disk.Directories;
+import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * What a member remembers about founding and joining: a CRC-32C, then a {@link Stored}. The file
+ * lies beside the log, so that both are lost together. Written by the joiner's agent only.
+ */
+final class JoinFile {
+
+  private static final String NAME = "join";
+
+  private final Disk disk;
+  private final Path directory;
+  private volatile Stored content;
+
+  private JoinFile(Disk disk, Path directory, Stored content) {
+    this.disk = disk;
+    this.directory = directory;
+    this.content = content;
+  }
+
+  /**
+   * Reads the file, if there is one.
+   *
+   * @param hasLog without a log, the IDs of a member that has run are not used again
+   */
+  static JoinFile open(Disk disk, Path directory, boolean hasLog) throws IOException {
+    Path path = directory.resolve(NAME);
+    Stored stored = disk.exists(path) ? read(disk, path) : Stored.getDefaultInstance();
+    boolean lostLog = !hasLog && stored.getMemberId() != 0;
+    return new JoinFile(disk, directory, lostLog ? Stored.getDefaultInstance() : stored);
+  }
+
+  private static Stored read(Disk disk, Path path) throws IOException {
+    try (DiskFile file = disk.open(path, Disk.Access.READ)) {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.sizeBytes()));
+      int count = 1;
+      while (bytes.hasRemaining() && count > 0) {
+        count = file.read(bytes, bytes.position());
+      }
+      if (bytes.capacity() >= Integer.BYTES) {
+        byte[] body = Arrays.copyOfRange(bytes.array(), Integer.BYTES, bytes.capacity());
+        if (bytes.getInt(0) == checksum(body)) {
+          return Stored.parseFrom(body);
+        }
+      }
+      throw new StartException(path + " is damaged: delete it, and start the member again");
+    }
+  }
+
+  private static int checksum(byte[] body) {
+    CRC32C crc = new CRC32C();
+    crc.update(body);
+    return (int) crc.getValue();
+  }
+
+  Stored content() {
+    return content;
+  }
+
+  /** Replaces the content atomically and durably. */
+  void write(Stored.Builder changed) throws IOException {
+    Stored next = changed.build();
+    if (next.equals(content)) {
+      return;
+    }
+    Directories.createDurably(disk, directory);
+    Path prepared = directory.resolve(NAME + ".new");
+    if (disk.exists(prepared)) {
+      disk.delete(prepared);
+    }
+    byte[] body = next.toByteArray();
+    try (DiskFile file = disk.open(prepared, Disk.Access.CREATE)) {
+      ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + body.length);
+      file.write(bytes.putInt(checksum(body)).put(body).flip(), 0);
+      file.sync();
+    }
+    disk.rename(prepared, directory.resolve(NAME));
+    disk.syncDirectory(directory);
+    content = next;
+  }
+}

@@ -1,0 +1,200 @@
+package dev.balsa.server.cluster.join;
+
+import dev.balsa.server.cluster.join.JoinContext.Answer;
+import dev.balsa.server.cluster.join.JoinProto.Reply;
+import dev.balsa.server.cluster.join.JoinProto.Reply.Verdict;
+import dev.balsa.server.cluster.join.JoinProto.Report;
+import dev.balsa.server.cluster.join.JoinProto.Request;
+import dev.balsa.server.cluster.join.JoinProto.Stored;
+import dev.balsa.server.cluster.join.JoinSecret.Proof;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.Member;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** A running member: it admits others, follows their addresses, and notices a second cluster. */
+final class RunningPhase implements Phase {
+
+  private static final Log LOG = Log.of(RunningPhase.class);
+
+  private static final long LEADERLESS_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long DEGRADED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long HEALTHY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /** How long the alarm about another cluster outlasts the last contact with it. */
+  private static final long ALARM_NANOS = 3 * HEALTHY_PAUSE_NANOS;
+
+  private final JoinContext context;
+  private final Member member;
+  private final ClusterView cluster;
+  private final Admission admission;
+  private final AddressBook addresses;
+
+  /** URLs at which other members have found members that this one cannot reach. */
+  private final Set<String> hints = new TreeSet<>();
+
+  /** The members whose last message proved the join secret. */
+  private final Set<Long> proven = new TreeSet<>();
+
+  /** The ID of another cluster of this name; 0 for none. */
+  private long otherCluster;
+
+  private long otherClusterNanos;
+
+  RunningPhase(JoinContext context, Member member) {
+    this.context = context;
+    this.member = member;
+    this.cluster = member.api().cluster();
+    this.admission = new Admission(context, member.api());
+    this.addresses = new AddressBook(context, member);
+  }
+
+  @Override
+  public Report report() {
+    Stored stored = context.file().content();
+    Report.Builder report =
+        context
+            .report(cluster.memberId())
+            .setHasData(true)
+            .setClusterId(cluster.clusterId())
+            .setHasLeader(cluster.status().hasLeader() && !member.failure().isDone())
+            .setRequiresProof(stored.getRequiresProof())
+            .addAllMembers(addresses.members());
+    if (stored.getDecided() && Reports.clusterId(stored.getAccepted()) == cluster.clusterId()) {
+      report.setFounding(stored.getAccepted());
+    }
+    return report.build();
+  }
+
+  @Override
+  public long pauseNanos() {
+    if (cluster.etcdMode().isOn()) {
+      return Long.MAX_VALUE;
+    } else if (!cluster.status().hasLeader()) {
+      return LEADERLESS_PAUSE_NANOS;
+    }
+    return member.unreachable().isEmpty() ? HEALTHY_PAUSE_NANOS : DEGRADED_PAUSE_NANOS;
+  }
+
+  @Override
+  public Set<String> otherUrls() {
+    Set<String> urls = new TreeSet<>(hints);
+    hints.clear();
+    addresses.members().forEach(each -> urls.addAll(each.getUrlsList()));
+    return urls;
+  }
+
+  @Override
+  public void onSurvey(Survey.Result result) {
+    List<Long> unreachable = member.unreachable().stream().map(MemberInfo::id).toList();
+    for (Answer answer : result.answers()) {
+      if (context.trusts(answer.proof())) {
+        note(answer.report(), answer.proof());
+        stopIfRemoved(answer.reply().getVerdict());
+        answer.report().getMembersList().stream()
+            .filter(each -> unreachable.contains(each.getId()))
+            .forEach(each -> hints.addAll(each.getUrlsList()));
+      }
+    }
+  }
+
+  /** Members that this one knows tell it themselves, but all of them may have been replaced. */
+  private void stopIfRemoved(Verdict verdict) {
+    boolean removed =
+        verdict == Verdict.REMOVED_AUTOMATICALLY || verdict == Verdict.REMOVED_BY_OPERATOR;
+    if (removed && !cluster.status().hasLeader()) {
+      member.stopAsRemoved();
+    }
+  }
+
+  @Override
+  public void onRequest(Request request, Proof proof, Consumer<Reply.Builder> reply) {
+    if (request.getAdmit() != 0) {
+      admission.decide(request, proof, reply);
+      return;
+    }
+    Report caller = request.getFrom();
+    if (context.trusts(proof)) {
+      note(caller, proof);
+    }
+    reply.accept(Reply.newBuilder().setVerdict(standing(caller)));
+  }
+
+  private Verdict standing(Report caller) {
+    long id = caller.getSelf().getId();
+    if (caller.getClusterId() != cluster.clusterId() || !member.wasRemoved(id)) {
+      return Verdict.NONE;
+    }
+    return cluster.autopilot().wasRemovedAutomatically(id)
+        ? Verdict.REMOVED_AUTOMATICALLY
+        : Verdict.REMOVED_BY_OPERATOR;
+  }
+
+  private void note(Report report, Proof proof) {
+    long id = report.getSelf().getId();
+    if (report.getClusterId() == cluster.clusterId()) {
+      addresses.found(report.getSelf());
+      if (proof == Proof.VALID) {
+        proven.add(id);
+      } else {
+        proven.remove(id);
+      }
+    } else if (report.getClusterId() != 0) {
+      noteOtherCluster(report);
+    }
+  }
+
+  private void noteOtherCluster(Report report) {
+    otherClusterNanos = context.now();
+    if (otherCluster == 0) {
+      otherCluster = report.getClusterId();
+      LOG.error(
+          "another cluster has the same name; they are never merged: stop the wrong one and delete"
+              + " its data, or give it another --initial-cluster-token",
+          "cluster-id",
+          Long.toHexString(cluster.clusterId()),
+          "other-cluster-id",
+          Long.toHexString(otherCluster),
+          "other-member",
+          Reports.describe(report.getSelf()));
+      // ALARM
+    }
+  }
+
+  @Override
+  public void tick() throws IOException {
+    addresses.tick();
+    admission.warnIfClosed();
+    requireProofsOnceAllGiveThem();
+    if (otherCluster != 0 && context.now() - otherClusterNanos > ALARM_NANOS) {
+      LOG.info(
+          "the other cluster of this name no longer answers",
+          "other-cluster-id",
+          Long.toHexString(otherCluster));
+      otherCluster = 0;
+      // ALARM
+    }
+  }
+
+  /**
+   * A secret is introduced by a rolling restart, so it cannot be required from the first moment.
+   */
+  private void requireProofsOnceAllGiveThem() throws IOException {
+    Stored stored = context.file().content();
+    if (!stored.getRequiresProof()
+        && context.config().secret().isSet()
+        && member.ready().isDone()
+        && cluster.members().stream()
+            .filter(each -> !each.learner() && each.id() != cluster.memberId())
+            .allMatch(each -> proven.contains(each.id()))) {
+      context.file().write(stored.toBuilder().setRequiresProof(true));
+      LOG.info("requiring the join secret from all members: every voter has it");
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package dev.balsa.server.cluster.join;
+
+import dev.balsa.server.cluster.join.JoinContext.Answer;
+import dev.balsa.server.cluster.join.JoinProto.Report;
+import dev.balsa.server.cluster.join.JoinProto.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/** One attempt to resolve the join list and to get a report from each address. Agent only. */
+final class Survey {
+
+  private static final long CALL_MILLIS = 2_000;
+  private static final long RESOLVE_MILLIS = 5_000;
+
+  /**
+   * What a survey has found.
+   *
+   * @param answers from other members of this cluster's name, one for each process
+   * @param silent the addresses of the join list without an answer, each with the reason
+   * @param addresses the size of the join list, with one address for each unresolved name
+   * @param foreign how many addresses belong to members of other names
+   * @param foundSelf whether the join list leads to this member
+   */
+  record Result(
+      List<Answer> answers, List<String> silent, int addresses, int foreign, boolean foundSelf) {}
+
+  private final JoinContext context;
+  private final Report self;
+  private final Set<String> pending = new TreeSet<>();
+  private final Map<String, Answer> outcomes = new TreeMap<>();
+
+  /** Null until DNS has answered. */
+  private JoinNetwork.Resolution resolution;
+
+  private long deadlineNanos;
+
+  Survey(JoinContext context, Report self, Set<String> otherUrls) {
+    this.context = context;
+    this.self = self;
+    this.deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(RESOLVE_MILLIS);
+    otherUrls.forEach(this::ask);
+    context.network().resolve(found -> context.driver().post(() -> resolved(found)));
+  }
+
+  private void resolved(JoinNetwork.Resolution found) {
+    resolution = found;
+    deadlineNanos = context.now() + TimeUnit.MILLISECONDS.toNanos(CALL_MILLIS);
+    found.urls().forEach(this::ask);
+  }
+
+  private void ask(String url) {
+    if (!isOwn(url) && !outcomes.containsKey(url) && pending.add(url)) {
+      context.call(
+          url,
+          Request.newBuilder().setFrom(self),
+          CALL_MILLIS,
+          answer -> {
+            pending.remove(url);
+            outcomes.put(url, answer);
+          });
+    }
+  }
+
+  private boolean isOwn(String url) {
+    return context.config().peerUrls().contains(url);
+  }
+
+  boolean isOver() {
+    return (resolution != null && pending.isEmpty()) || context.now() - deadlineNanos >= 0;
+  }
+
+  Result result() {
+    Map<Long, Answer> byProcess = new TreeMap<>();
+    for (Answer answer : outcomes.values()) {
+      if (answer.reply() != null && !isForeign(answer) && !isSelf(answer)) {
+        byProcess.putIfAbsent(answer.report().getProcess(), answer);
+      }
+    }
+    List<Answer> answers = List.copyOf(byProcess.values());
+    if (resolution == null || (resolution.urls().isEmpty() && resolution.unresolved().isEmpty())) {
+      return new Result(answers, List.of("the join list (no answer from DNS)"), 1, 0, false);
+    }
+    List<String> silent = new ArrayList<>();
+    resolution.unresolved().forEach(name -> silent.add(name + " (the name does not resolve)"));
+    Set<String> urls = new TreeSet<>(resolution.urls());
+    int foreign = 0;
+    boolean foundSelf = false;
+    for (String url : urls) {
+      Answer answer = outcomes.getOrDefault(url, Answer.failure(url, "timed out"));
+      if (isOwn(url) || (answer.reply() != null && isSelf(answer))) {
+        foundSelf = true;
+      } else if (answer.reply() == null) {
+        silent.add(url + " (" + answer.error() + ")");
+      } else if (isForeign(answer)) {
+        foreign++;
+      }
+    }
+    int addresses = urls.size() + resolution.unresolved().size();
+    return new Result(answers, List.copyOf(silent), addresses, foreign, foundSelf);
+  }
+
+  private boolean isSelf(Answer answer) {
+    return answer.report().getProcess() == context.process();
+  }
+
+  private boolean isForeign(Answer answer) {
+    return !answer.report().getClusterName().equals(self.getClusterName());
+  }
+}

@@ -1,0 +1,228 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.client.dns.FreshDns;
+import dev.balsa.client.dns.HostPort;
+import dev.balsa.client.tls.HostNames;
+import dev.balsa.server.cluster.join.JoinNetwork;
+import dev.balsa.server.config.UrlList;
+import dev.balsa.server.platform.tls.HandshakeErrors;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** The {@link JoinNetwork} of the machine: its DNS, and gRPC calls to peer ports. Thread-safe. */
+public final class JoinCalls implements JoinNetwork {
+
+  private static final int CONNECT_MILLIS = 1_000;
+
+  private final PeerTransport transport;
+  private final List<HostPort> joinList;
+  private final URI own;
+  private final FreshDns dns = new FreshDns();
+
+  /** A slow DNS server may occupy one background thread, not all. */
+  private final AtomicBoolean resolving = new AtomicBoolean();
+
+  private final Queue<Consumer<Resolution>> waiting = new ConcurrentLinkedQueue<>();
+
+  /**
+   * For each resolved URL, the names for which its certificate may be valid, the likeliest first.
+   * Certificates seldom name the addresses of containers.
+   */
+  private final Map<String, List<String>> serverNames = new ConcurrentHashMap<>();
+
+  /**
+   * @param own this member's peer URL, whose scheme all members use
+   */
+  public JoinCalls(PeerTransport transport, List<HostPort> joinList, URI own) {
+    this.transport = transport;
+    this.joinList = List.copyOf(joinList);
+    this.own = own;
+  }
+
+  @Override
+  public void resolve(Consumer<Resolution> whenDone) {
+    waiting.clear(); // those surveys have timed out
+    waiting.add(whenDone);
+    if (resolving.compareAndSet(false, true) && !transport.environment().execute(this::lookUp)) {
+      resolving.set(false);
+    }
+  }
+
+  private void lookUp() {
+    List<String> urls = new ArrayList<>();
+    List<String> unresolved = new ArrayList<>();
+    try {
+      for (HostPort entry : joinList) {
+        try {
+          addresses(entry.host()).forEach(address -> urls.add(url(entry, address)));
+        } catch (UnknownHostException e) {
+          unresolved.add(entry.host());
+        }
+      }
+      serverNames.keySet().retainAll(urls);
+    } finally {
+      resolving.set(false);
+    }
+    Consumer<Resolution> whenDone = waiting.poll();
+    if (whenDone != null) {
+      whenDone.accept(new Resolution(urls, unresolved));
+    }
+  }
+
+  /** A member that has addresses of both families may listen on only one of them. */
+  private List<InetAddress> addresses(String host) throws UnknownHostException {
+    List<InetAddress> all = List.of(dns.addresses(host));
+    boolean ipv6 = UrlList.hostOf(own).contains(":");
+    List<InetAddress> sameFamily =
+        all.stream().filter(each -> each instanceof Inet6Address == ipv6).toList();
+    return sameFamily.isEmpty() ? all : sameFamily;
+  }
+
+  private String url(HostPort entry, InetAddress address) {
+    String ip = NetUtil.toAddressString(address);
+    boolean literal = entry.host().startsWith("[") || HostNames.isLiteral(entry.host());
+    // Debian gives the host's own name this address, on which the member does not listen.
+    if (!literal && ip.equals("127.0.1.1") && entry.port() == HostPort.of(own).port()) {
+      return own.toString();
+    }
+    String url = own.getScheme() + "://" + NetUtil.toSocketAddressString(ip, entry.port());
+    if (UrlList.isSecure(own) && !serverNames.containsKey(url)) {
+      Set<String> names = new LinkedHashSet<>();
+      names.add(entry.host());
+      names.add(HostPort.of(own).host()); // members often share one certificate
+      names.add(HostPort.of(URI.create(url)).host());
+      serverNames.put(url, List.copyOf(names));
+    }
+    return url;
+  }
+
+  @Override
+  public void call(
+      String url,
+      byte[] request,
+      long timeoutMillis,
+      Consumer<byte[]> onReply,
+      Consumer<String> onFailure) {
+    URI target;
+    try {
+      target = UrlList.parseOne(url);
+    } catch (IllegalArgumentException e) {
+      onFailure.accept(e.getMessage());
+      return;
+    }
+    new Call(target, request, timeoutMillis, onReply, onFailure).start();
+  }
+
+  /** One call, which tries each server name while the handshake fails. */
+  private final class Call implements StreamObserver<byte[]> {
+    private final URI url;
+    private final byte[] request;
+    private final CallOptions options;
+    private final Consumer<byte[]> onReply;
+    private final Consumer<String> onFailure;
+    private final List<String> names;
+    private int attempt;
+    private String firstError;
+    private ManagedChannel channel;
+
+    Call(
+        URI url,
+        byte[] request,
+        long timeoutMillis,
+        Consumer<byte[]> onReply,
+        Consumer<String> onFailure) {
+      this.url = url;
+      this.request = request;
+      this.options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+      this.onReply = onReply;
+      this.onFailure = onFailure;
+      this.names = new ArrayList<>(serverNames.getOrDefault(url.toString(), List.of("")));
+    }
+
+    void start() {
+      PeerEventLoops loops = transport.loops();
+      channel = loops.open(url, loops.copies(), CONNECT_MILLIS, names.get(attempt));
+      ClientCalls.asyncUnaryCall(channel.newCall(PeerMethods.JOIN, options), request, this);
+    }
+
+    @Override
+    public void onNext(byte[] reply) {
+      if (attempt > 0) {
+        names.add(0, names.remove(attempt));
+        serverNames.computeIfPresent(url.toString(), (key, old) -> List.copyOf(names));
+      }
+      if (reply.length == 0) {
+        onFailure.accept("it is overloaded or cannot read the request");
+      } else {
+        onReply.accept(reply);
+      }
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      channel.shutdownNow();
+      firstError = firstError == null ? reason(Status.fromThrowable(error)) : firstError;
+      if (!HandshakeErrors.isTlsFailure(error) || !transport.environment().execute(this::retry)) {
+        onFailure.accept(firstError);
+      }
+    }
+
+    /** The last name to try is that of the reverse lookup, which may block. */
+    private void retry() {
+      if (++attempt == names.size() && serverNames.containsKey(url.toString())) {
+        String name = reverseName();
+        if (!names.contains(name) && !name.contains(":")) {
+          names.add(name);
+        }
+      }
+      if (attempt < names.size()) {
+        start();
+      } else {
+        onFailure.accept(firstError);
+      }
+    }
+
+    private String reverseName() {
+      try {
+        return InetAddress.getByName(UrlList.hostOf(url)).getCanonicalHostName();
+      } catch (UnknownHostException e) {
+        throw new IllegalStateException("not an IP address: " + url, e);
+      }
+    }
+
+    @Override
+    public void onCompleted() {
+      channel.shutdownNow();
+    }
+  }
+
+  private static String reason(Status status) {
+    return switch (status.getCode()) {
+      case UNIMPLEMENTED -> "it runs without --balsa-join";
+      case DEADLINE_EXCEEDED -> "timed out";
+      default ->
+          status.getCause() == null
+              ? String.valueOf(status.getDescription())
+              : HandshakeErrors.textOf(status.getCause());
+    };
+  }
+}
