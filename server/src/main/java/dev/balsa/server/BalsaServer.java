@@ -229,6 +229,8 @@ public final class BalsaServer implements AutoCloseable {
   private void stopBecauseOf(Throwable cause) {
     if (cause instanceof MemberRemovedException && retiring) {
       LOG.info("left the cluster");
+    } else if (cause instanceof MemberRemovedException && components.mayRejoin()) {
+      LOG.warn("stopping this member: it was removed from the cluster");
     } else if (cause instanceof MemberRemovedException) {
       logRemoval(cause);
     } else {

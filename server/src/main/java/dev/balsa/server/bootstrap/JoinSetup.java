@@ -150,13 +150,13 @@ final class JoinSetup implements AutoCloseable {
     }
   }
 
-  /** Hands the started member to the joiner. */
-  void attach(Member member) {
+  /**
+   * Hands the started member to the joiner.
+   *
+   * @param reason why it is not ready, for probes
+   */
+  void attach(Member member, Supplier<String> reason) {
     joiner.attach(member);
-  }
-
-  /** Sets the source of the reason that probes get from now on. */
-  void explainWith(Supplier<String> reason) {
     waitingFor = reason;
   }
 

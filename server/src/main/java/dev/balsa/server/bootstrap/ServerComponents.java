@@ -19,6 +19,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.HttpSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.MonitoringSettings;
@@ -29,6 +30,7 @@ import dev.balsa.server.member.JoinedCluster;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
+import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.maintenance.Upkeep;
 import dev.balsa.server.platform.env.Environment;
@@ -76,6 +78,9 @@ public final class ServerComponents implements AutoCloseable {
   /** Null if the members do not communicate through a port. */
   private PeerPortOpener peerPort;
 
+  /** Null without {@code --balsa-join}. */
+  private JoinSetup join;
+
   private ClientEndpoints clientEndpoints;
 
   /** Null if metrics and health checks have no port of their own. */
@@ -107,7 +112,17 @@ public final class ServerComponents implements AutoCloseable {
    * @param standalone whether the member has a process of its own, and so opens its peer port even
    *     if it has no peers
    */
-  public void start(BalsaConfig config, boolean standalone) throws IOException {
+  public void start(BalsaConfig given, boolean standalone) throws IOException {
+    BalsaConfig config = JoinDefaults.apply(given);
+    join = JoinSettings.isOn(config) ? new JoinSetup(config, platform) : null;
+    try {
+      startAll(config, standalone);
+    } catch (MemberRemovedException e) {
+      throw join == null ? e : join.afterRemoval(e, member != null);
+    }
+  }
+
+  private void startAll(BalsaConfig config, boolean standalone) throws IOException {
     if (environment.disk().exists(config.memberDir())) {
       lockDirectories(config);
     }
@@ -134,6 +149,9 @@ public final class ServerComponents implements AutoCloseable {
     requireFreePorts(config);
 
     lockDirectories(config);
+    if (join != null) {
+      join.begin(tls, metrics);
+    }
     startMember(config, metrics);
     MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
@@ -143,9 +161,8 @@ public final class ServerComponents implements AutoCloseable {
     ApiSettings settings = apiSettings(config);
     pages =
         new HttpPages(memberApi, settings, metrics, platform.logLevel(), config.showsProfiles());
-    List<Listener> monitored = ListenAddresses.forMonitoring(config);
-    if (platform.listens() && !monitored.isEmpty()) {
-      monitoring = HttpPort.forMonitoring(monitored, tls, pages.forMonitoring(() -> serving));
+    if (join == null) {
+      openMonitoring(config, tls);
     }
     member.repairs().forEach(repair -> LOG.warn(repair));
     if (standalone && peerPort != null) {
@@ -153,6 +170,9 @@ public final class ServerComponents implements AutoCloseable {
     }
     StartupMonitor startup =
         new StartupMonitor(member, new AddressCheck(config, memberApi.cluster()), cancelled);
+    if (join != null) {
+      join.attach(member, startup::reason);
+    }
     startup.untilReady();
     if (config.initialCorruptCheck()) {
       startup.untilCompared();
@@ -172,6 +192,10 @@ public final class ServerComponents implements AutoCloseable {
               audit,
               environment));
     }
+    if (join != null) {
+      join.closeProbes();
+      openMonitoring(config, tls);
+    }
     clientEndpoints =
         ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
     startReencryption(metrics);
@@ -180,6 +204,13 @@ public final class ServerComponents implements AutoCloseable {
     }
     serving = true;
     logReady(memberApi);
+  }
+
+  private void openMonitoring(BalsaConfig config, TlsServer tls) throws IOException {
+    List<Listener> monitored = ListenAddresses.forMonitoring(config);
+    if (platform.listens() && !monitored.isEmpty()) {
+      monitoring = HttpPort.forMonitoring(monitored, tls, pages.forMonitoring(() -> serving));
+    }
   }
 
   /** Several single members on one machine often share the default address. */
@@ -243,6 +274,7 @@ public final class ServerComponents implements AutoCloseable {
   private static boolean expectsPeers(BalsaConfig config) {
     return config.initialCluster().peerUrls().size() > 1
         || DiscoverySettings.isAskedFor(config)
+        || JoinSettings.isOn(config)
         || IdentityResolver.joins(config);
   }
 
@@ -258,14 +290,16 @@ public final class ServerComponents implements AutoCloseable {
       prepareFiles(
           config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
       boolean hasLog = Wal.exists(environment.disk(), config.walDir());
-      if (!hasLog && expectsPeers(config) && !IdentityResolver.joins(config)) {
+      if (join == null && !hasLog && expectsPeers(config) && !IdentityResolver.joins(config)) {
         // Founders ask each other whether the cluster exists; behind a proxy, a closed port is
         // silent.
         peerPort.open();
       }
       memberConfig =
-          new IdentityResolver(config, peerPort.transport(), peerPort.etcd())
-              .resolve(platform.log(), hasLog);
+          join != null
+              ? join.awaitIdentity(peerPort, cancelled).applyTo(memberConfig)
+              : new IdentityResolver(config, peerPort.transport(), peerPort.etcd())
+                  .resolve(platform.log(), hasLog);
       network =
           peerPort.network(
               memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
@@ -365,6 +399,11 @@ public final class ServerComponents implements AutoCloseable {
     }
   }
 
+  /** Whether the next start of a removed member finds out if it may join again. */
+  public boolean mayRejoin() {
+    return join != null;
+  }
+
   public Member member() {
     return member;
   }
@@ -390,6 +429,9 @@ public final class ServerComponents implements AutoCloseable {
   @Override
   public void close() {
     List<Runnable> steps = new ArrayList<>();
+    if (join != null) {
+      steps.add(join::close);
+    }
     if (peerPort != null) {
       steps.add(peerPort::close);
     }

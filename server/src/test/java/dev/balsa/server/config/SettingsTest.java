@@ -55,6 +55,7 @@ class SettingsTest {
       balsa-encryption-previous-command ""
       balsa-encryption-previous-key-file ""
       balsa-ephemeral false
+      balsa-founders 0
       balsa-join ""
       balsa-join-secret-file ""
       balsa-observer false

@@ -1,0 +1,113 @@
+package dev.balsa.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.server.platform.tls.TestAuthority;
+import dev.balsa.server.platform.tls.TestAuthority.Wish;
+import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Who is admitted to a self-managing cluster, and joining with TLS, users and encryption. */
+class SecuredJoinTest extends JoiningServers {
+
+  private String file(String flag, String name, String content) throws IOException {
+    return flag + "=" + Files.writeString(directory.resolve(name), content);
+  }
+
+  private String secret(String content) throws IOException {
+    return file("--balsa-join-secret-file", content.strip(), content);
+  }
+
+  private void enableAuth(String name) {
+    put(name, "private");
+    try (BalsaClient client = BalsaClient.connect(server(name).endpoint())) {
+      client.auth().addUser("root", "password").await();
+      client.auth().addRole("root").await();
+      client.auth().grantRole("root", "root").await();
+      client.auth().enable().await();
+    }
+  }
+
+  private String getAsRoot(String name) {
+    try (BalsaClient client =
+        BalsaClient.builder().endpoints(server(name).endpoint()).user("root", "password").build()) {
+      return client.kv().get("key").await().orElseThrow().value().toString();
+    }
+  }
+
+  private void assertRefused(String name, String words) throws Exception {
+    String message = failureOf(name).getMessage();
+    assertTrue(message.contains(words), message);
+  }
+
+  @Test
+  void withUsersOnlyMembersWithTheSecretGetTheData() throws Exception {
+    String key = file("--balsa-encryption-key-file", "key", "0123456789abcdef".repeat(4));
+    flags.addAll(List.of(joinList(0), "--balsa-voters=1", key));
+    start("a", 0);
+    enableAuth("a");
+    start("b", 1);
+    assertRefused("b", "needs a peer certificate or the join secret");
+
+    kill("a");
+    start(
+        "a",
+        0,
+        secret("the-right-secret\n"),
+        key.replace("encryption-key", "encryption-previous-key"),
+        file("--balsa-encryption-key-file", "new-key", "fedcba9876543210".repeat(4)));
+    start("b", 1);
+    assertRefused("b", "the cluster has a join secret");
+    start("b", 1, secret("a-different-secret"));
+    assertRefused("b", "the join secrets differ");
+    assertEquals(1, cluster("a").members().size());
+
+    start("b", 1, secret("the-right-secret"));
+    assertEquals("private", getAsRoot("b"));
+
+    // Knowing the IDs of the cluster and of a member is not enough for the peer port.
+    kill("b");
+    start("b", 1);
+    awaitReason("b", "it has no join secret");
+  }
+
+  @Test
+  void emptyMembersWithDifferentSecretsFoundNothing() throws Exception {
+    flags.addAll(List.of(joinList(0, 1), "--balsa-voters=1"));
+    start("a", 0, secret("the-right-secret"));
+    start("b", 1, secret("a-different-secret"));
+    awaitReason("a", "has another join secret");
+    awaitReason("b", "has another join secret");
+  }
+
+  @Test
+  void certificatesThatNameNoAddressAreEnoughToFoundAndJoin() throws Exception {
+    TestAuthority authority = TestAuthority.in(directory.resolve("certificates"), "known");
+    KeyFiles shared = authority.issue("member", Wish.of("member", "localhost"));
+    flags.addAll(
+        List.of(
+            "--balsa-join=localhost:%d,localhost:%d".formatted(peerPort(0), peerPort(1)),
+            "--balsa-voters=1",
+            "--peer-cert-file=" + shared.certificate(),
+            "--peer-key-file=" + shared.key(),
+            "--peer-trusted-ca-file=" + authority.certificate()));
+    start("a", 0, listen(0));
+    start("b", 1, listen(1));
+    server("b");
+    enableAuth("a");
+    start("c", 2, listen(2));
+    assertEquals("private", getAsRoot("c"));
+    assertTrue(
+        cluster("c").members().stream()
+            .allMatch(each -> each.peerUrls().get(0).startsWith("https://localhost:")));
+  }
+
+  private String listen(int slot) {
+    return "--listen-peer-urls=https://127.0.0.1:" + peerPort(slot);
+  }
+}
