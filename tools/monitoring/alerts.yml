@@ -210,3 +210,39 @@ groups:
         annotations:
           summary: "Backups fail."
           description: "{{ $labels.instance }} cannot write or deliver its backups: its log says why."
+      - alert: BalsaNoFailureTolerated
+        expr: |-
+          balsa_cluster_failures_tolerated{job=~".*(etcd|balsa).*"} < 1 and on (job, instance) etcd_server_is_leader{job=~".*(etcd|balsa).*"} == 1 and on (job, instance) (balsa_cluster_configured_voters{job=~".*(etcd|balsa).*"} >= 3 or on (job, instance) sum by (job, instance) (balsa_cluster_members{job=~".*(etcd|balsa).*", role="voter"}) >= 3)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Writes stop if another voter fails."
+          description: "{{ $labels.job }} has no voter to spare: see balsactl cluster status."
+      - alert: BalsaAutopilotWaiting
+        expr: |-
+          balsa_cluster_autopilot_waiting{job=~".*(etcd|balsa).*"} > balsa_cluster_autopilot_paused{job=~".*(etcd|balsa).*"}
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster cannot repair its membership."
+          description: "{{ $labels.job }} waits for a member or an operator: see balsactl cluster status."
+      - alert: BalsaAutopilotPaused
+        expr: |-
+          max without (instance) (balsa_cluster_autopilot_paused{job=~".*(etcd|balsa).*"}) > 0
+        for: 4h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Automatic membership changes are still paused."
+          description: "{{ $labels.job }} replaces no lost voter until you run balsactl cluster resume."
+      - alert: BalsaTwoClustersOfOneName
+        expr: |-
+          balsa_cluster_name_conflict{job=~".*(etcd|balsa).*"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Two clusters have the same name."
+          description: "{{ $labels.instance }} finds another cluster at --balsa-join, so clients may see different data: stop one of them."

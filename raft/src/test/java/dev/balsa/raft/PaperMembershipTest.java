@@ -142,6 +142,22 @@ class PaperMembershipTest {
     assertEquals(List.of(4L, 5L), group.core(leader).members().learners());
   }
 
+  @Test
+  void aNewLeaderAcceptsNoChangeBeforeItHasLeftAnInheritedJointConfiguration() {
+    Members joint = new Members(List.of(1L), List.of(5L), List.of(1L), List.of(), true);
+    RaftCore core =
+        new RaftCore(RaftConfig.of(1), new SplittableRandom(1), RestoredState.firstStart(joint));
+    core.campaign();
+    while (core.commitIndex() < core.lastIndex()) {
+      Ready ready = core.ready();
+      core.persisted(ready.persistTerm(), ready.persistIndex());
+    }
+    assertEquals(RaftRole.LEADER, core.role());
+    assertEquals(
+        ProposalResult.CONF_CHANGE_PENDING,
+        core.propose(EntryType.CONF_CHANGE, ConfCodec.encode(ADD_4)));
+  }
+
   // A member knows of a committed change that it has not applied: it would count votes by a
   // configuration that is over.
   @Test

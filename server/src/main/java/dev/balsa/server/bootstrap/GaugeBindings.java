@@ -4,9 +4,14 @@ import dev.balsa.mvcc.Store;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.member.MembershipApi;
+import dev.balsa.server.platform.metrics.ClusterMetrics;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.metrics.SampledFamily.Reading;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Connects the gauges that are sampled at each scrape to the sources of their values. */
 final class GaugeBindings {
@@ -43,6 +48,27 @@ final class GaugeBindings {
     metrics.mvcc.watchStreams.from(() -> member.watchStats().streams());
     metrics.mvcc.pendingEvents.from(() -> member.watchStats().pendingEvents());
     metrics.mvcc.slowWatchers.from(() -> member.watchStats().slowWatchers());
+    connect(metrics.cluster, memberApi.membership());
+  }
+
+  private static void connect(ClusterMetrics metrics, MembershipApi api) {
+    metrics.members.from(() -> members(api.clusterStatus()));
+    metrics.failuresTolerated.from(() -> api.clusterStatus().getFailuresTolerated());
+    metrics.configuredVoters.from(() -> api.clusterStatus().getConfiguredVoters());
+    metrics.paused.from(() -> api.clusterStatus().getPaused() ? 1 : 0);
+    metrics.waiting.from(() -> api.waitingFor().isEmpty() ? 0 : 1);
+    metrics.otherCluster.from(() -> api.clusterStatus().getOtherClusterId() == 0 ? 0 : 1);
+  }
+
+  private static List<Reading> members(ClusterStatus status) {
+    Map<List<String>, Integer> counts = new LinkedHashMap<>();
+    for (ClusterStatus.Member member : status.getMembersList()) {
+      String reachable = Boolean.toString(member.getReachable());
+      counts.merge(List.of(member.getRole(), member.getZone(), reachable), 1, Integer::sum);
+    }
+    return counts.entrySet().stream()
+        .map(count -> new Reading(count.getKey(), count.getValue()))
+        .toList();
   }
 
   private static List<Reading> clusterVersion(MemberApi memberApi) {

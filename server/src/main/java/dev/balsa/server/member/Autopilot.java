@@ -51,8 +51,12 @@ final class Autopilot implements PeriodicTask {
     node = cluster.config().node();
   }
 
-  /** See {@link MembershipApi#waitingFor}. Any thread. */
-  String waitingFor() {
+  /** Returns a reporter that knows what this autopilot waits for. */
+  ClusterStatusReporter reporter() {
+    return new ClusterStatusReporter(cluster, peers, this::waitingFor);
+  }
+
+  private String waitingFor() {
     Leadership now = leadership;
     return now == null ? "" : now.waitingFor;
   }

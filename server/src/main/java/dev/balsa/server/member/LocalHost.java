@@ -8,7 +8,6 @@ import dev.balsa.raft.MessageType;
 import dev.balsa.raft.node.Inbound;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.member.leases.LocalLeases;
-import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.member.membership.AutopilotReport;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StartException;
@@ -64,10 +63,7 @@ final class LocalHost implements PeerHost {
 
   @Override
   public StatusResponse status() {
-    AutopilotConfig autopilot = cluster.config().membership().autopilot();
-    var report =
-        new AutopilotReport(
-            autopilot.enabled() ? autopilot.voters() : 0, services.membership().waitingFor());
+    AutopilotReport report = services.membership().report();
     return report.addTo(MemberStatus.of(cluster, services.api().maintenance(), version()));
   }
 

@@ -4,6 +4,7 @@ import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
 import dev.balsa.raft.node.Proposal;
 import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.member.membership.AutopilotReport;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.member.membership.MembershipEntries;
 import dev.balsa.server.member.membership.MembershipPolicy;
@@ -14,6 +15,7 @@ import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -31,7 +33,7 @@ final class LocalMembership implements MembershipApi {
   private final PeerLink peers;
   private final MembershipPolicy policy;
   private final MembershipEntries entries;
-  private final Autopilot autopilot;
+  private final ClusterStatusReporter reporter;
   private final Metrics metrics;
 
   LocalMembership(
@@ -47,7 +49,7 @@ final class LocalMembership implements MembershipApi {
     this.peers = peers;
     this.policy = policy;
     this.entries = entries;
-    this.autopilot = autopilot;
+    this.reporter = autopilot.reporter();
     this.metrics = metrics;
   }
 
@@ -90,7 +92,27 @@ final class LocalMembership implements MembershipApi {
 
   @Override
   public String waitingFor() {
-    return autopilot.waitingFor();
+    return report().waitingFor();
+  }
+
+  @Override
+  public ClusterStatus clusterStatus() {
+    return reporter.local();
+  }
+
+  @Override
+  public void queryClusterStatus(Consumer<ClusterStatus> whenKnown) {
+    reporter.query(whenKnown);
+  }
+
+  @Override
+  public void reportOtherCluster(long clusterId) {
+    reporter.setOtherCluster(clusterId);
+  }
+
+  /** What this member tells the others about its autopilot. */
+  AutopilotReport report() {
+    return reporter.report();
   }
 
   @Override

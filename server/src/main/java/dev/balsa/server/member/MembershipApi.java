@@ -3,6 +3,7 @@ package dev.balsa.server.member;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import java.util.function.Consumer;
 
 /**
@@ -54,6 +55,24 @@ public interface MembershipApi {
   default String waitingFor() {
     return "";
   }
+
+  /** The cluster as this member sees it, without asking others. */
+  default ClusterStatus clusterStatus() {
+    return ClusterStatus.getDefaultInstance();
+  }
+
+  /** The same, completed with what the connected members report. Needs no leader. */
+  default void queryClusterStatus(Consumer<ClusterStatus> whenKnown) {
+    whenKnown.accept(clusterStatus());
+  }
+
+  /**
+   * Raises or clears this member's alarm about another cluster of the same name. It shows in the
+   * cluster's status and in the metrics, and is not in the log.
+   *
+   * @param clusterId 0 to clear it
+   */
+  default void reportOtherCluster(long clusterId) {}
 
   /** The queries to another member. */
   default PeerQueryService queriesTo(long otherId) {

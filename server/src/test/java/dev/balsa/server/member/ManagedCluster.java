@@ -126,7 +126,8 @@ final class ManagedCluster {
 
   private Set<Integer> indexes(boolean learner) {
     Set<Integer> indexes = new TreeSet<>();
-    for (MemberInfo member : sim.leader() < 0 ? List.<MemberInfo>of() : leader().cluster().members()) {
+    for (MemberInfo member :
+        sim.leader() < 0 ? List.<MemberInfo>of() : leader().cluster().members()) {
       if (member.learner() == learner) {
         indexes.add(sim.ids.indexOf(member.id()));
       }

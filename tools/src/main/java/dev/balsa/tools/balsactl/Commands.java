@@ -39,6 +39,7 @@ final class Commands {
           Map.entry("lease", LeaseCommand.class),
           Map.entry("lock", LockCommand.class),
           Map.entry("elect", ElectCommand.class),
+          Map.entry("cluster", ClusterCommand.class),
           Map.entry("member", MemberCommand.class),
           Map.entry("endpoint", EndpointCommand.class),
           Map.entry("move-leader", MoveLeaderCommand.class),

@@ -15,7 +15,7 @@ record AuditedMethod(String name, boolean writes) {
   private static final String WRITES =
       """
       Put DeleteRange Txn Compact LeaseGrant LeaseRevoke
-      MemberAdd MemberRemove MemberUpdate MemberPromote
+      MemberAdd MemberRemove MemberUpdate MemberPromote SetVoters PauseAutopilot ResumeAutopilot
       Authenticate AuthEnable AuthDisable UserAdd UserDelete UserChangePassword UserGrantRole
       UserRevokeRole RoleAdd RoleDelete RoleGrantPermission RoleRevokePermission
       Alarm Defragment MoveLeader Downgrade FinishMove Snapshot
@@ -24,7 +24,7 @@ record AuditedMethod(String name, boolean writes) {
   private static final String READS =
       """
       Range RangeStream Watch ConsoleTree ConsoleChanges ConsoleTop
-      LeaseKeepAlive LeaseTimeToLive LeaseLeases MemberList
+      LeaseKeepAlive LeaseTimeToLive LeaseLeases MemberList ClusterStatus
       AuthStatus UserGet UserList RoleGet RoleList
       Status HealthCheck HealthWatch Hash HashKV RevisionAt TimeOf CheckMove
       Leader Observe""";

@@ -46,6 +46,7 @@ import dev.balsa.api.UnlockRequest;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.server.api.audit.JsonLine.Name;
+import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
 import java.util.List;
 
 /**
@@ -76,6 +77,7 @@ public final class RequestDescriber {
   private static final Name TARGET_USER = Name.of("target_user");
   private static final Name TTL = Name.of("ttl");
   private static final Name VERSION = Name.of("version");
+  private static final Name VOTERS = Name.of("voters");
 
   private static final byte[] COMPARE_OP = JsonLine.ascii("{\"op\":\"compare\"");
   private static final byte[] RANGE_OP = JsonLine.ascii("{\"op\":\"range\"");
@@ -186,6 +188,7 @@ public final class RequestDescriber {
       case "MemberRemove" -> member(parse(MemberRemoveRequest.parser(), in).getID());
       case "MemberPromote" -> member(parse(MemberPromoteRequest.parser(), in).getID());
       case "MoveLeader" -> member(parse(MoveLeaderRequest.parser(), in).getTargetID());
+      case "SetVoters" -> number(VOTERS, parse(SetVotersRequest.parser(), in).getVoters());
       case "HashKV" -> number(HASHED_REVISION, parse(HashKVRequest.parser(), in).getRevision());
       case "Alarm" -> {
         AlarmRequest alarm = parse(AlarmRequest.parser(), in);

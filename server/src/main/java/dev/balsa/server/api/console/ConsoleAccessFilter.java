@@ -25,6 +25,7 @@ final class ConsoleAccessFilter {
           "/v3/lease/timetolive",
           "/v3/lease/leases",
           "/v3/cluster/member/list",
+          "/v3/cluster/status",
           "/v3/maintenance/status",
           "/v3/maintenance/snapshot",
           "/v3/maintenance/hashkv",

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Maps the paths of the gateway to gRPC methods, as in etcd's API definition. Only observers are
- * Balsa's own.
+ * Maps the paths of the gateway to gRPC methods, as in etcd's API definition. The services {@code
+ * balsa.*} are Balsa's own.
  */
 final class Routes {
 
@@ -39,6 +39,10 @@ final class Routes {
       /v3/cluster/member/list              etcdserverpb.Cluster/MemberList
       /v3/cluster/member/promote           etcdserverpb.Cluster/MemberPromote
       /v3/cluster/observer/add             balsa.Observers/MemberAdd
+      /v3/cluster/status                   balsa.Autopilot/ClusterStatus
+      /v3/cluster/voters                   balsa.Autopilot/SetVoters
+      /v3/cluster/pause                    balsa.Autopilot/PauseAutopilot
+      /v3/cluster/resume                   balsa.Autopilot/ResumeAutopilot
       /v3/maintenance/alarm                etcdserverpb.Maintenance/Alarm
       /v3/maintenance/status               etcdserverpb.Maintenance/Status
       /v3/maintenance/defragment           etcdserverpb.Maintenance/Defragment

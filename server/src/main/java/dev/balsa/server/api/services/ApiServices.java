@@ -75,6 +75,7 @@ public final class ApiServices {
             new AuthService(context).bind(binder),
             new MaintenanceService(context).bind(binder),
             new HistoryService(context).bind(binder),
+            new AutopilotService(context).bind(binder),
             new MoveService(context).bind(binder),
             new LockService(context, waiting).bind(binder),
             new ElectionService(context, waiting).bind(binder),

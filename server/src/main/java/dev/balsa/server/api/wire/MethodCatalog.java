@@ -60,6 +60,12 @@ public final class MethodCatalog {
       case ObserverMethods.SERVICE_NAME -> List.of(ObserverMethods.getMemberAddMethod());
       case MoveMethods.SERVICE_NAME ->
           List.of(MoveMethods.getCheckMoveMethod(), MoveMethods.getFinishMoveMethod());
+      case AutopilotMethods.SERVICE_NAME ->
+          List.of(
+              AutopilotMethods.STATUS,
+              AutopilotMethods.SET_VOTERS,
+              AutopilotMethods.PAUSE,
+              AutopilotMethods.RESUME);
       default -> List.of();
     };
   }

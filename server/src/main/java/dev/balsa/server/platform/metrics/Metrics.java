@@ -15,6 +15,9 @@ public final class Metrics {
   /** Consensus, requests, health. */
   public final ServerMetrics server;
 
+  /** The members of the cluster. */
+  public final ClusterMetrics cluster;
+
   /** The log and the backend on disk. */
   public final DiskMetrics disk;
 
@@ -53,6 +56,7 @@ public final class Metrics {
    */
   public Metrics(boolean extensive) {
     server = new ServerMetrics(registry);
+    cluster = new ClusterMetrics(registry);
     disk = new DiskMetrics(registry);
     mvcc = new MvccMetrics(registry);
     lease = new LeaseMetrics(registry);

@@ -60,7 +60,16 @@ export default function cluster(_, leaving) {
   let alarms = [];
   /** @type {any} */
   let about = {};
+  /**
+   * The answer of /v3/cluster/status: roles, zones and the automation.
+   *
+   * @type {any}
+   */
+  let overview = {};
   let self = '';
+
+  /** @param {Member} member */
+  const profileOf = member => (overview.members || []).find((/** @type {any} */ each) => each.id === member.ID) || {};
 
   /**
    * Any learner that runs with --balsa-observer is one, but only this member tells.
@@ -68,7 +77,7 @@ export default function cluster(_, leaving) {
    * @param {Member} member
    */
   const kindOf = member => (!member.isLearner ? 'voter'
-    : BigInt(member.ID).toString(16).padStart(16, '0').startsWith(OBSERVER_MARK) || (member.ID === self && about.observer) ? 'observer' : 'learner');
+    : profileOf(member).role === 'observer' || BigInt(member.ID).toString(16).padStart(16, '0').startsWith(OBSERVER_MARK) || (member.ID === self && about.observer) ? 'observer' : 'learner');
 
   let readingAlarms = false;
 
@@ -106,6 +115,7 @@ export default function cluster(_, leaving) {
     readAlarms(render);
     await Promise.all([
       call('/balsa/about', {}, options).then(answer => { about = answer; }, () => {}).then(render),
+      call('/v3/cluster/status', {}, options).then(answer => { overview = answer; }, () => {}).then(render),
       ...list.filter(member => member.ID !== self).map(async member => {
         statuses.set(member.ID, await call('/balsa/member', { id: member.ID }, options).catch(() => null));
         render();
@@ -120,7 +130,10 @@ export default function cluster(_, leaving) {
     const leader = seen.find(each => each.member.ID === own.leader);
     fill(summary, seen.length === 1 ? 'One member. Add two more to survive the loss of one.' : outlook(seen, !!leader, kindOf));
     refill(notices, alarms.map(alarm => remedy(alarm, seen.find(each => each.member.ID === alarm.memberID), again)),
-      !leader && h('div', { class: 'note bad' }, icon('alert'), h('p', null, h('b', null, 'No leader. '), 'Writes wait until a majority of the voting members can reach each other. This page shows the last state that this member knows.')));
+      !leader && h('div', { class: 'note bad' }, icon('alert'), h('p', null, h('b', null, 'No leader. '), 'Writes wait until a majority of the voting members can reach each other. This page shows the last state that this member knows.')),
+      overview.other_cluster_id && h('div', { class: 'note bad' }, icon('alert'), h('p', null, h('b', null, 'Two clusters have the same name. '),
+        `Cluster ${BigInt(overview.other_cluster_id).toString(16)} answers at --balsa-join, too, so clients may see different data. Stop one of them.`)),
+      (overview.self_managing || overview.waiting_for) && automation());
     const head = Math.max(...seen.map(each => Number(each.status?.raft_index || 0)));
     refill(members, seen.map(each => card(each, each === leader, head, !!leader?.self, leader, voters(seen.map(other => other.member)).length)));
     refill(store, h('h2', null, 'Storage of this member'), gauge(own),
@@ -128,6 +141,16 @@ export default function cluster(_, leaving) {
         button('Compact history', () => compact(own.header.revision), { icon: 'history', kind: 'writes' }),
         button('Defragment', () => defragment(own).then(again), { icon: 'cluster', kind: 'writes' }),
         button('Take a snapshot', () => snapshot(own, leaving), { icon: 'down' })));
+  }
+
+  /** What a cluster that manages its own membership does, or waits for. */
+  function automation() {
+    const { self_managing: on, paused, configured_voters: wanted, waiting_for: waiting } = overview;
+    const toggle = () => call(paused ? '/v3/cluster/resume' : '/v3/cluster/pause', {}, options).then(again, complain);
+    return h('div', { class: 'note automation' + (paused || waiting ? '' : ' good') },
+      h('p', null, h('b', null, `Automation is ${!on ? 'not on yet' : paused ? 'paused' : 'on'}. `),
+        on && `The cluster should have ${some(wanted, 'voter')}. `, waiting && !paused && `Waiting for ${waiting}.`),
+      on && button(paused ? 'Resume' : 'Pause', toggle, { kind: 'writes', title: 'Automatic promotions, demotions and removals' }));
   }
 
   /** @param {any} own */
@@ -150,15 +173,16 @@ export default function cluster(_, leaving) {
     const name = member.name || 'not started yet';
     const kind = kindOf(member);
     const role = leads ? 'leader' : kind === 'voter' ? 'follower' : kind;
-    const zone = status?.zone || (self && about.zone);
+    const zone = status?.zone || (self && about.zone) || profileOf(member).zone;
     return h('article', { class: 'card member ' + (status === null ? 'lost' : '') },
       h('header', null, h('h2', null, name), status === undefined ? h('span', { class: 'role' }, 'connecting…') : status ? h('span', { class: 'role ' + role }, role)
         : [h('span', { class: 'role gone' }, 'unreachable'), member.isLearner && h('span', { class: 'role' }, kind)], self && h('span', { class: 'pill' }, 'this member')),
       h('dl', null,
         h('dt', null, 'Client URL'), h('dd', null, client && /^https?:/.test(client) ? h('a', { href: client + '/console/#/cluster', rel: 'noreferrer', title: 'Open its console' }, client) : '—'),
         h('dt', null, 'Peer URL'), h('dd', null, (member.peerURLs || []).join(', ')),
+        zone && [h('dt', null, 'Zone'), h('dd', null, zone)],
+        profileOf(member).ephemeral && [h('dt', null, 'Data'), h('dd', null, 'temporary')],
         status && [
-          zone && [h('dt', null, 'Zone'), h('dd', null, zone)],
           self && about.version && [h('dt', null, 'Balsa'), h('dd', null, about.version)],
           h('dt', null, 'etcd API'), h('dd', null, status.version),
           h('dt', null, 'Database'), h('dd', null, Number(status.db_size) ? size(status.db_size) : '—'),

@@ -1,0 +1,77 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.Empty;
+import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.CallAuthorizer;
+import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.UnaryCall;
+import dev.balsa.server.api.wire.AutopilotMethods;
+import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** {@code balsa.Autopilot}: the cluster's status and settings; see {@link AutopilotMethods}. */
+record AutopilotService(ApiContext context) {
+
+  ServerServiceDefinition bind(MethodBinder binder) {
+    return binder
+        .service(AutopilotMethods.SERVICE_NAME)
+        .unaryOnLearners("ClusterStatus", this::status)
+        .unary("SetVoters", this::setVoters)
+        .unary("PauseAutopilot", (bytes, call) -> setPaused(bytes, call, true))
+        .unary("ResumeAutopilot", (bytes, call) -> setPaused(bytes, call, false))
+        .build();
+  }
+
+  private void status(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(Empty.parser(), bytes);
+    if (context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
+      context.membership().queryClusterStatus(status -> call.answer(WireMessage.of(status)));
+    }
+  }
+
+  private void setVoters(byte[] bytes, UnaryCall call) throws IOException {
+    int voters = SetVotersRequest.parseFrom(bytes).getVoters();
+    if (voters < 1 || voters > AutopilotState.MAX_VOTERS) {
+      call.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "etcdserver: the number of voters must be from 1 to " + AutopilotState.MAX_VOTERS));
+    } else {
+      change(call, reply -> context.membership().setVoters(voters, reply));
+    }
+  }
+
+  private void setPaused(byte[] bytes, UnaryCall call, boolean paused) throws IOException {
+    RequestChecks.verify(Empty.parser(), bytes);
+    change(call, reply -> context.membership().setPaused(paused, reply));
+  }
+
+  private void change(UnaryCall call, Consumer<CommandReply> propose) {
+    Runnable permitted =
+        () -> {
+          if (context.cluster().autopilot().enabled()) {
+            propose.accept(outcome -> answer(call, outcome));
+          } else {
+            call.fail(
+                Status.FAILED_PRECONDITION.withDescription(
+                    "etcdserver: the cluster does not manage its own membership: run all voters"
+                        + " with --balsa-join, and see balsactl cluster status"));
+          }
+        };
+    context.authorizer().authorizeAfterCatchUp(call, CallAuthorizer.ROOT, permitted);
+  }
+
+  private void answer(UnaryCall call, CommandOutcome outcome) {
+    if (outcome instanceof CommandOutcome.Failed failed) {
+      call.fail(failed.error());
+    } else {
+      call.answer(WireMessage.of(context.membership().clusterStatus()));
+    }
+  }
+}

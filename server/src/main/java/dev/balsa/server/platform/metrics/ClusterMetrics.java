@@ -1,0 +1,46 @@
+package dev.balsa.server.platform.metrics;
+
+import io.prometheus.client.CollectorRegistry;
+
+/** {@code balsa_cluster_*}: the members and their automatic management, as this member sees it. */
+public final class ClusterMetrics extends Series {
+
+  public final SampledFamily members =
+      sampledFamily(
+          "balsa_cluster_members",
+          "Members by role (voter, observer, learner), zone, and whether this member is connected"
+              + " to them. The zones of other members are known only with --balsa-join.",
+          "role",
+          "zone",
+          "reachable");
+
+  public final SampledGauge failuresTolerated =
+      sampled(
+          "balsa_cluster_failures_tolerated",
+          "How many more voters may fail before writes stop; negative without a quorum.");
+
+  public final SampledGauge configuredVoters =
+      sampled(
+          "balsa_cluster_configured_voters",
+          "The number of voters that the cluster keeps by itself; 0 without --balsa-join.");
+
+  public final SampledGauge paused =
+      sampled(
+          "balsa_cluster_autopilot_paused",
+          "1 if an operator has paused automatic membership changes, otherwise 0.");
+
+  public final SampledGauge waiting =
+      sampled(
+          "balsa_cluster_autopilot_waiting",
+          "1 on the leader while automatic membership changes wait for something, otherwise 0;"
+              + " balsactl cluster status says for what.");
+
+  public final SampledGauge otherCluster =
+      sampled(
+          "balsa_cluster_name_conflict",
+          "1 if this member finds another cluster of the same name at --balsa-join, otherwise 0.");
+
+  ClusterMetrics(CollectorRegistry registry) {
+    super(registry);
+  }
+}

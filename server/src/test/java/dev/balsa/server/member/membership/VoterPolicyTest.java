@@ -1,0 +1,176 @@
+package dev.balsa.server.member.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.server.member.membership.Observation.Health;
+import dev.balsa.server.member.membership.Observation.Observed;
+import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.apply.MemberProfile;
+import dev.balsa.server.state.apply.MemberProfile.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The policy as a table. A member is a letter with attributes: capitals vote, and A leads. It is
+ * stable and runs with {@code --balsa-join} unless an attribute says otherwise; {@code down} is
+ * silent for a few seconds, {@code lost} for the voter timeout, {@code gone} for that of observers.
+ */
+class VoterPolicyTest {
+
+  private static final long VOTER_TIMEOUT = 30;
+  private static final long OBSERVER_TIMEOUT = 300;
+
+  @ParameterizedTest(name = "{0} voters, {1}: {2}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          3 | A B C d                              | nothing
+          # growing
+          3 | A b c                                | promote b
+          3 | A b:current                          | wait: observer b (b) to catch up: the cluster has 1 voter and should have 3
+          3 | A B c:down                           | wait: a new member: the cluster has 2 voters and should have 3
+          3 | A:zone1 B:zone2 c:zone1 d:zone3      | promote d
+          3 | A B c:ephemeral d                    | promote d
+          3 | A B c:manual d:corrupt e             | promote e
+          3 | A B c:released d:replaced e          | promote e
+          # failures
+          3 | A B C:down d                         | wait: voter c (c) to return within --balsa-voter-timeout
+          3 | A B C:lost d:current                 | swap c for d
+          3 | A B C:lost d:lagging                 | wait: observer d (d) to catch up: voter c (c) was unreachable for --balsa-voter-timeout
+          3 | A B C:gone                           | wait: a new member: voter c (c) was unreachable for --balsa-voter-timeout
+          3 | A B C:gone:ephemeral                 | wait: a new member: voter c (c) was unreachable for --balsa-voter-timeout
+          5 | A B C:lost d                         | swap c for d
+          3 | A:zone1 B:zone2 C:zone3:lost d:zone1 e:zone3 | swap c for e
+          3 | A B C:down:replaced d                | swap c for d
+          3 | A B C:replaced d                     | nothing
+          3 | A B C:down:replaced                  | wait: a new member: voter c (c) does not respond, and a new member has its name or address
+          # shrinking
+          3 | A B C D E:down                       | demote e
+          3 | A B C D:stopping E                   | demote d
+          3 | A:zone1 B:zone2 C:zone3 D:zone1      | demote d
+          3 | A B C D:down:manual                  | wait: voter d (d) to return within --balsa-voter-timeout
+          3 | A B C D:lost:manual                  | demote d
+          1 | A B:manual                           | wait: an operator to remove a voter that runs without --balsa-join: the cluster has 2 voters and should have 1
+          # graceful stops
+          3 | A:stopping B:stopping C d            | transfer to c
+          3 | A:stopping B:stopping C:stopping d   | swap b for d
+          1 | A:stopping b                         | swap a for b
+          3 | A B:stopping C d:stopping            | release b d
+          3 | A B:stopping C d:lagging             | wait: observer d (d) to catch up: voter b (b) is stopping
+          3 | A B:released:down C d                | swap b for d
+          3 | A B:stopping:ephemeral C d           | swap b for d
+          3 | A B:stopping:ephemeral C             | demote b
+          3 | A B:stopping:ephemeral C:down        | release b
+          3 | A:stopping:ephemeral                 | release a
+          3 | A:stopping:ephemeral b:lagging       | wait: observer b (b) to catch up: voter a (a) is stopping
+          # observers
+          3 | A B C d:stopping:ephemeral           | remove d
+          3 | A B C d:lost                         | nothing
+          3 | A B C d:lost:ephemeral               | remove d
+          3 | A B C d:gone                         | remove d
+          3 | A B C d:down:replaced                | remove d
+          3 | A B C d:gone:manual                  | nothing
+          # operators
+          3 | A:paused B C:lost d e:gone           | wait: an operator to run balsactl cluster resume
+          3 | A:manual B:manual C                  | nothing
+          3 | A:manual:paused B:manual C:manual d  | switch off
+          """)
+  void theNextStepFollowsFromTheObservedState(int voters, String members, String expected) {
+    assertEquals(expected, text(VoterPolicy.INSTANCE.next(observe(voters, members))));
+  }
+
+  @Test
+  void noStateMakesItRemoveAVoterOrLoseOneToAFailure() {
+    long seed = 52;
+    Random random = new Random(seed);
+    String[] health = {"", "", ":current", ":lagging", ":down", ":lost", ":gone"};
+    String[] other = {"", "", "", ":stopping", ":released", ":replaced", ":manual", ":corrupt"};
+    for (int run = 0; run < 5_000; run++) {
+      StringBuilder members = new StringBuilder("A");
+      for (char name = 'b'; name < 'b' + run % 7; name++) {
+        members.append(' ').append(random.nextBoolean() ? name : Character.toUpperCase(name));
+        members.append(health[random.nextInt(health.length)]);
+        members.append(other[random.nextInt(other.length)]);
+        members.append(random.nextBoolean() ? ":ephemeral" : "");
+      }
+      Observation cluster = observe(1 + random.nextInt(5), members.toString());
+      Step step = VoterPolicy.INSTANCE.next(cluster);
+      String context = "seed " + seed + ", " + members + ": " + step;
+      if (step instanceof Step.Remove remove) {
+        assertTrue(member(cluster, remove.memberId()).info().learner(), context);
+      } else if (step instanceof Step.Swap swap) {
+        assertTrue(member(cluster, swap.promoted()).health().isAtLeast(Health.CURRENT), context);
+        assertFalse(cluster.state().profile(swap.promoted()).isStopping(), context);
+      } else if (step instanceof Step.Demote demote) {
+        MemberProfile profile = cluster.state().profile(demote.memberId());
+        boolean leaves = profile.ephemeral() && profile.isStopping();
+        assertTrue(leaves || cluster.voters().size() > cluster.state().voters(), context);
+      }
+    }
+  }
+
+  private static Observed member(Observation cluster, long id) {
+    return cluster.members().get((int) id - 0xa);
+  }
+
+  private static Observation observe(int voters, String text) {
+    List<Observed> members = new ArrayList<>();
+    TreeMap<Long, MemberProfile> profiles = new TreeMap<>();
+    for (String word : text.split(" +", -1)) {
+      char name = Character.toLowerCase(word.charAt(0));
+      long id = 0xaL + name - 'a';
+      boolean learner = name == word.charAt(0);
+      long silent = word.contains(":gone") ? OBSERVER_TIMEOUT : word.contains(":down") ? 3 : 0;
+      silent = word.contains(":lost") ? VOTER_TIMEOUT : silent;
+      Health health = word.contains(":current") ? Health.CURRENT : Health.STABLE;
+      health = silent > 0 ? Health.DOWN : word.contains(":lagging") ? Health.LAGGING : health;
+      Stage stage = word.contains(":stopping") ? Stage.STOPPING : Stage.RUNNING;
+      profiles.put(
+          id,
+          new MemberProfile(
+              word.replaceAll("\\D", ""),
+              !word.contains(":manual"),
+              word.contains(":ephemeral"),
+              word.contains(":released") ? Stage.RELEASED : stage,
+              word.contains(":replaced")));
+      var info = new MemberInfo(id, String.valueOf(name), List.of(), List.of(), learner);
+      members.add(new Observed(info, health, silent, word.contains(":corrupt")));
+    }
+    var state =
+        new AutopilotState(
+            true, voters, text.contains(":paused"), profiles, AutopilotState.Swap.NONE, Set.of());
+    return new Observation(0xa, state, members, VOTER_TIMEOUT, OBSERVER_TIMEOUT);
+  }
+
+  private static String text(Step step) {
+    if (step instanceof Step.Promote promote) {
+      return "promote %x".formatted(promote.memberId());
+    } else if (step instanceof Step.Demote demote) {
+      return "demote %x".formatted(demote.memberId());
+    } else if (step instanceof Step.Swap swap) {
+      return "swap %x for %x".formatted(swap.demoted(), swap.promoted());
+    } else if (step instanceof Step.Remove remove) {
+      return "remove %x".formatted(remove.memberId());
+    } else if (step instanceof Step.TransferLeadership transfer) {
+      return "transfer to %x".formatted(transfer.memberId());
+    } else if (step instanceof Step.Release release) {
+      return release.memberIds().stream()
+          .map(Long::toHexString)
+          .collect(Collectors.joining(" ", "release ", ""));
+    } else if (step instanceof Step.Disable) {
+      return "switch off";
+    }
+    return step.equals(Step.NONE) ? "nothing" : "wait: " + step.reason();
+  }
+}

@@ -1,0 +1,98 @@
+package dev.balsa.tools.balsactl;
+
+import com.google.protobuf.Empty;
+import dev.balsa.client.InvalidRequestException;
+import dev.balsa.server.api.wire.AutopilotMethods;
+import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
+import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
+import io.grpc.MethodDescriptor;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code balsactl cluster …}. */
+@Command(
+    name = "cluster",
+    description = "Shows the state of the cluster, and steers one that runs with --balsa-join.")
+final class ClusterCommand extends CtlCommand {
+
+  @Command(
+      name = "status",
+      description = {
+        "Prints voters, observers, zones, and how many failures the cluster can survive.",
+        "With --balsa-join, also prints what the automation waits for. One member responds from its"
+            + " own view, also without a leader."
+      })
+  int status() {
+    ClusterStatus status = call(() -> read(AutopilotMethods.STATUS, Empty.getDefaultInstance()));
+    ClusterStatusView view = new ClusterStatusView(status);
+    return print(
+        CommandOutput.of(status)
+            .simple(() -> view.lines().stream().map(RawBytes::of).toList())
+            .table(view::members));
+  }
+
+  @Command(
+      name = "set-voters",
+      description =
+          "Changes how many members vote; the cluster promotes or demotes members itself.")
+  int setVoters(
+      @Parameters(paramLabel = "NUMBER", description = "Usually 3 or 5.") List<String> arguments) {
+    long voters =
+        number(
+            only(arguments, "cluster set-voters needs one argument, the number of voters"),
+            "bad number of voters");
+    if (voters < 1 || voters > AutopilotState.MAX_VOTERS) {
+      throw new UserError(
+          UserError.BAD_ARGS,
+          "the number of voters must be from 1 to " + AutopilotState.MAX_VOTERS);
+    }
+    var request = SetVotersRequest.newBuilder().setVoters((int) voters).build();
+    ClusterStatus status = call(() -> write(AutopilotMethods.SET_VOTERS, request));
+    if (voters % 2 == 0) {
+      terminal().printError(voters + " voters survive no more failures than " + (voters - 1));
+    }
+    String later = "";
+    if (status.getPaused()) {
+      later = "; it takes effect after balsactl cluster resume";
+    } else if (status.getMembersCount() < voters) {
+      later = "; start " + (voters - status.getMembersCount()) + " more with --balsa-join";
+    }
+    return print(
+        CommandOutput.of(status).simple("The number of voters is set to " + voters + later));
+  }
+
+  @Command(
+      name = "pause",
+      description = {
+        "Pauses automatic promotions, demotions and removals, for maintenance.",
+        "A voter that stops then keeps its vote. New members still join as observers."
+      })
+  int pause() {
+    return set(AutopilotMethods.PAUSE, "Automatic membership changes are paused");
+  }
+
+  @Command(name = "resume", description = "Resumes automatic membership changes.")
+  int resume() {
+    return set(AutopilotMethods.RESUME, "Automatic membership changes are resumed");
+  }
+
+  private int set(MethodDescriptor<Empty, ClusterStatus> method, String done) {
+    return call(() -> change(method, Empty.getDefaultInstance(), done));
+  }
+
+  private static <T> T call(Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (InvalidRequestException e) {
+      throw e.getMessage().contains("unknown service")
+          ? new UserError(
+              UserError.FAILED,
+              "this endpoint runs etcd or an older release of Balsa: use balsactl member list and"
+                  + " balsactl endpoint status --cluster")
+          : e;
+    }
+  }
+}
