@@ -9,6 +9,7 @@ import dev.balsa.api.RangeResponse;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.ResponseHeader;
 import dev.balsa.api.ResponseOp;
+import dev.balsa.api.StalenessBound;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.api.TxnResponse;
 import dev.balsa.api.WatchResponse;
@@ -26,7 +27,8 @@ record ResponseFacts(ResponseHeader header, boolean linearizable, KeyState lates
     if (response instanceof PutResponse put) {
       return new ResponseFacts(put.getHeader(), true, null);
     } else if (response instanceof RangeResponse range && request instanceof RangeRequest asked) {
-      return new ResponseFacts(range.getHeader(), !asked.getSerializable(), later(null, range));
+      boolean linearizable = !asked.getSerializable() && StalenessBound.nanosOf(asked) <= 0;
+      return new ResponseFacts(range.getHeader(), linearizable, later(null, range));
     } else if (response instanceof TxnResponse txn && request instanceof TxnRequest asked) {
       KeyState latest = null;
       for (ResponseOp each : txn.getResponsesList()) {

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
+import dev.balsa.client.Put;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +38,30 @@ class MaxStalenessTest {
         balsa.faults().advanceClock(BOUND.plusSeconds(1));
         assertThrows(BalsaException.class, () -> get(client, bounded));
         assertEquals("1", get(client, bounded.serializable()), "however old");
+      }
+    }
+  }
+
+  @Test
+  void aStaleReadIsNotTakenForARestoredCluster() {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).breakable().start()) {
+      EmbeddedMember lagging =
+          balsa.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
+      EmbeddedMember leader = balsa.leader().orElseThrow();
+      try (BalsaClient client =
+          BalsaClient.builder()
+              .endpoints(lagging.name())
+              .channels(name -> (name.equals(lagging.name()) ? lagging : leader).channelBuilder())
+              .build()) {
+        Get bounded = Get.key("a").maxStaleness(BOUND);
+        client.kv().put(Put.of("a", "1").idempotent()).await();
+        assertEquals("1", get(client, bounded));
+        balsa.faults().isolate(lagging);
+        client.setEndpoints(List.of(leader.name()));
+        client.kv().put(Put.of("a", "2").idempotent()).await();
+        client.setEndpoints(List.of(lagging.name()));
+        assertEquals("1", get(client, bounded));
+        assertEquals(0, client.restoresDetected());
       }
     }
   }
