@@ -2,7 +2,9 @@ package dev.balsa.client;
 
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.KVGrpc;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Reads and writes keys and values. Thread-safe; every method returns a {@link Reply} without
@@ -18,17 +20,25 @@ import java.util.Optional;
  * <p>The client retries reads on other servers until one succeeds or the request times out. It
  * retries a write only if the previous attempt certainly had no effect, or if the write is marked
  * {@code idempotent()}; otherwise a lost response leads to an {@link OutcomeUnknownException}.
+ *
+ * <p>An embedded member answers a get of one key, or with a limit of up to 16, on the calling
+ * thread if it need not ask other members. The thread reads from the disk if the value is not
+ * cached.
  */
 public final class Kv {
+
+  private static final int PAGE_SIZE = 500;
 
   private final ClientRuntime calls;
   private final KeyPrefix keys;
   private final ProtoConverter wire;
+  private final CounterBatches counters;
 
   Kv(ClientRuntime calls, KeyPrefix keys) {
     this.calls = calls;
     this.keys = keys;
     wire = new ProtoConverter(keys);
+    counters = new CounterBatches(calls, this);
   }
 
   /** Returns the current value of a key; empty if the key does not exist. */
@@ -38,17 +48,36 @@ public final class Kv {
 
   /** Returns the current value of a key; empty if the key does not exist. */
   public Reply<Optional<KeyValue>> get(Bytes key) {
-    return calls.unary(
-        KVGrpc.getRangeMethod(),
-        keys.stored(Get.key(key).request()),
-        RetrySafety.READ,
-        response -> wire.result(response).first());
+    return read(Get.key(key), GetResult::first);
   }
 
   /** Reads keys with options. */
   public Reply<GetResult> get(Get get) {
+    return read(get, Function.identity());
+  }
+
+  <R> Reply<R> read(Get get, Function<GetResult, R> result) {
     return calls.unary(
-        KVGrpc.getRangeMethod(), keys.stored(get.request()), RetrySafety.READ, wire::result);
+        KVGrpc.getRangeMethod(),
+        keys.stored(get.request()),
+        RetrySafety.READ,
+        response -> result.apply(wire.result(response)));
+  }
+
+  /**
+   * Reads a range of any size at one revision, in pages of 500 keys. The reply completes with the
+   * first page. A {@link Get#limit} applies to all pages together.
+   *
+   * @throws IllegalArgumentException if the read only counts, or is not in ascending key order
+   */
+  public Reply<RangeScan> scan(Get get) {
+    return scan(get, PAGE_SIZE);
+  }
+
+  /** Like {@link #scan(Get)}, with this many keys in a page. */
+  public Reply<RangeScan> scan(Get get, int pageSize) {
+    return read(
+        RangeScan.firstPage(get, pageSize), first -> new RangeScan(this, get, pageSize, first));
   }
 
   /** Stores a value under a key. */
@@ -68,6 +97,27 @@ public final class Kv {
         keys.stored(put.request()),
         RetrySafety.ofWrite(put.isIdempotent()),
         wire::result);
+  }
+
+  /** Stores a value that expires; see {@link #put(Put, Duration)}. */
+  public Reply<PutResult> put(String key, String value, Duration ttl) {
+    return put(Put.of(key, value), ttl);
+  }
+
+  /**
+   * Stores a value that is deleted after a time to live, unless the key is put again before. Each
+   * call grants a lease; for many keys with one deadline, use {@link Leases#grantUnattended}.
+   *
+   * @param ttl rounded up to whole seconds; servers have a minimum, usually 2 s
+   * @throws IllegalArgumentException if the time is not positive, or the put has a lease
+   */
+  public Reply<PutResult> put(Put put, Duration ttl) {
+    return ExpiringPut.send(calls, this, put, ttl);
+  }
+
+  /** Returns the counter with this name. It needs no setup and no closing. */
+  public SharedCounter counter(String name) {
+    return new SharedCounter(counters, name);
   }
 
   /** Deletes a key. */

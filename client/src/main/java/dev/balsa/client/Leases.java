@@ -57,6 +57,10 @@ public final class Leases {
 
   /** Grants a lease that is not kept alive, and returns its id. */
   public Reply<Long> grantUnattended(Duration ttl) {
+    return grantUnattended(calls, ttl);
+  }
+
+  static Reply<Long> grantUnattended(ClientRuntime calls, Duration ttl) {
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).build(),
@@ -92,6 +96,10 @@ public final class Leases {
 
   /** Revokes a lease, which deletes its keys. */
   public Reply<Header> revoke(long id) {
+    return revoke(calls, id);
+  }
+
+  static Reply<Header> revoke(ClientRuntime calls, long id) {
     return calls.unary(
         LeaseGrpc.getLeaseRevokeMethod(),
         LeaseRevokeRequest.newBuilder().setID(id).build(),

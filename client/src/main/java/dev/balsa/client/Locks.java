@@ -1,6 +1,9 @@
 package dev.balsa.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -34,6 +37,8 @@ public final class Locks {
   private final Kv kv;
   private final Watches watches;
   private final Leases leases;
+  private final Map<FencedLock.Owner, FencedLock.Hold> holds =
+      Collections.synchronizedMap(new HashMap<>());
 
   Locks(ClientRuntime calls, Kv kv, Watches watches, Leases leases) {
     this.calls = calls;
@@ -85,6 +90,16 @@ public final class Locks {
    */
   public Reply<Optional<HeldLock>> tryAcquire(String name, Lease lease, Duration timeout) {
     return lock(name).tryAcquire(lease, timeout);
+  }
+
+  /**
+   * Returns the lock with this name as a reentrant {@link java.util.concurrent.locks.Lock} that
+   * belongs to a thread. It excludes the holders of {@link #lock} with the same name.
+   *
+   * @param ttl how long the lock stays held after its owner's process died
+   */
+  public FencedLock reentrant(String name, Duration ttl) {
+    return new FencedLock(name, ttl, lock(name), leases, holds);
   }
 
   /** Returns a mutex: a lock with one holder at a time. */

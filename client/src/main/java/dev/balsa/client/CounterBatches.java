@@ -1,0 +1,180 @@
+package dev.balsa.client;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Writes the additions to a client's {@link SharedCounter counters}. Thread-safe.
+ *
+ * <p>Each counter has one transaction in flight, and the additions that arrive meanwhile share the
+ * next. It changes one of the counter's keys (a cell) if that is unchanged, and reads all of them.
+ * After a conflict the client moves to another cell, as {@link
+ * java.util.concurrent.atomic.LongAdder} does. With a single key, a busy client next to the leader
+ * would win every time, and the others would starve.
+ */
+final class CounterBatches {
+
+  private static final int MAX_CELLS = 64;
+
+  private record Addition(long delta, Reply<Long> reply, int depth, long sinceNanos) {}
+
+  private final ClientRuntime calls;
+  private final Kv kv;
+
+  /** The additions that wait, for each counter with a request in flight. Guarded by this. */
+  private final Map<Bytes, List<Addition>> waiting = new HashMap<>();
+
+  CounterBatches(ClientRuntime calls, Kv kv) {
+    this.calls = calls;
+    this.kv = kv;
+  }
+
+  Reply<Long> sum(Bytes prefix) {
+    return kv.read(Get.prefix(prefix), cells -> sum(cells.kvs()));
+  }
+
+  Reply<Long> add(Bytes prefix, long delta) {
+    Reply<Long> reply = new Reply<>();
+    reply.onCancel(() -> {}); // so that it is cancelled, and not sent, if its caller stops waiting
+    Addition addition = new Addition(delta, reply, CallbackExecutor.depthHere(), System.nanoTime());
+    boolean idle;
+    synchronized (this) {
+      idle = !waiting.containsKey(prefix);
+      waiting.computeIfAbsent(prefix, any -> new ArrayList<>()).add(addition);
+    }
+    if (idle) {
+      read(prefix);
+    }
+    return reply;
+  }
+
+  private void read(Bytes prefix) {
+    var unused =
+        kv.get(Get.prefix(prefix))
+            .whenComplete(
+                (cells, failure) -> {
+                  if (failure == null) {
+                    write(prefix, cells.kvs(), anyCell(cells.kvs().size()), List.of());
+                  } else {
+                    fail(prefix, take(prefix), failure);
+                  }
+                });
+  }
+
+  private static int anyCell(int count) {
+    return ThreadLocalRandom.current().nextInt(Math.max(1, Math.min(MAX_CELLS, count)));
+  }
+
+  /**
+   * @param retried the additions of a transaction that had a conflict
+   */
+  private void write(Bytes prefix, List<KeyValue> cells, int cell, List<Addition> retried) {
+    List<Addition> batch = new ArrayList<>(retried);
+    batch.addAll(take(prefix));
+    batch.removeIf(each -> each.reply().isDone());
+    if (batch.isEmpty()) {
+      restartIfWaiting(prefix);
+      return;
+    }
+    Reply<TxnResult> written;
+    try {
+      written = kv.commit(transaction(prefix, cells, cell, total(batch)));
+    } catch (RuntimeException e) {
+      written = Reply.failed(e);
+    }
+    var unused =
+        written.whenComplete(
+            (result, failure) -> {
+              if (failure != null) {
+                fail(prefix, batch, failure);
+              } else if (result.succeeded()) {
+                succeed(batch, result.get(1).kvs());
+                write(prefix, result.get(1).kvs(), cell, List.of());
+              } else {
+                List<KeyValue> now = result.get(0).kvs();
+                write(prefix, now, anyCell(now.size() + 2), withTimeLeft(prefix, batch));
+              }
+            });
+  }
+
+  private static Txn transaction(Bytes prefix, List<KeyValue> cells, int cell, long delta) {
+    long ignored = sum(cells); // fails before the write if a cell holds no number
+    Bytes key = prefix.plus(Integer.toString(cell));
+    Optional<KeyValue> old = cells.stream().filter(each -> each.key().equals(key)).findFirst();
+    long value = old.map(CounterBatches::number).orElse(0L) + delta;
+    long revision = old.map(KeyValue::modRevision).orElse(0L);
+    return Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(revision))
+        .then(Put.of(key, Bytes.of(Long.toString(value))), Get.prefix(prefix))
+        .orElse(Get.prefix(prefix));
+  }
+
+  private void succeed(List<Addition> batch, List<KeyValue> cells) {
+    long value;
+    try {
+      value = sum(cells) - total(batch);
+    } catch (InvalidRequestException e) { // a cell was overwritten since the last read
+      fail(batch, new OutcomeUnknownException(e.getMessage(), e));
+      return;
+    }
+    for (Addition each : batch) {
+      value += each.delta();
+      long result = value;
+      calls.execute(each.depth(), each.reply(), () -> each.reply().complete(result));
+    }
+  }
+
+  private List<Addition> withTimeLeft(Bytes prefix, List<Addition> batch) {
+    long oldest = System.nanoTime() - calls.settings().requestTimeout().toNanos();
+    List<Addition> late = batch.stream().filter(each -> each.sinceNanos() - oldest < 0).toList();
+    if (!late.isEmpty()) {
+      String text = "request timed out, because other clients keep changing the keys " + prefix;
+      fail(late, new RetryLaterException(text, null));
+    }
+    return batch.stream().filter(each -> each.sinceNanos() - oldest >= 0).toList();
+  }
+
+  private void fail(Bytes prefix, List<Addition> batch, Throwable failure) {
+    fail(batch, Reply.reason(failure));
+    restartIfWaiting(prefix);
+  }
+
+  private void fail(List<Addition> batch, Throwable failure) {
+    for (Addition each : batch) {
+      calls.execute(each.depth(), each.reply(), () -> each.reply().completeExceptionally(failure));
+    }
+  }
+
+  private synchronized List<Addition> take(Bytes prefix) {
+    return waiting.put(prefix, new ArrayList<>());
+  }
+
+  private void restartIfWaiting(Bytes prefix) {
+    synchronized (this) {
+      if (waiting.remove(prefix, List.of())) {
+        return;
+      }
+    }
+    read(prefix);
+  }
+
+  private static long total(List<Addition> batch) {
+    return batch.stream().mapToLong(Addition::delta).sum();
+  }
+
+  private static long sum(List<KeyValue> cells) {
+    return cells.stream().mapToLong(CounterBatches::number).sum();
+  }
+
+  private static long number(KeyValue cell) {
+    try {
+      return Long.parseLong(cell.valueText());
+    } catch (NumberFormatException e) {
+      throw new InvalidRequestException(
+          "the key " + cell.key() + " belongs to a counter, but its value is not a number", e);
+    }
+  }
+}

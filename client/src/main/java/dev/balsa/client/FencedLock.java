@@ -1,0 +1,278 @@
+package dev.balsa.client;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * A distributed, reentrant {@link Lock} with a fencing token. It belongs to the thread that locked
+ * it, and is granted in the order of arrival. Instances with the same name from one client are the
+ * same lock. Thread-safe.
+ *
+ * <pre>{@code
+ * FencedLock lock = client.locks().reentrant("printer", Duration.ofSeconds(10));
+ * lock.lock();
+ * try {
+ *   print(document, lock.fence());                  // the printer rejects smaller ones
+ * } finally {
+ *   lock.unlock();
+ * }
+ * }</pre>
+ *
+ * <p>Unlike a local lock, it is lost if its lease ends, for example during a long pause of the
+ * process. Locking it again then throws {@link LeaseLostException}, and so does the last {@link
+ * #unlock}, after which the thread can acquire it anew. Protect your writes with {@link #held} or
+ * {@link #fence}.
+ *
+ * <p>The methods that acquire the lock throw a {@link BalsaException} if the cluster does not
+ * respond within the client's request timeout.
+ */
+public final class FencedLock implements Lock {
+
+  private static final long FOREVER = Long.MAX_VALUE;
+
+  /** A thread that holds the lock with this name. */
+  record Owner(String name, Thread thread) {}
+
+  /** An acquisition, and how often its thread has locked it; used only by that thread. */
+  static final class Hold {
+    private final HeldLock lock;
+    private int count = 1;
+
+    private Hold(HeldLock lock) {
+      this.lock = lock;
+    }
+  }
+
+  private final String name;
+  private final Duration ttl;
+  private final NamedLock queue;
+  private final Leases leases;
+  private final Map<Owner, Hold> holds;
+
+  /**
+   * @param holds shared by all locks of the client; synchronized, which also makes the writes of
+   *     one owner visible to the next
+   */
+  FencedLock(String name, Duration ttl, NamedLock queue, Leases leases, Map<Owner, Hold> holds) {
+    this.name = name;
+    this.ttl = ttl;
+    this.queue = queue;
+    this.leases = leases;
+    this.holds = holds;
+  }
+
+  @Override
+  public void lock() {
+    boolean ignored = acquireUninterruptibly(FOREVER);
+  }
+
+  @Override
+  public void lockInterruptibly() throws InterruptedException {
+    boolean ignored = acquire(FOREVER, true);
+  }
+
+  /** Acquires the lock if it is free and no other thread or client is waiting for it. */
+  @Override
+  public boolean tryLock() {
+    return acquireUninterruptibly(0);
+  }
+
+  /**
+   * Acquires the lock, waiting at most this long for other owners. A free lock is acquired even if
+   * the requests for that take longer.
+   */
+  @Override
+  public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+    return acquire(Math.max(0, unit.toNanos(time)), true);
+  }
+
+  private boolean acquireUninterruptibly(long nanos) {
+    try {
+      return acquire(nanos, false);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private boolean acquire(long nanos, boolean interruptible) throws InterruptedException {
+    if (interruptible && Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    Hold hold = holds.get(owner());
+    if (hold != null) {
+      requireAlive(hold);
+      hold.count = Math.incrementExact(hold.count);
+      return true;
+    }
+    long startNanos = System.nanoTime();
+    while (true) {
+      try {
+        Optional<HeldLock> acquired = acquireUnderNewLease(startNanos, nanos, interruptible);
+        acquired.ifPresent(lock -> holds.put(owner(), new Hold(lock)));
+        return acquired.isPresent();
+      } catch (LeaseLostException lostItsPlace) {
+        if (System.nanoTime() - startNanos >= nanos) {
+          return false;
+        }
+      }
+    }
+  }
+
+  /** Revoking the lease leaves the queue, however far the acquisition has come. */
+  private Optional<HeldLock> acquireUnderNewLease(
+      long startNanos, long nanos, boolean interruptible) throws InterruptedException {
+    Reply<Lease> granting = leases.grant(ttl);
+    try {
+      Lease lease = result(granting, interruptible);
+      if (nanos == FOREVER) {
+        return Optional.of(result(queue.acquire(lease), interruptible));
+      }
+      Optional<HeldLock> acquired = result(queue.tryAcquire(lease), interruptible);
+      long leftNanos = nanos - (System.nanoTime() - startNanos);
+      if (acquired.isEmpty() && leftNanos > 0) {
+        acquired = resultWithin(queue.acquire(lease), leftNanos);
+      }
+      if (acquired.isEmpty()) {
+        revoke(lease);
+      }
+      return acquired;
+    } catch (InterruptedException | RuntimeException e) {
+      var unused = granting.thenCompose(Lease::revoke);
+      throw e;
+    }
+  }
+
+  private static <T> T result(Reply<T> reply, boolean interruptible) throws InterruptedException {
+    if (interruptible) {
+      return resultWithin(reply, FOREVER).orElseThrow();
+    }
+    CompletableFuture.allOf(reply).exceptionally(thrownByAwait -> null).join();
+    return reply.await();
+  }
+
+  private static <T> Optional<T> resultWithin(Reply<T> reply, long nanos)
+      throws InterruptedException {
+    try {
+      return Optional.of(reply.get(nanos, TimeUnit.NANOSECONDS));
+    } catch (TimeoutException e) {
+      return Optional.empty();
+    } catch (ExecutionException e) {
+      return Optional.of(reply.await()); // throws the cause
+    }
+  }
+
+  /** Waits until the lease is revoked, so that the next attempt does not find its key. */
+  private static void revoke(Lease lease) {
+    lease
+        .revoke()
+        .exceptionally(
+            failure -> {
+              System.getLogger(FencedLock.class.getName())
+                  .log(
+                      System.Logger.Level.DEBUG,
+                      "failed to release lock; it is released when its lease expires",
+                      failure);
+              return null;
+            })
+        .join();
+  }
+
+  /**
+   * Releases the lock once it was unlocked as often as locked. If the cluster does not respond, the
+   * lock is released when its lease expires.
+   *
+   * @throws IllegalMonitorStateException if this thread has not locked it
+   * @throws LeaseLostException from the last unlock, if the lock was lost while it was held
+   */
+  @Override
+  public void unlock() {
+    Hold hold = hold();
+    if (--hold.count == 0) {
+      holds.remove(owner());
+      try {
+        requireAlive(hold);
+      } catch (LeaseLostException e) {
+        var unused = hold.lock.lease().revoke(); // the server may not have noticed yet
+        throw e;
+      }
+      revoke(hold.lock.lease());
+    }
+  }
+
+  /**
+   * Returns the fencing token: a number that is greater for every later owner of the lock, and the
+   * same while the thread holds it. See {@link HeldLock#fence}.
+   *
+   * @throws IllegalMonitorStateException if this thread has not locked it
+   */
+  public long fence() {
+    return hold().lock.fence();
+  }
+
+  /**
+   * Returns a condition for transactions that is true while this thread holds the lock.
+   *
+   * @throws IllegalMonitorStateException if this thread has not locked it
+   */
+  public Compare held() {
+    return hold().lock.held();
+  }
+
+  /**
+   * Completes when this thread loses the lock because its lease ended; cancelled when it unlocks.
+   *
+   * @throws IllegalMonitorStateException if this thread has not locked it
+   */
+  public Reply<LeaseLostException> lost() {
+    return hold().lock.lost();
+  }
+
+  /** Returns whether this thread has locked it and, as far as the client knows, not lost it. */
+  public boolean isHeldByCurrentThread() {
+    Hold hold = holds.get(owner());
+    return hold != null && hold.lock.lease().isAlive();
+  }
+
+  /**
+   * Not supported.
+   *
+   * @throws UnsupportedOperationException always
+   */
+  @Override
+  public Condition newCondition() {
+    throw new UnsupportedOperationException("a distributed lock has no conditions; use a watch");
+  }
+
+  private Owner owner() {
+    return new Owner(name, Thread.currentThread());
+  }
+
+  private Hold hold() {
+    Hold hold = holds.get(owner());
+    if (hold == null) {
+      throw new IllegalMonitorStateException("this thread does not hold the lock " + name);
+    }
+    return hold;
+  }
+
+  private void requireAlive(Hold hold) {
+    if (!hold.lock.lease().isAlive()) {
+      Reply<LeaseLostException> lost = hold.lock.lost();
+      throw new LeaseLostException(
+          "the lock " + name + " was lost, because its lease has ended",
+          lost.isCancelled() ? null : lost.getNow(null));
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "FencedLock[" + name + "]";
+  }
+}

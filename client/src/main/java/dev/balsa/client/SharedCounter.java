@@ -1,0 +1,42 @@
+package dev.balsa.client;
+
+/**
+ * A distributed counter that stays cheap when many threads and clients add to it. Additions are
+ * linearizable, so concurrent increments get different results. It starts at 0, and overflows like
+ * a {@code long}. Thread-safe.
+ *
+ * <pre>{@code
+ * long number = client.kv().counter("invoices").incrementAndGet().await();
+ * }</pre>
+ *
+ * <p>An addition never counts twice. If it fails with {@link OutcomeUnknownException}, it has
+ * counted once or not at all; after any other failure it has not counted.
+ *
+ * <p>The value is the sum of up to 64 keys with the prefix {@code <name>/#}, so that clients do not
+ * compete for one key. Deleting that prefix resets the counter.
+ */
+public final class SharedCounter {
+
+  private final CounterBatches batches;
+  private final Bytes prefix;
+
+  SharedCounter(CounterBatches batches, String name) {
+    this.batches = batches;
+    this.prefix = Bytes.of(name + "/#");
+  }
+
+  /** Returns the current value. */
+  public Reply<Long> get() {
+    return batches.sum(prefix);
+  }
+
+  /** Adds 1 and returns the new value. */
+  public Reply<Long> incrementAndGet() {
+    return addAndGet(1);
+  }
+
+  /** Adds a number, which may be negative, and returns the new value. */
+  public Reply<Long> addAndGet(long delta) {
+    return batches.add(prefix, delta);
+  }
+}
