@@ -209,6 +209,7 @@ final class ClientRuntime {
 
   void close() {
     endpoints.close();
+    deadlines.expireAll();
     timer.close();
     pauses.forEach(Pause::run);
     requestQueue.close();

@@ -32,7 +32,7 @@ final class DeadlineMonitor {
     /** The deadline, on the clock of {@link System#nanoTime}. */
     long endNanos();
 
-    /** Called at most once, on the client's timer thread, when the deadline has passed. */
+    /** Called at most once, when the deadline has passed or the client is closed. */
     void expire();
   }
 
@@ -59,6 +59,19 @@ final class DeadlineMonitor {
 
   void remove(Pending finished) {
     pending.remove(finished);
+  }
+
+  /** Ends all calls; for those that closing their channel does not end. */
+  void expireAll() {
+    expire(List.copyOf(pending));
+  }
+
+  private void expire(List<Pending> late) {
+    for (Pending each : late) {
+      if (pending.remove(each)) {
+        each.expire();
+      }
+    }
   }
 
   /** Schedules a scan at this time, unless an earlier one is scheduled. */
@@ -99,10 +112,6 @@ final class DeadlineMonitor {
     if (first != null) {
       scheduleScan(first.endNanos());
     }
-    for (Pending each : late) {
-      if (pending.remove(each)) {
-        each.expire();
-      }
-    }
+    expire(late);
   }
 }

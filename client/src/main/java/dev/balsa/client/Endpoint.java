@@ -149,12 +149,16 @@ final class Endpoint {
     lastResponseNanos = System.nanoTime();
   }
 
-  /** Starts a unary call. The caller must call {@link #requestDone} when it ends. */
+  /** Starts a unary call. */
   <Q, A> ClientCall<Q, A> newRequest(MethodDescriptor<Q, A> method, CallOptions options) {
+    return channel.newCall(method, options);
+  }
+
+  /** Notes that a response is due. The caller must call {@link #requestDone} when the call ends. */
+  void requestSent() {
     if (requests.getAndIncrement() == 0) {
       requestsSinceNanos = System.nanoTime();
     }
-    return channel.newCall(method, options);
   }
 
   void requestDone() {

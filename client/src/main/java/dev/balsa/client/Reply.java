@@ -22,8 +22,14 @@ public final class Reply<T> extends CompletableFuture<T> {
 
   private volatile Runnable onCancel;
   private volatile boolean cancelHasNoEffect;
-  private volatile boolean readsOnly;
   private volatile boolean awaited;
+
+  // Set before the reply is handed out.
+  private boolean readsOnly;
+  private boolean allowsHandOver;
+
+  /** Takes the task that completes this reply to a waiting thread; null if none has waited. */
+  private volatile CompletableFuture<Runnable> waiter;
 
   Reply() {}
 
@@ -66,10 +72,45 @@ public final class Reply<T> extends CompletableFuture<T> {
     return awaited;
   }
 
+  /** Enables {@link #handOver}. */
+  void allowHandOver() {
+    allowsHandOver = true;
+  }
+
+  /**
+   * Lets a thread that waits for this reply complete it, which saves waking a callback thread.
+   *
+   * @return false if no thread has taken the task
+   */
+  boolean handOver(Runnable completion) {
+    CompletableFuture<Runnable> waiting = waiter;
+    return waiting != null && waiting.complete(completion);
+  }
+
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    awaited = true;
+    if (allowsHandOver) {
+      ImmediateReplies.awaited();
+    }
+    if (!isDone()) {
+      awaited = true;
+      if (allowsHandOver && getNumberOfDependents() == 0) { // callbacks need the executor
+        awaitHandOver();
+      }
+    }
     return super.get();
+  }
+
+  private void awaitHandOver() throws InterruptedException, ExecutionException {
+    CompletableFuture<Runnable> completion = new CompletableFuture<>();
+    waiter = completion;
+    var unused = handle((result, failure) -> completion.complete(() -> {}));
+    try {
+      completion.get();
+    } finally {
+      completion.complete(() -> {}); // after an interrupt; a task that came just then still runs
+      completion.join().run();
+    }
   }
 
   @Override

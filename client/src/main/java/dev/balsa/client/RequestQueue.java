@@ -33,8 +33,8 @@ final class RequestQueue {
 
   // Guarded by the lock.
   private final ArrayDeque<Held> held = new ArrayDeque<>();
-  private int inFlight;
-  private long inFlightBytes;
+  private volatile int inFlight;
+  private volatile long inFlightBytes;
   private long heldBytes;
   private long lastResponseNanos = System.nanoTime();
   private boolean sending;
@@ -88,7 +88,7 @@ final class RequestQueue {
         awaitCapacity();
       }
       now = System.nanoTime();
-      if (!closed && (!held.isEmpty() || !hasRoom(request))) {
+      if (!closed && (!held.isEmpty() || !fits(request))) {
         held.add(new Held(request, now));
         heldBytes += request.bytes();
         return true;
@@ -99,6 +99,21 @@ final class RequestQueue {
     }
     request.send(now);
     return true;
+  }
+
+  /** Whether the limits allow another request; takes no lock, and so may just have changed. */
+  boolean hasRoom() {
+    return inFlight < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES;
+  }
+
+  /** Counts a request that was sent without {@link #enter}, and was not answered at once. */
+  void enterSent(QueuedRequest request) {
+    lock.lock();
+    try {
+      begin(request);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private boolean isLong(int part) {
@@ -116,14 +131,19 @@ final class RequestQueue {
     }
   }
 
-  private boolean hasRoom(QueuedRequest request) {
+  private boolean fits(QueuedRequest request) {
     return inFlight == 0
         || (inFlight < MAX_IN_FLIGHT && inFlightBytes + request.bytes() <= MAX_IN_FLIGHT_BYTES);
   }
 
   private void begin(QueuedRequest request) {
-    inFlight++;
-    inFlightBytes += request.bytes();
+    count(1, request.bytes());
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // written only under the lock
+  private void count(int requests, long bytes) {
+    inFlight += requests;
+    inFlightBytes += bytes;
   }
 
   /**
@@ -134,8 +154,7 @@ final class RequestQueue {
   void leave(QueuedRequest request, boolean responded) {
     lock.lock();
     try {
-      inFlight--;
-      inFlightBytes -= request.bytes();
+      count(-1, -request.bytes());
       if (responded) {
         lastResponseNanos = System.nanoTime();
       }
@@ -160,7 +179,7 @@ final class RequestQueue {
     lock.lock();
     try {
       Held next = held.peek();
-      if (next == null || !(closed || hasRoom(next.request()))) {
+      if (next == null || !(closed || fits(next.request()))) {
         sending = false;
         return null;
       }

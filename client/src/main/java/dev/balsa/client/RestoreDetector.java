@@ -27,7 +27,7 @@ final class RestoreDetector {
 
   // Written under the monitor.
   private volatile Position position = new Position(0, 0, 0);
-  private KeyState latest;
+  private volatile KeyState latest;
 
   /** The latest state from before a loss of contact, until a server has confirmed it. */
   private KeyState unconfirmed;
@@ -70,7 +70,25 @@ final class RestoreDetector {
    *
    * @param before the position when the request was sent
    */
-  synchronized void observe(Position before, ResponseFacts facts) {
+  void observe(Position before, ResponseFacts facts) {
+    if (!isKnown(before, facts)) {
+      learn(before, facts);
+    }
+  }
+
+  /** Whether a response shows nothing new, as for most reads, which then need no lock. */
+  private boolean isKnown(Position before, ResponseFacts facts) {
+    Position now = position;
+    KeyState known = latest;
+    ResponseHeader header = facts.header();
+    return header.getClusterId() == now.clusterId()
+        && header.getRevision() <= now.revision()
+        && !(facts.linearizable() && isBehind(header, before))
+        && (facts.latest() == null
+            || (known != null && facts.latest().revision() <= known.revision()));
+  }
+
+  private synchronized void learn(Position before, ResponseFacts facts) {
     ResponseHeader header = facts.header();
     if (before.epoch() != epoch() || header.getClusterId() == 0) {
       return;

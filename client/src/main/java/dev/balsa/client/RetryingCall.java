@@ -1,10 +1,9 @@
 package dev.balsa.client;
 
 import com.google.protobuf.MessageLite;
+import dev.balsa.api.DirectCallOption;
 import dev.balsa.api.RangeRequest;
 import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -21,9 +20,6 @@ import java.util.function.Function;
  */
 final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
-  private static final Status TIMED_OUT =
-      Status.DEADLINE_EXCEEDED.withDescription("request timed out");
-
   private static final Backoff BACKOFF =
       new Backoff(Duration.ofMillis(50), Duration.ofMillis(1_000));
 
@@ -36,12 +32,21 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final boolean withToken;
   private final long timeoutNanos;
   private final int depth;
+
+  /** Whether the server may be an embedded member; see {@link DirectCallOption}. */
+  private final boolean direct;
+
   private final Reply<R> reply = new Reply<>();
 
   private Consumer<R> onDiscard = made -> {};
 
   /** Null if the request bypasses the queue or has left it. */
   private RequestQueue queue;
+
+  private boolean finished;
+
+  /** The thread that is in {@link #beginRead}, and so can complete the reply itself; else null. */
+  private Thread caller;
 
   private long endNanos;
   private volatile Attempt current;
@@ -71,6 +76,13 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     this.target = target;
     this.withToken = withToken;
     timeoutNanos = timeout.toNanos();
+    direct = calls.settings().channels().isPresent();
+    if (direct) {
+      reply.allowHandOver();
+    }
+    if (safety == RetrySafety.READ) {
+      reply.readsOnly();
+    }
     // Requests of every depth may depend on a login or a check of the client's own.
     depth = !withToken || target != null ? CallbackExecutor.URGENT : CallbackExecutor.depthHere();
   }
@@ -93,6 +105,9 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   /** Sends the request through the queue. */
   Reply<R> begin(RequestQueue behind) {
+    if (direct && request instanceof RangeRequest && behind.hasRoom()) {
+      return beginRead(behind);
+    }
     prepare();
     queue = behind;
     if (!behind.enter(this)) {
@@ -100,6 +115,27 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       fail(new RetryLaterException("too many queued requests", null));
     }
     return reply;
+  }
+
+  /** Sends a read that may be answered at once, and then touches nothing that threads share. */
+  private Reply<R> beginRead(RequestQueue behind) {
+    caller = Thread.currentThread();
+    send(System.nanoTime());
+    caller = null;
+    if (!reply.isDone()) {
+      prepare();
+      behind.enterSent(this);
+      if (!stayIn(behind)) {
+        forgetRequest();
+        behind.leave(this, false);
+      }
+    }
+    return reply;
+  }
+
+  private synchronized boolean stayIn(RequestQueue entered) {
+    queue = finished ? null : entered;
+    return !finished;
   }
 
   @Override
@@ -114,9 +150,6 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private void prepare() {
-    if (safety == RetrySafety.READ) {
-      reply.readsOnly();
-    }
     reply.onCancel(
         () -> {
           Attempt attempt = current;
@@ -136,9 +169,13 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   /** Leaves the queue when the request is complete. */
   private void leaveQueue(boolean answered) {
-    RequestQueue left = queue;
-    if (left != null) {
+    RequestQueue left;
+    synchronized (this) {
+      finished = true;
+      left = queue;
       queue = null;
+    }
+    if (left != null) {
       left.leave(this, answered);
     }
   }
@@ -167,8 +204,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       } else if (token == null) {
         calls.tokens().logIn(this::loggedIn);
       } else {
-        current = new Attempt(endpoint, token);
-        current.start();
+        new Attempt(endpoint, token).start();
       }
     }
   }
@@ -238,24 +274,35 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private void succeed(A response) {
-    calls.execute(
-        depth,
-        reply,
+    boolean immediate = caller == Thread.currentThread();
+    if (immediate && ImmediateReplies.tryAdd()) {
+      complete(response);
+      return;
+    }
+    Runnable completion =
         () -> {
-          if (reply.isDone()) { // the caller cancelled while the response waited for a thread
-            return;
-          }
-          try {
-            R made = result.apply(response);
-            if (!reply.complete(made)) {
-              onDiscard.accept(made);
-            }
-          } catch (RuntimeException e) {
-            reply.completeExceptionally(e);
+          if (!reply.isDone()) { // else the caller cancelled while the response waited for a thread
+            complete(response);
           }
           forgetRequest();
-        });
+        };
+    if (immediate) {
+      ImmediateReplies.defer(calls, depth, reply, completion);
+    } else if (!reply.handOver(completion)) {
+      calls.execute(depth, reply, completion);
+    }
     leaveQueue(true);
+  }
+
+  private void complete(A response) {
+    try {
+      R made = result.apply(response);
+      if (!reply.complete(made)) {
+        onDiscard.accept(made);
+      }
+    } catch (RuntimeException e) {
+      reply.completeExceptionally(e);
+    }
   }
 
   private void settle(Attempt attempt, Status status) {
@@ -264,20 +311,20 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       return;
     }
     RetryDecision decision =
-        RetryDecision.of(status, attempt.mayHaveArrived(), attempt.endpoint.name());
+        RetryDecision.of(status, attempt.mayHaveArrived(), attempt.endpoint().name());
     failure = decision.failure();
-    failed = attempt.endpoint;
+    failed = attempt.endpoint();
     switch (decision.advice()) {
       case FINAL -> fail(definite(status));
       case LOGIN_ERRORS -> logInAgain(attempt.token);
       case FAILOVER_ERRORS -> {
-        attempt.endpoint.penalize();
+        attempt.endpoint().penalize();
         again();
       }
       case LATER -> again();
       case UNKNOWN -> {
         outcomeUnknown = true;
-        attempt.endpoint.penalize();
+        attempt.endpoint().penalize();
         if (safety == RetrySafety.ONCE) {
           fail(failure);
         } else {
@@ -329,114 +376,43 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     }
   }
 
-  /** One attempt on one server. It records whether anything was written to the connection. */
-  private final class Attempt extends ClientCall.Listener<A> implements DeadlineMonitor.Pending {
+  /** One attempt on one server. */
+  private final class Attempt extends CallAttempt<Q, A> {
 
-    private final Endpoint endpoint;
     private final String token;
     private final RestoreDetector.Position before = calls.restores().position();
 
-    /**
-     * Null until the request is sent completely, because gRPC throws if a message is sent on a
-     * cancelled call.
-     */
-    private volatile ClientCall<Q, A> sent;
-
-    private A response;
-    private volatile boolean written;
-    private volatile boolean expired;
-    private volatile boolean ended;
-
     private Attempt(Endpoint endpoint, String token) {
-      this.endpoint = endpoint;
+      super(calls, endpoint, endNanos);
       this.token = token;
     }
 
     private void start() {
-      CallOptions options = CallOptions.DEFAULT;
-      if (safety != RetrySafety.READ) {
-        options = options.withStreamTracerFactory(new Tracer());
-      }
-      ClientCall<Q, A> call = endpoint.newRequest(method, options);
       Metadata headers = new Metadata();
       TokenCache.addToken(headers, token);
       if (failures == 0 && canFailOver()) {
         headers.put(SharedWatchStream.REQUIRE_LEADER, "true");
       }
-      call.start(this, headers);
-      call.request(2);
-      call.sendMessage(request);
-      call.halfClose();
-      sent = call;
+      current = this;
+      CallOptions options = direct ? DirectCallOption.OPTIONS : CallOptions.DEFAULT;
+      send(method, options, headers, request, safety != RetrySafety.READ);
       if (reply.isCancelled()) { // meanwhile, when there was no call to cancel yet
         abort();
       }
-      calls.deadlines().add(this);
-      if (ended) {
-        calls.deadlines().remove(this);
-      }
-    }
-
-    private void abort() {
-      ClientCall<Q, A> call = sent;
-      if (call != null) {
-        call.cancel("cancelled by the caller", null);
-      }
     }
 
     @Override
-    public long endNanos() {
-      return endNanos;
-    }
-
-    @Override
-    public void expire() {
-      expired = true;
-      sent.cancel("request timed out", null);
-    }
-
-    private boolean mayHaveArrived() {
-      return safety == RetrySafety.READ || written;
-    }
-
-    @Override
-    public void onMessage(A message) {
-      response = message;
-    }
-
-    @Override
-    public void onClose(Status status, Metadata trailers) {
-      ended = true;
-      calls.deadlines().remove(this);
-      endpoint.requestDone();
-      if (status.isOk() && response != null) {
-        endpoint.responseReceived();
-        ResponseFacts facts = ResponseFacts.of(request, response);
-        if (facts != null) {
-          calls.restores().observe(before, facts);
-        }
-        succeed(response);
-      } else {
-        settle(this, expired && status.getCode() == Status.Code.CANCELLED ? TIMED_OUT : status);
+    void answered(A response) {
+      ResponseFacts facts = ResponseFacts.of(request, response);
+      if (facts != null) {
+        calls.restores().observe(before, facts);
       }
+      succeed(response);
     }
 
-    private final class Tracer extends ClientStreamTracer.Factory {
-      @Override
-      public ClientStreamTracer newClientStreamTracer(
-          ClientStreamTracer.StreamInfo info, Metadata headers) {
-        return new ClientStreamTracer() {
-          @Override
-          public void outboundHeaders() {
-            written = true;
-          }
-
-          @Override
-          public void outboundMessageSent(int sequence, long wireBytes, long bytes) {
-            written = true;
-          }
-        };
-      }
+    @Override
+    void failed(Status status) {
+      settle(this, status);
     }
   }
 }

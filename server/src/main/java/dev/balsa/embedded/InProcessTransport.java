@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.api.transport.InProcessAddress;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -38,11 +39,15 @@ final class InProcessTransport {
 
   /** Returns a new in-process address for one member; null if the transport is not available. */
   static SocketAddress newAddress() {
-    return USABLE ? new AnonymousInProcessSocketAddress() : null;
+    return USABLE ? new InProcessAddress() : null;
   }
 
   /** Returns a builder for channels to such an address. */
   static ManagedChannelBuilder<?> channelTo(SocketAddress address) {
-    return InProcessChannelBuilder.forAddress(address).intercept(new LateCalls());
+    InProcessAddress member = (InProcessAddress) address;
+    // gRPC calls the interceptor that was added last first.
+    return InProcessChannelBuilder.forAddress(member.transport())
+        .intercept(new LateCalls())
+        .intercept(member.newInterceptor());
   }
 }

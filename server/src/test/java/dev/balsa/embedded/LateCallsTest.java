@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
+import dev.balsa.server.api.transport.InProcessAddress;
 import io.grpc.CallOptions;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
@@ -15,7 +16,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.net.SocketAddress;
 import org.junit.jupiter.api.Test;
 
 /** A member may end at any moment of a call. */
@@ -23,9 +23,10 @@ class LateCallsTest {
 
   @Test
   void aCallThatStartsWhileItsServerEndsFailsAsUnavailable() throws IOException {
-    SocketAddress address = InProcessTransport.newAddress();
+    InProcessAddress address = new InProcessAddress();
     // All on this thread: a server ends only when its earlier calls are over.
-    Server server = InProcessServerBuilder.forAddress(address).directExecutor().build().start();
+    Server server =
+        InProcessServerBuilder.forAddress(address.transport()).directExecutor().build().start();
     ManagedChannel channel =
         InProcessTransport.channelTo(address).directExecutor().disableRetry().build();
     try {

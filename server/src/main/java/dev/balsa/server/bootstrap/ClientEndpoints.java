@@ -57,12 +57,13 @@ public final class ClientEndpoints implements AutoCloseable {
         return new ClientEndpoints(port, null, http, pages);
       }
       // The client port drives the services' timers; without one, the in-process port does.
-      return new ClientEndpoints(
-          port,
+      InProcessPort inProcess =
           InProcessPort.open(
-              platform.inProcessAddress().get(), api, platform.environment(), port == null),
-          http,
-          pages);
+              platform.inProcessAddress().get(), api, platform.environment(), port == null);
+      if (platform.calls().isEmpty()) { // else the platform decides when calls run, as for a pause
+        inProcess.serveDirectCalls();
+      }
+      return new ClientEndpoints(port, inProcess, http, pages);
     } catch (IOException | RuntimeException e) {
       new ClientEndpoints(port, null, http, pages).close();
       throw e;

@@ -1,6 +1,7 @@
 package dev.balsa.server.api.audit;
 
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.WeakThreadLocal;
 import dev.balsa.server.platform.logging.LineQueue;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -25,7 +26,9 @@ public final class AuditLog implements AutoCloseable {
   private final Clock clock;
   private final LineQueue queue;
   private final Map<String, AuditedMethod> methods = AuditedMethod.all();
-  private final ThreadLocal<LineWriter> writers;
+
+  /** A writer with gathered lines is kept alive by the task that will write them. */
+  private final WeakThreadLocal<LineWriter> writers;
 
   /**
    * Opens the log.
@@ -44,7 +47,7 @@ public final class AuditLog implements AutoCloseable {
     this.queue =
         new LineQueue(
             "balsa-audit", target, this::dropped, new LineQueue.WriteMode(GATHER_MILLIS, strict));
-    this.writers = ThreadLocal.withInitial(this::newWriter);
+    this.writers = new WeakThreadLocal<>(this::newWriter);
   }
 
   private LineWriter newWriter() {

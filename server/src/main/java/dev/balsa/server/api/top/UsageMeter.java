@@ -14,6 +14,7 @@ import java.net.SocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
@@ -31,9 +32,16 @@ public final class UsageMeter {
   /** Parsing this many operations of a transaction costs about as much as a usual sample. */
   private static final int OPERATIONS_PER_SAMPLE = 16;
 
+  private static final int STRIPES = 256;
+
   private final Authority authority;
   private final LongSupplier nanoTime;
-  private final ThreadLocal<SampledThread> threads;
+
+  /**
+   * The samplers, by thread ID. They are not thread-local, because requests to an embedded member
+   * run on the application's threads, which may be countless and outlive the member.
+   */
+  private final AtomicReferenceArray<Stripe> stripes = new AtomicReferenceArray<>(STRIPES);
 
   // Guarded by this.
   private Window before;
@@ -46,7 +54,6 @@ public final class UsageMeter {
   public UsageMeter(Authority authority, LongSupplier nanoTime) {
     this.authority = authority;
     this.nanoTime = nanoTime;
-    this.threads = ThreadLocal.withInitial(() -> new SampledThread(nanoTime.getAsLong()));
     this.before = new Window(nanoTime.getAsLong());
     this.current = before;
     this.recent = new RecentCalls(before.startNanos);
@@ -94,8 +101,8 @@ public final class UsageMeter {
     }
   }
 
-  /** Samples the requests of one thread. */
-  private static final class SampledThread implements KeyVisitor {
+  /** Samples the requests of some threads, usually of one. Guarded by its monitor. */
+  private static final class Stripe implements KeyVisitor {
     final Sampler sampler;
 
     /** Describes the requests, too; only their keys are used. */
@@ -104,7 +111,7 @@ public final class UsageMeter {
     private final RequestDescriber describer = new RequestDescriber(line, this);
     private KeyNames keys;
 
-    SampledThread(long seed) {
+    Stripe(long seed) {
       sampler = new Sampler(seed);
     }
 
@@ -138,15 +145,26 @@ public final class UsageMeter {
    * @return null if the request is not sampled
    */
   public UsageSample sample(String method, byte[] request, long nowNanos) {
-    SampledThread thread = threads.get();
-    int weight = thread.sampler.next(nowNanos);
-    if (weight == 0) {
-      return null;
+    Stripe stripe = stripe();
+    synchronized (stripe) {
+      int weight = stripe.sampler.next(nowNanos);
+      if (weight == 0) {
+        return null;
+      }
+      UsageSample sample = new UsageSample(this, method, weight);
+      sample.addBytes(request.length);
+      stripe.readKeys(method, request, sample.keys());
+      return sample;
     }
-    UsageSample sample = new UsageSample(this, method, weight);
-    sample.addBytes(request.length);
-    thread.readKeys(method, request, sample.keys());
-    return sample;
+  }
+
+  @SuppressWarnings("deprecation") // Thread.threadId() needs Java 19
+  private Stripe stripe() {
+    int index = (int) (Thread.currentThread().getId() % STRIPES);
+    if (stripes.get(index) == null) {
+      stripes.compareAndSet(index, null, new Stripe(now()));
+    }
+    return stripes.get(index);
   }
 
   void add(

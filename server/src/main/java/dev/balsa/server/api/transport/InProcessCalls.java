@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * thread that holds that lock delivers a response and waits for the client's lock. With a thread in
  * between, no client enters the server while it holds a lock.
  *
+ * <p>A {@link DirectCall} has no such lock, and needs this thread only in rare cases.
+ *
  * <p>The same thread calls {@link ApiServices#tick} if no client port does.
  */
 final class InProcessCalls implements Agent, Executor, AutoCloseable {
@@ -68,11 +70,19 @@ final class InProcessCalls implements Agent, Executor, AutoCloseable {
     }
   }
 
+  /** Whether all steps so far have run to their end. */
+  boolean isIdle() {
+    return waitingCount.get() == 0;
+  }
+
   private int drain(int max) {
     int done = 0;
     for (Runnable step = waiting.poll(); step != null; step = waiting.poll()) {
-      waitingCount.decrementAndGet();
-      step.run();
+      try {
+        step.run();
+      } finally {
+        waitingCount.decrementAndGet();
+      }
       if (++done == max) {
         break;
       }

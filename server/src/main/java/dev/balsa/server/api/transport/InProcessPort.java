@@ -20,17 +20,21 @@ public final class InProcessPort implements AutoCloseable {
 
   private final Server server;
   private final ApiServices api;
-
+  private final SocketAddress address;
   private final InProcessCalls calls;
+  private final DirectCalls direct;
 
-  private InProcessPort(Server server, ApiServices api, InProcessCalls calls) {
+  private InProcessPort(
+      Server server, ApiServices api, SocketAddress address, InProcessCalls calls) {
+    this.address = address;
+    this.direct = new DirectCalls(api, calls);
     this.server = server;
     this.api = api;
     this.calls = calls;
   }
 
   /**
-   * Serves at an address of gRPC's in-process transport.
+   * Serves at an address of gRPC's in-process transport, or at an {@link InProcessAddress}.
    *
    * @param ticks whether this port has to call {@link ApiServices#tick}
    * @throws IOException if the address is already in use
@@ -41,7 +45,8 @@ public final class InProcessPort implements AutoCloseable {
     InProcessCalls calls = new InProcessCalls(api, environment, ticks);
     try {
       Server server =
-          InProcessServerBuilder.forAddress(address)
+          InProcessServerBuilder.forAddress(
+                  address instanceof InProcessAddress own ? own.transport() : address)
               .executor(calls)
               .addServices(api.services())
               .fallbackHandlerRegistry(api.unknownMethods())
@@ -49,10 +54,17 @@ public final class InProcessPort implements AutoCloseable {
               .build()
               .start();
       api.serving(true);
-      return new InProcessPort(server, api, calls);
+      return new InProcessPort(server, api, address, calls);
     } catch (IOException | RuntimeException e) {
       calls.close();
       throw e;
+    }
+  }
+
+  /** Also serves {@link DirectCall direct calls}, if the address is an {@link InProcessAddress}. */
+  public void serveDirectCalls() {
+    if (address instanceof InProcessAddress own) {
+      own.serve(direct);
     }
   }
 
@@ -66,14 +78,22 @@ public final class InProcessPort implements AutoCloseable {
 
   /** Starts to stop, as {@link ClientPort#drain} does. Idempotent. */
   public boolean drain() {
+    stopDirectCalls();
     server.shutdown();
     api.stop();
     return awaitCalls();
   }
 
+  private void stopDirectCalls() {
+    if (address instanceof InProcessAddress own) {
+      own.stopServing(direct);
+    }
+  }
+
   private boolean awaitCalls() {
     try {
-      return server.awaitTermination(GRACE_MILLIS, TimeUnit.MILLISECONDS);
+      boolean directEnded = direct.drain(GRACE_MILLIS);
+      return server.awaitTermination(GRACE_MILLIS, TimeUnit.MILLISECONDS) && directEnded;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -91,7 +111,9 @@ public final class InProcessPort implements AutoCloseable {
    * stops nevertheless.
    */
   private void forceClose() {
+    stopDirectCalls();
     try {
+      direct.abort();
       server.shutdownNow();
     } catch (RuntimeException e) {
       LOG.warn("failed to notify an in-process client of shutdown", e);
@@ -104,6 +126,7 @@ public final class InProcessPort implements AutoCloseable {
       forceClose();
       awaitCalls();
     }
+    direct.abort();
     calls.close();
   }
 }

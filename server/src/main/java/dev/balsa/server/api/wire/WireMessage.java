@@ -26,6 +26,11 @@ public interface WireMessage extends AuditedRequest.Answer {
     WireOutput.write(this, sink);
   }
 
+  /** The bytes of the message, of less than 2 GiB. */
+  default byte[] toByteArray() {
+    return WireOutput.toBytes(this);
+  }
+
   /** Adds the revision of the header, and what was changed, to a line of the audit log. */
   @Override
   default void describe(JsonLine line) {

@@ -2,6 +2,7 @@ package dev.balsa.server.storage.encryption;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.RecordCipher;
+import dev.balsa.server.platform.env.WeakThreadLocal;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -55,7 +56,8 @@ final class StoreCipher implements RecordCipher {
   private final List<Integer> ids;
   private final Runnable forgetOldKeys;
   private final RandomGenerator random;
-  private final ThreadLocal<Worker> workers = ThreadLocal.withInitial(Worker::new);
+  private final ThreadLocal<Worker> writers = ThreadLocal.withInitial(Worker::new);
+  private final WeakThreadLocal<Worker> readers = new WeakThreadLocal<>(Worker::new);
   private final Map<ByteBuffer, SecretKeySpec> known = new ConcurrentHashMap<>();
 
   /** What pseudonyms are made with, by key id. */
@@ -71,12 +73,12 @@ final class StoreCipher implements RecordCipher {
   @Override
   public void encrypt(
       long place, byte[] associated, byte[] source, int from, int length, byte[] target, int at) {
-    workers.get().encrypt(place, associated, source, from, length, target, at);
+    writers.get().encrypt(place, associated, source, from, length, target, at);
   }
 
   @Override
   public byte[] decrypt(long place, byte[] associated, byte[] encrypted) {
-    return workers.get().decrypt(place, associated, encrypted);
+    return readers.get().decrypt(place, associated, encrypted);
   }
 
   @Override

@@ -29,6 +29,7 @@ class MicrobenchTest {
             .param("keys", "500")
             .param("ranges", "1000")
             .param("bytes", "128")
+            .addProfiler(CpuTimeProfiler.class)
             .shouldFailOnError(true)
             .verbosity(VerboseMode.SILENT)
             .jvmArgs()
@@ -46,6 +47,12 @@ class MicrobenchTest {
             "AuditBenchmark.log",
             "AuditBenchmark.sum",
             "EventMatchBenchmark.match",
+            "InProcessBenchmark.getBalsa",
+            "InProcessBenchmark.getBalsaBounded",
+            "InProcessBenchmark.getBalsaSerializable",
+            "InProcessBenchmark.getRocks",
+            "InProcessBenchmark.putBalsa",
+            "InProcessBenchmark.putRocks",
             "IndexBenchmark.insert",
             "IndexBenchmark.lookup",
             "IndexBenchmark.update",

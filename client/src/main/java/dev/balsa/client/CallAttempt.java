@@ -1,0 +1,166 @@
+package dev.balsa.client;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * One attempt of a unary request on one server. It enforces the deadline, and records whether
+ * anything was written to the connection.
+ *
+ * @param <Q> the type of the request message
+ * @param <A> the type of the response message
+ */
+abstract class CallAttempt<Q, A> extends ClientCall.Listener<A> implements DeadlineMonitor.Pending {
+
+  private static final Status TIMED_OUT =
+      Status.DEADLINE_EXCEEDED.withDescription("request timed out");
+
+  private static final int SENDING = 0;
+
+  /** The endpoint and the deadline monitor know of the attempt. */
+  private static final int MONITORED = 1;
+
+  private static final int ENDED = 2;
+
+  private final ClientRuntime calls;
+  private final Endpoint endpoint;
+  private final long endNanos;
+  private final AtomicInteger state = new AtomicInteger();
+
+  /**
+   * Null until the request is sent completely, because gRPC throws if a message is sent on a
+   * cancelled call.
+   */
+  private volatile ClientCall<Q, A> sent;
+
+  /** The thread that is in {@link #send}; else null. */
+  private Thread sender;
+
+  private A response;
+  private boolean traced;
+  private volatile boolean written;
+  private volatile boolean expired;
+
+  CallAttempt(ClientRuntime calls, Endpoint endpoint, long endNanos) {
+    this.calls = calls;
+    this.endpoint = endpoint;
+    this.endNanos = endNanos;
+  }
+
+  /** Called when the server has responded. */
+  abstract void answered(A response);
+
+  /** Called instead of {@link #answered}. */
+  abstract void failed(Status status);
+
+  /**
+   * Sends the request. An embedded member may answer before this returns.
+   *
+   * @param trace whether {@link #mayHaveArrived} has to be exact
+   */
+  final void send(
+      MethodDescriptor<Q, A> method,
+      CallOptions options,
+      Metadata headers,
+      Q request,
+      boolean trace) {
+    traced = trace;
+    sender = Thread.currentThread();
+    ClientCall<Q, A> call =
+        endpoint.newRequest(
+            method, trace ? options.withStreamTracerFactory(new Tracer()) : options);
+    call.start(this, headers);
+    call.request(2);
+    call.sendMessage(request);
+    call.halfClose();
+    sender = null;
+    if (state.get() == SENDING) {
+      sent = call;
+      monitor();
+    }
+  }
+
+  private void monitor() {
+    endpoint.requestSent();
+    calls.deadlines().add(this);
+    if (!state.compareAndSet(SENDING, MONITORED)) {
+      stopMonitoring();
+    } else if (calls.isClosed()) {
+      abort();
+    }
+  }
+
+  private void stopMonitoring() {
+    calls.deadlines().remove(this);
+    endpoint.requestDone();
+  }
+
+  final void abort() {
+    ClientCall<Q, A> call = sent;
+    if (call != null) {
+      call.cancel("cancelled by the caller", null);
+    }
+  }
+
+  final Endpoint endpoint() {
+    return endpoint;
+  }
+
+  final boolean mayHaveArrived() {
+    return !traced || written;
+  }
+
+  @Override
+  public final long endNanos() {
+    return endNanos;
+  }
+
+  @Override
+  public final void expire() {
+    expired = true;
+    sent.cancel("request timed out", null);
+  }
+
+  @Override
+  public final void onMessage(A message) {
+    response = message;
+  }
+
+  @Override
+  public final void onClose(Status status, Metadata trailers) {
+    if (state.getAndSet(ENDED) == MONITORED) {
+      stopMonitoring();
+    }
+    if (status.isOk() && response != null) {
+      if (sender != Thread.currentThread()) { // else the response did not use the connection
+        endpoint.responseReceived();
+      }
+      answered(response);
+    } else {
+      failed(expired && status.getCode() == Status.Code.CANCELLED ? TIMED_OUT : status);
+    }
+  }
+
+  private final class Tracer extends ClientStreamTracer.Factory {
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      return new ClientStreamTracer() {
+        @Override
+        public void outboundHeaders() {
+          written = true;
+        }
+
+        @Override
+        public void outboundMessageSent(int sequence, long wireBytes, long bytes) {
+          written = true;
+        }
+      };
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.balsa.client;
+
+/**
+ * Limits how many replies in a row a thread gets already completed without waiting for one. A
+ * callback on a completed reply runs at once, so a loop of callbacks that each send the next read
+ * would otherwise overflow the stack.
+ */
+final class ImmediateReplies {
+
+  private static final int MAX_IN_A_ROW = 64;
+  private static final long GRACE_NANOS = 1_000_000;
+
+  /** An array, so that the application's threads refer to no class of the client. */
+  private static final ThreadLocal<int[]> IN_A_ROW = ThreadLocal.withInitial(() -> new int[1]);
+
+  private ImmediateReplies() {}
+
+  /** Counts a reply; false if it has to be {@linkplain #defer deferred} instead. */
+  static boolean tryAdd() {
+    int[] count = IN_A_ROW.get();
+    count[0] = count[0] == MAX_IN_A_ROW ? 0 : count[0] + 1;
+    return count[0] > 0;
+  }
+
+  /**
+   * Completes a reply on the callback executor. That may get to run before the caller has added its
+   * callback, and then gives it a moment.
+   */
+  static void defer(ClientRuntime calls, int depth, Reply<?> reply, Runnable completion) {
+    calls.execute(
+        depth,
+        reply,
+        () -> {
+          if (reply.getNumberOfDependents() > 0) {
+            completion.run();
+          } else {
+            calls.pause(GRACE_NANOS, () -> calls.execute(depth, reply, completion));
+          }
+        });
+  }
+
+  /** Called when the thread waits for a reply, which a loop of callbacks does not do. */
+  static void awaited() {
+    IN_A_ROW.get()[0] = 0;
+  }
+}
