@@ -232,12 +232,12 @@ public final class EmbeddedBalsa implements AutoCloseable {
       if (list.replace(',', ' ').isBlank()) {
         throw new IllegalArgumentException("join() needs addresses, such as app-0,app-1,app-2");
       }
-      return flag(JoinDefaults.JOIN, list);
+      return flag(JoinFlags.JOIN, list);
     }
 
     /**
-     * Sets the port at which the other members reach this one; by default that of the addresses in
-     * {@link #join}, or 2380. Instances on one host need different ports.
+     * Sets the port at which the other members reach this one. By default it is the first free one
+     * that {@link #join} lists for this host, or 2380.
      */
     public Builder port(int port) {
       draft.port = checked("port", port, 1);

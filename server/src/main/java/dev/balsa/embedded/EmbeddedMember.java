@@ -2,6 +2,7 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerPlatform;
+import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.MemberApi;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * One member of an {@link EmbeddedBalsa}. Thread-safe.
@@ -30,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 public final class EmbeddedMember {
 
   private static final String CANCELLED = "the start was cancelled";
+
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
 
   private final EmbeddedPlan plan;
   private final Addresses addresses;
@@ -202,9 +206,13 @@ public final class EmbeddedMember {
   }
 
   private StartException timedOut(StartException waiting) {
+    Throwable reason = waiting.getCause() instanceof StartException cause ? cause : waiting;
     return new StartException(
         "%s was not ready within the start timeout of %d ms: %s"
-            .formatted(name(), plan.startTimeout().orElseThrow().toMillis(), waiting.getMessage()),
+            .formatted(
+                name(),
+                plan.startTimeout().orElseThrow().toMillis(),
+                reason.getMessage().replace(CANCELLED + ": ", "")),
         waiting);
   }
 
@@ -214,18 +222,29 @@ public final class EmbeddedMember {
             ? config
             : plan.config(
                 addresses, List.of(addresses), plan.observed().get().join(config, storage));
-    BalsaServer started;
-    try {
-      started = launch(current, cancelled);
-    } catch (IOException | RuntimeException | Error e) {
-      storage.release();
-      throw e;
-    }
+    BalsaServer started = launchUntilSettled(current, cancelled);
     server = started;
     ending = false;
     id = started.memberApi().cluster().memberId();
     states.set(this, EmbeddedState.RUNNING, Optional.empty());
     var unused = started.failure().thenAccept(cause -> endedByItself(started, cause));
+  }
+
+  /** A member that joins starts over after it has set outdated data aside. */
+  private BalsaServer launchUntilSettled(BalsaConfig current, CompletableFuture<?> cancelled)
+      throws IOException {
+    while (true) {
+      try {
+        return launch(current, cancelled);
+      } catch (IOException | RuntimeException | Error e) {
+        storage.release();
+        if (!(e instanceof RestartRequiredException)) {
+          throw e;
+        } else if (cancelled.isDone()) {
+          throw new StartException(CANCELLED + ": " + e.getMessage(), e);
+        }
+      }
+    }
   }
 
   /** Runs on a thread of the server, which the server waits for when it closes. */
@@ -281,7 +300,7 @@ public final class EmbeddedMember {
   }
 
   private static boolean isLoopback(String url) {
-    return JoinDefaults.isLoopback(String.valueOf(URI.create(url).getHost()));
+    return LOOPBACK.matcher(String.valueOf(URI.create(url).getHost())).matches();
   }
 
   /** Returns the client URLs that the other members had when this one last stopped. */

@@ -93,7 +93,7 @@ record EmbeddedPlan(
   }
 
   static boolean joins(Map<String, String> flags) {
-    return !flags.getOrDefault(JoinDefaults.JOIN, "").isBlank();
+    return !flags.getOrDefault(JoinFlags.JOIN, "").isBlank();
   }
 
   /** Whether the single member belongs to a cluster that manages its own membership. */
@@ -214,13 +214,17 @@ record EmbeddedPlan(
     }
     asked.putAll(flags);
     asked.putAll(membership);
-    List<String> args = new ArrayList<>();
-    asked.forEach((flag, value) -> args.add("--" + flag + "=" + value));
-    CommandLine parsed = CommandLine.parse(args, Map.of());
+    CommandLine parsed = parse(asked);
     if (joins()) {
       parsed.warnings().forEach(warning -> log.log(System.Logger.Level.WARNING, "{0}", warning));
     }
     return parsed.config();
+  }
+
+  static CommandLine parse(Map<String, String> flags) {
+    List<String> args = new ArrayList<>();
+    flags.forEach((flag, value) -> args.add("--" + flag + "=" + value));
+    return CommandLine.parse(args, Map.of());
   }
 
   private Path home(Addresses self) {

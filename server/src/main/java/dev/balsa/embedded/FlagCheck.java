@@ -84,10 +84,6 @@ final class FlagCheck {
                     "requires a peer port: also set listen-peer-urls and initial-advertise-peer-urls");
               } else if (plan.observed().isPresent() && flag.equals("initial-cluster")) {
                 throw refused(flag, "has no effect with observerOf(), which discovers the members");
-              } else if (plan.joins()
-                  && flag.equals("initial-cluster")
-                  && plan.directory().isEmpty()) {
-                throw refused(flag, "has no effect with join(), which finds the members");
               } else if (!plan.joins() && JOIN_FLAGS.contains(flag)) {
                 throw refused(flag, "has no effect on a member that does not join(addresses)");
               } else if (PROCESS_ONLY_FLAGS.contains(flag)) {

@@ -26,8 +26,12 @@ final class PlanDraft {
   UnaryOperator<BalsaClient.Builder> login = UnaryOperator.identity();
   boolean breakable;
 
-  /** Whether {@link #assemble} chooses free ports, which another process may take first. */
+  /** Whether {@link #assemble} may choose free ports, which another process may take first. */
   boolean choosesPorts() {
+    return needsLoopbackPorts() || EmbeddedPlan.joins(flags);
+  }
+
+  private boolean needsLoopbackPorts() {
     return anyLoopbackPorts || (!InProcessTransport.isUsable() && loopbackPorts.isEmpty());
   }
 
@@ -38,7 +42,7 @@ final class PlanDraft {
    */
   MemberGroup assemble() {
     FlagCheck.ports(anyLoopbackPorts ? List.of() : loopbackPorts, flags);
-    List<Integer> ports = choosesPorts() ? FreePorts.choose(size) : loopbackPorts;
+    List<Integer> ports = needsLoopbackPorts() ? FreePorts.choose(size) : loopbackPorts;
     if (!ports.isEmpty() && ports.size() != size) {
       throw new IllegalArgumentException(ports.size() + " ports for " + size + " members");
     }
@@ -47,7 +51,7 @@ final class PlanDraft {
     checkJoin(joins);
     Map<String, String> all =
         joins
-            ? new JoinDefaults(flags, port, clientPort).apply(home.isEmpty(), !ports.isEmpty())
+            ? new JoinFlags(flags, port, clientPort).apply(home.isEmpty(), !ports.isEmpty())
             : flags;
     HeapFiles files =
         HeapFiles.make(

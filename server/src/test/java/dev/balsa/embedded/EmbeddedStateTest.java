@@ -65,10 +65,19 @@ class EmbeddedStateTest {
 
   @Test
   void aStartThatTimesOutNamesTheMemberThatIsMissing() {
-    EmbeddedBalsa.Builder alone = oneOfTwo(0).startTimeout(Duration.ofMillis(300));
-    String message = assertThrows(UncheckedIOException.class, alone::start).getMessage();
-    assertTrue(
-        message.startsWith("app-0 was not ready within the start timeout of 300 ms"), message);
+    assertTimeoutNames("cannot reach app-1 at " + Ports.url(ports[1]), oneOfTwo(0));
+  }
+
+  /** A member needs a moment to find out what is missing, and longer on a busy machine. */
+  static void assertTimeoutNames(String cause, EmbeddedBalsa.Builder alone) {
+    String message = "";
+    for (long millis = 600; !message.contains(cause); millis *= 2) {
+      assertTrue(millis < 30_000, message);
+      alone.startTimeout(Duration.ofMillis(millis));
+      message = assertThrows(UncheckedIOException.class, alone::start).getMessage();
+      String expected = "app-0 was not ready within the start timeout of " + millis + " ms: ";
+      assertTrue(message.startsWith(expected), message);
+    }
   }
 
   @Test

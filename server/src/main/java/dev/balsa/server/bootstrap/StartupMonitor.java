@@ -71,9 +71,9 @@ final class StartupMonitor {
       throw new StartException("cannot start: " + cause.getMessage(), cause);
     }
     if (!member.ready().isDone()) {
-      throw new StartException(
-          "the start was cancelled"
-              + (JoinSettings.isOn(addresses.config()) ? ": " + reason() : ""));
+      throw JoinSettings.isOn(addresses.config())
+          ? new StartException("the start was cancelled: " + reason())
+          : new StartException("the start was cancelled", new StartException(reason()));
     }
     addresses.whenReady();
   }

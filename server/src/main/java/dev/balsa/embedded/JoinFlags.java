@@ -1,0 +1,120 @@
+package dev.balsa.embedded;
+
+import dev.balsa.client.dns.HostPort;
+import dev.balsa.server.bootstrap.JoinDefaults;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.JoinSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+
+/**
+ * The settings of a member that joins a cluster, where the application has given none.
+ *
+ * @param flags the flags that the application has set
+ * @param port the peer port; empty for the default
+ * @param clientPort 0 for a free port, negative for none; empty for the default
+ */
+record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt clientPort) {
+
+  static final String JOIN = JoinSettings.JOIN.name();
+
+  private static final int PEER_PORT = 2380;
+  private static final int CLIENT_PORT = 2379;
+  private static final long MIN_QUOTA_BYTES = 64L << 20;
+  private static final long MAX_QUOTA_BYTES = 2L << 30;
+
+  /**
+   * Returns the application's flags together with the defaults.
+   *
+   * @param temporary whether the member has no directory
+   * @param loopbackPort whether {@code listen()} has opened a client port for this host alone
+   */
+  Map<String, String> apply(boolean temporary, boolean loopbackPort) {
+    Map<String, String> all = new LinkedHashMap<>();
+    if (port.isPresent()) {
+      all.put(EmbeddedPlan.LISTEN_PEER_URLS, peerUrlWith(port.getAsInt()));
+    }
+    all.putAll(flags);
+    BalsaConfig derived = derive(all);
+    URI peer = derived.listenPeerUrls().get(0);
+    all.put("name", derived.name());
+    all.put(EmbeddedPlan.LISTEN_PEER_URLS, peer.toString());
+    int forClients = clientPort.orElse(defaultClientPort(peer));
+    if (forClients >= 0 && !loopbackPort) {
+      int chosen = forClients == 0 ? FreePorts.choose(1).get(0) : forClients;
+      all.put(
+          EmbeddedPlan.LISTEN_CLIENT_URLS,
+          derived.listenClientUrls().stream()
+              .map(url -> url.getScheme() + "://" + url.getHost() + ":" + chosen)
+              .collect(Collectors.joining(",")));
+      // Without users, any web page that a developer visits could write through the gateway.
+      all.put("enable-grpc-gateway", String.valueOf(has("balsa-console")));
+    } else if (!has(EmbeddedPlan.LISTEN_CLIENT_URLS)) {
+      all.put(EmbeddedPlan.ADVERTISE_CLIENT_URLS, "");
+    }
+    all.put(JoinSettings.EPHEMERAL.name(), String.valueOf(temporary));
+    // The host's garbage collector also pauses the member.
+    all.put("election-timeout", "3000");
+    if (!has("auto-compaction-mode")) {
+      all.put("auto-compaction-retention", "10m");
+    }
+    // The key index is on the host's heap, and grows with the store.
+    long quota = Runtime.getRuntime().maxMemory() / 4;
+    all.put(
+        "quota-backend-bytes",
+        String.valueOf(Math.max(MIN_QUOTA_BYTES, Math.min(MAX_QUOTA_BYTES, quota))));
+    all.put("balsa-auto-disarm", "true");
+    all.putAll(flags);
+    return all;
+  }
+
+  /** Returns the name and the addresses that a standalone member would have. May query DNS. */
+  private static BalsaConfig derive(Map<String, String> flags) {
+    try {
+      return JoinDefaults.apply(EmbeddedPlan.parse(flags).config());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns a URL with this port on the address that the join list names or leads to. */
+  private String peerUrlWith(int chosen) {
+    if (has(EmbeddedPlan.LISTEN_PEER_URLS)) {
+      throw new IllegalArgumentException("set either port() or --listen-peer-urls, not both");
+    }
+    // Without TLS, the advertised URL has the address instead of a name from the certificate.
+    BalsaConfig plain =
+        derive(
+            Map.of(
+                JOIN,
+                flags.get(JOIN).replace("https://", ""),
+                EmbeddedPlan.LISTEN_PEER_URLS,
+                "http://0.0.0.0:" + chosen));
+    boolean secure = has("peer-cert-file") || "true".equals(flags.get("peer-auto-tls"));
+    return (secure ? "https://" : "http://") + HostPort.of(plain.initialAdvertisePeerUrls().get(0));
+  }
+
+  /**
+   * Other instances use the client port when their own member is down. It stays closed if it would
+   * let in callers whom the peer port keeps out.
+   */
+  private int defaultClientPort(URI peer) {
+    boolean peersProve = has(JoinSettings.SECRET_FILE.name()) || peer.getScheme().equals("https");
+    boolean clientsProve =
+        has("trusted-ca-file") || has("root-password") || has("root-password-file");
+    if (peersProve && !clientsProve) {
+      return -1;
+    }
+    // Instances on one host often have consecutive peer ports.
+    return peer.getPort() == PEER_PORT ? CLIENT_PORT : 0;
+  }
+
+  private boolean has(String flag) {
+    return !flags.getOrDefault(flag, "").isEmpty();
+  }
+}

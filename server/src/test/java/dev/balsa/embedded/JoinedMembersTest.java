@@ -1,0 +1,226 @@
+package dev.balsa.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.KeyRange;
+import dev.balsa.client.MemberInfo;
+import dev.balsa.client.Put;
+import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.Ports;
+import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.HttpSettings;
+import dev.balsa.server.platform.tls.TestAuthority;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Instances of an application, each with a member, form a cluster with {@code join()}. */
+@Timeout(180)
+class JoinedMembersTest {
+
+  @TempDir Path directory;
+
+  private final int[] ports = Ports.free(3);
+  private final String addresses =
+      Arrays.stream(ports).mapToObj(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+  private final List<EmbeddedBalsa> instances = new ArrayList<>();
+
+  @AfterEach
+  void closeAll() {
+    instances.parallelStream().forEach(EmbeddedBalsa::close);
+  }
+
+  private EmbeddedBalsa.Builder instance(int index) {
+    return EmbeddedBalsa.builder().join(addresses).port(ports[index]).log(new Said());
+  }
+
+  private EmbeddedBalsa.Builder withDirectory(int index) {
+    return instance(index).directory(directory.resolve("app-" + index));
+  }
+
+  private EmbeddedBalsa started(EmbeddedBalsa.Builder builder) {
+    EmbeddedBalsa balsa = builder.startAsync();
+    instances.add(balsa);
+    return balsa;
+  }
+
+  private void startThree(UnaryOperator<EmbeddedBalsa.Builder> settings) {
+    for (int i = 0; i < 3; i++) {
+      started(settings.apply(withDirectory(i)));
+    }
+    instances.forEach(each -> each.ready().join());
+  }
+
+  private static long put(BalsaClient client, String key, String value) {
+    return client.kv().put(Put.of(key, value).idempotent()).await().revision();
+  }
+
+  private static String get(EmbeddedBalsa balsa, String key) {
+    return balsa.client().kv().get(key).await().orElseThrow().valueText();
+  }
+
+  @Test
+  void threeInstancesShareTheirDataAndOneWhoseMemberIsDownUsesTheOthers() throws Exception {
+    startThree(same -> same);
+    EmbeddedBalsa first = instances.get(0);
+    put(first.client(), "greeting", "hello");
+    assertEquals("hello", get(instances.get(2), "greeting"));
+    assertTrue(instances.stream().allMatch(each -> each.member(0).isVoter()));
+
+    List<String> own = first.client().endpoints();
+    try (KeyRangeCache cache = KeyRangeCache.follow(first.client(), KeyRange.prefix("greeting"))) {
+      cache.ready().toCompletableFuture().join();
+      awaitClientUrls(first);
+      first.member(0).stop();
+      cache.awaitRevision(put(first.client(), "greeting", "hi")).toCompletableFuture().join();
+      assertEquals("hi", cache.get("greeting").orElseThrow().valueText());
+      assertNotEquals(own, first.client().endpoints());
+
+      first.member(0).start();
+      assertEquals(own, first.client().endpoints());
+      assertEquals("hi", get(first, "greeting"));
+    }
+  }
+
+  /** A linearizable read shows what the other members have published before they were ready. */
+  private static void awaitClientUrls(EmbeddedBalsa balsa) {
+    assertTrue(
+        balsa.client().cluster().members().await().stream()
+            .noneMatch(each -> each.clientUrls().isEmpty()));
+  }
+
+  @Test
+  @Tag("extended")
+  void closingTheLeaderHandsOverSoThatNoWriteFails() {
+    // No election after a timeout could help within the requests' timeout.
+    startThree(builder -> builder.flag("election-timeout", "12000"));
+    EmbeddedBalsa leader =
+        instances.stream().filter(each -> each.leader().isPresent()).findAny().orElseThrow();
+    leader.close();
+    for (EmbeddedBalsa each : instances) {
+      if (each != leader) {
+        assertTrue(each.client().kv().put("a", "1").await().revision() > 1);
+      }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void withTlsUsersAndEncryptionARemovedInstanceIsToldAndUsesTheOthers() throws Exception {
+    TestAuthority authority = TestAuthority.in(directory, "authority");
+    var own = authority.issue("app", TestAuthority.Wish.of("app", "127.0.0.1"));
+    Path key = directory.resolve("key");
+    Files.writeString(
+        key,
+        Base64.getEncoder()
+            .encodeToString("0123456789abcdefghijklmnopqrstuv".getBytes(StandardCharsets.UTF_8)));
+    startThree(
+        builder ->
+            builder
+                .tls(own.certificate(), own.key(), authority.certificate())
+                .encryptionKey(key)
+                .flag("root-password", "secret")
+                .flag("strict-reconfig-check", "false")
+                .user("root", "secret"));
+    EmbeddedBalsa removed =
+        instances.stream().filter(each -> each.leader().isEmpty()).findAny().orElseThrow();
+    assertTrue(removed.endpoints().get(0).startsWith("https://"));
+    awaitClientUrls(removed);
+    EmbeddedBalsa other = instances.get(instances.get(0) == removed ? 1 : 0);
+    var unused = other.client().cluster().remove(removed.member(0).id()).await();
+    assertTrue(new StateLog(removed).await(EmbeddedState.REMOVED).cause().isPresent());
+    put(removed.client(), "a", "1");
+    assertEquals("1", get(other, "a"));
+    assertEquals(EmbeddedState.REMOVED, removed.state());
+  }
+
+  @Test
+  @Tag("extended")
+  void instancesWithoutADirectoryTakeAFreeListedPortAndLeaveWhenTheyClose() {
+    for (int i = 1; i < 3; i++) {
+      started(instance(i));
+    }
+    EmbeddedBalsa last =
+        started(EmbeddedBalsa.builder().join(addresses).name("last").log(new Said()));
+    instances.forEach(each -> each.ready().join());
+    put(last.client(), "a", "1");
+    instances.get(0).close();
+    instances.get(1).close();
+    assertEquals(
+        List.of("last"),
+        last.client().cluster().members().await().stream().map(MemberInfo::name).toList());
+    assertEquals("1", get(last, "a"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aProgramThatAddsJoinKeepsItsData() {
+    try (EmbeddedBalsa alone =
+        EmbeddedBalsa.builder().directory(directory.resolve("app-0")).start()) {
+      put(alone.client(), "a", "1");
+    }
+    startThree(same -> same);
+    assertEquals("1", get(instances.get(2), "a"));
+  }
+
+  @Test
+  void aStartThatTimesOutNamesTheAddressesThatDoNotAnswer() {
+    EmbeddedStateTest.assertTimeoutNames("127.0.0.1:" + ports[1], instance(0).name("app-0"));
+  }
+
+  private static BalsaConfig configOf(EmbeddedBalsa balsa) {
+    return balsa.member(0).config();
+  }
+
+  @Test
+  void onlyAMemberThatJoinsHasProductionDefaults() {
+    BalsaConfig joined = configOf(started(instance(0)));
+    assertEquals(new AutoCompaction.Periodic(Duration.ofMinutes(10)), joined.autoCompaction());
+    assertEquals(Duration.ofSeconds(3), joined.electionTimeout());
+    assertTrue(joined.quotaBytes() <= Runtime.getRuntime().maxMemory() / 4);
+    assertFalse(joined.get(HttpSettings.ENABLE_GRPC_GATEWAY));
+    assertEquals("127.0.0.1", joined.listenPeerUrls().get(0).getHost());
+    assertEquals(
+        new AutoCompaction.Off(), configOf(started(EmbeddedBalsa.builder())).autoCompaction());
+  }
+
+  @Test
+  void aJoinSecretKeepsTheClientPortClosedUnlessItIsAskedFor() throws Exception {
+    Path secret = Files.writeString(directory.resolve("secret"), "a secret of the members");
+    assertThrows(IllegalStateException.class, started(instance(0).joinSecret(secret))::endpoints);
+    assertEquals(1, started(instance(1).joinSecret(secret).clientPort(0)).endpoints().size());
+  }
+
+  @Test
+  void contradictorySettingsAreRefusedWithAdvice() {
+    assertRefused("join() needs addresses", () -> EmbeddedBalsa.builder().join(" , "));
+    assertRefused("require join()", EmbeddedBalsa.builder().port(ports[0])::start);
+    assertRefused("does not join", EmbeddedBalsa.builder().voters(5)::start);
+    assertRefused("cannot be combined with members()", instance(0).members(3)::start);
+    assertRefused("only one of clientPort()", instance(0).clientPort(0).listen()::start);
+  }
+
+  private static void assertRefused(String advice, Executable start) {
+    String message = assertThrows(IllegalArgumentException.class, start).getMessage();
+    assertTrue(message.contains(advice), message);
+  }
+}
