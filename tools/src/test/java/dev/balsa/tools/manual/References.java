@@ -1,0 +1,118 @@
+package dev.balsa.tools.manual;
+
+import io.prometheus.client.Collector;
+import io.prometheus.client.CollectorRegistry;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+
+/** Renders the reference pages as Markdown. */
+final class References {
+
+  private static final String GENERATED =
+      "<!-- Generated from the code by ReferencesTest; see .github/CONTRIBUTING.md. -->\n";
+  private static final String WITHOUT_EFFECT = "\nAccepted without effect";
+  private static final Pattern FLAG =
+      Pattern.compile(
+          "(?<name>--[\\w-]+)(?:\\[=(?<opposite>true|false)]| (?<value>\\S+))"
+              + "(?: \\(default (?<default>[^)]*)\\))? (?<help>.*)");
+
+  private References() {}
+
+  /** Converts the text of {@code balsa --help}, so that the two cannot disagree. */
+  static String flags(String help) {
+    String[] parts =
+        help.substring(help.indexOf("Flags are written"), help.indexOf(WITHOUT_EFFECT))
+            .split("\n\n", -1);
+    StringBuilder page = new StringBuilder(GENERATED + "# Flags\n\n" + prose(parts[0]) + "\n");
+    for (String group : List.of(parts).subList(1, parts.length)) {
+      String[] flags = group.split("\n  (?=--)", -1);
+      page.append("\n## ").append(flags[0].replace(":", "")).append("\n\n");
+      page.append("| flag | default | meaning |\n|---|---|---|\n");
+      for (String flag : List.of(flags).subList(1, flags.length)) {
+        page.append(flagRow(flag.strip().replaceAll("\\s+", " ")));
+      }
+    }
+    String ignored = help.substring(help.indexOf(":\n", help.indexOf(WITHOUT_EFFECT)) + 2).strip();
+    return page
+        + "\n## Accepted without effect\n\n"
+        + "So that etcd's start scripts work, these flags are accepted, as are the old"
+        + " `--experimental-…` names:\n`--"
+        + ignored.replaceAll("\\s+", "`, `--")
+        + "`.\n";
+  }
+
+  private static String flagRow(String text) {
+    Matcher flag = FLAG.matcher(text);
+    if (!flag.matches()) {
+      throw new IllegalArgumentException("not a flag: " + text);
+    }
+    String opposite = flag.group("opposite");
+    String usage = flag.group("name") + (opposite == null ? " " + flag.group("value") : "");
+    String byDefault =
+        opposite == null ? flag.group("default") : String.valueOf(opposite.equals("false"));
+    return row(code(usage), byDefault == null ? "" : code(byDefault), prose(flag.group("help")));
+  }
+
+  static String metrics(CollectorRegistry registry) {
+    StringBuilder page = new StringBuilder(GENERATED);
+    page.append("# Metrics\n\nBeside [etcd's metrics](monitoring.md#metrics-and-health),")
+        .append(" `/metrics` has these.\n\n| metric | type | meaning |\n|---|---|---|\n");
+    Collections.list(registry.metricFamilySamples()).stream()
+        .filter(family -> family.name.startsWith("balsa_"))
+        .sorted(Comparator.comparing(family -> family.name))
+        .forEach(
+            family ->
+                page.append(
+                    row(
+                        // The library strips this suffix from the names of counters.
+                        code(family.name + (family.type == Collector.Type.COUNTER ? "_total" : "")),
+                        family.type.name().toLowerCase(Locale.ROOT),
+                        prose(family.help))));
+    return page.toString();
+  }
+
+  static String commands(List<CommandLine> programs) {
+    StringBuilder page = new StringBuilder(GENERATED);
+    page.append("# Commands\n\nAdd `--help` to a command for its options and their defaults.\n");
+    for (CommandLine program : programs) {
+      page.append("\n## ").append(program.getCommandName());
+      page.append("\n\n| command | what it does |\n|---|---|\n");
+      addCommands(program, page);
+    }
+    return page.toString();
+  }
+
+  private static void addCommands(CommandLine parent, StringBuilder page) {
+    for (CommandLine command : parent.getSubcommands().values().stream().distinct().toList()) {
+      CommandLine.Model.CommandSpec spec = command.getCommandSpec();
+      if (!command.getSubcommands().isEmpty()) {
+        addCommands(command, page);
+      } else if (!spec.usageMessage().hidden()) {
+        String description = String.join(" ", spec.usageMessage().description()).replace("%n", " ");
+        page.append(row(code(spec.qualifiedName()), prose(description)));
+      }
+    }
+  }
+
+  private static String row(String... cells) {
+    return "| " + String.join(" | ", List.of(cells).stream().map(References::cell).toList()) + " |\n";
+  }
+
+  private static String cell(String text) {
+    return text.strip().replace("|", "\\|");
+  }
+
+  private static String code(String text) {
+    return "`" + text + "`";
+  }
+
+  /** Escapes what Markdown would interpret, and sets the names of flags as code. */
+  private static String prose(String text) {
+    return text.replaceAll("[*<]|\\b_|_\\b", "\\\\$0").replaceAll("--[a-z][\\w-]*(=\\w+)?", "`$0`");
+  }
+}

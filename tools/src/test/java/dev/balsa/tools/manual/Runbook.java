@@ -1,0 +1,112 @@
+package dev.balsa.tools.manual;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * The commands in the {@code sh} blocks of one section of the manual. Its comments are written for
+ * operators, and these forms also direct the test:
+ *
+ * <pre>
+ *   # on 10.0.0.1, then 10.0.0.2     what follows runs on each of these machines in turn; it is written
+ *                                    for the first, whose name and address are replaced for the others
+ *   # set in /etc/balsa/balsa.yaml:  followed by lines "#   key: value"
+ *   COMMAND   # ... repeat ...       is repeated until it succeeds; all other commands must succeed at once
+ *   COMMAND   # the ID of m3         the member ID in the command stands for that of m3
+ * </pre>
+ */
+record Runbook(List<Step> steps) {
+
+  /** One step on the machine whose address ends with this number. */
+  sealed interface Step {
+    int machine();
+  }
+
+  record Command(int machine, String line, String comment) implements Step {}
+
+  record Setting(int machine, String key, String value) implements Step {}
+
+  /** Stands for "any machine". */
+  static final int WORKSTATION = 9;
+
+  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
+  private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[01]\\.\\d");
+  private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
+
+  /** Reads a section of a page, up to the next heading of the same level. */
+  static Runbook of(String page, String heading) {
+    String text = Page.read(Page.MANUAL.resolve(page)).text() + "\n## ";
+    int begin = text.indexOf("\n## " + heading + "\n");
+    assertTrue(begin >= 0, page + " has no section " + heading);
+    List<Step> steps = new ArrayList<>();
+    String section = text.substring(begin, text.indexOf("\n## ", begin + 1));
+    for (MatchResult block : BLOCK.matcher(section).results().toList()) {
+      for (String stanza : block.group(1).replace("\\\n", "").split("(?m)^(?=# on )", -1)) {
+        addStanza(stanza, steps);
+      }
+    }
+    assertFalse(steps.isEmpty(), heading + " has no commands");
+    return new Runbook(List.copyOf(steps));
+  }
+
+  private static void addStanza(String stanza, List<Step> steps) {
+    String header = stanza.startsWith("# on ") ? stanza.substring(0, stanza.indexOf('\n')) : "";
+    String body = stanza.substring(header.length());
+    List<String> addresses = ADDRESS.matcher(header).results().map(MatchResult::group).toList();
+    if (addresses.isEmpty()) {
+      addSteps(WORKSTATION, body, steps);
+    }
+    for (String address : addresses) {
+      String first = addresses.get(0);
+      // The entries of --initial-cluster, which follow an equals sign, are the same everywhere.
+      String own =
+          body.replace("--name m" + number(first), "--name m" + number(address))
+              .replaceAll("(?<!=http://)" + Pattern.quote(first), address);
+      addSteps(number(address), own, steps);
+    }
+  }
+
+  private static void addSteps(int machine, String body, List<Step> steps) {
+    for (Iterator<String> lines = body.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next();
+      if (line.startsWith("#   ")) {
+        String[] setting = line.substring(1).strip().split(": ", 2);
+        steps.add(new Setting(machine, setting[0], setting[1]));
+      } else if (line.endsWith("<<'END'")) {
+        steps.add(new Command(machine, line + "\n" + hereDocument(lines), ""));
+      } else if (!line.isBlank() && !line.startsWith("# set in /etc/balsa/balsa.yaml")) {
+        assertFalse(line.startsWith("#"), "the test does not understand this step: " + line);
+        String[] parts = line.split("\\s+# ", 2);
+        steps.add(new Command(machine, parts[0], parts.length > 1 ? parts[1] : ""));
+      }
+    }
+  }
+
+  private static String hereDocument(Iterator<String> lines) {
+    StringBuilder text = new StringBuilder();
+    String line;
+    do {
+      line = lines.next();
+      text.append(line).append('\n');
+    } while (!line.equals("END"));
+    return text.toString();
+  }
+
+  private static int number(String address) {
+    return Integer.parseInt(address.substring(address.lastIndexOf('.') + 1));
+  }
+
+  /** Splits a simple command as a shell does. */
+  static List<String> words(String line) {
+    return WORD.matcher(line)
+        .results()
+        .map(word -> word.group(1) != null ? word.group(1) : word.group())
+        .toList();
+  }
+}

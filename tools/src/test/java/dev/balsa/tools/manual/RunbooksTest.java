@@ -1,0 +1,317 @@
+package dev.balsa.tools.manual;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.programs.OnPath;
+import java.nio.file.Files;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Each test creates the situation that a runbook starts from, follows it, and checks the result. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the runbooks are written for Linux")
+class RunbooksTest {
+
+  private static final String M1 = "10.0.0.1";
+  private static final String M2 = "10.0.0.2";
+  private static final String M3 = "10.0.0.3";
+  private static final String M4 = "10.0.0.4";
+
+  /** The revision that the runbooks go back to. */
+  private static final int GOOD_REVISION = 57;
+
+  private final Site site = new Site();
+
+  @AfterEach
+  void stopAll() {
+    site.close();
+  }
+
+  private void startWithGreeting(String service, int... machines) throws Exception {
+    if (service.equals("etcd")) {
+      OnPath.assume("etcd");
+    }
+    site.start(service, machines);
+    site.ctl(M1, "put greeting hello");
+  }
+
+  private String value(String address, String key) throws Exception {
+    return site.ctl(address, "get --print-value-only " + key);
+  }
+
+  private long revision() throws Exception {
+    return Long.parseLong(
+        site.ctl(M1, "get none -w fields").replaceFirst("(?s).*?\"Revision\" : (\\d+).*", "$1"));
+  }
+
+  private void writeUpToTheGoodRevision(String value) throws Exception {
+    while (revision() < GOOD_REVISION) {
+      site.ctl(M1, "put filler " + value);
+    }
+  }
+
+  private void assertVoters(String address, String... names) throws Exception {
+    List<String> rows = site.ctl(address, "member list").lines().toList();
+    assertEquals(List.of(names), rows.stream().map(row -> row.split(", ", -1)[2]).sorted().toList());
+    assertTrue(rows.stream().allMatch(row -> row.endsWith("false")), rows::toString);
+  }
+
+  @Test
+  void noAddressOfAPageIsUsedAsPrinted() {
+    LoopbackAddresses addresses = new LoopbackAddresses();
+    String translated = addresses.translate("m1=http://10.0.0.1:2380 localhost:2379 10.0.0.7", 1);
+    assertEquals("m1=http://127.0.0.1:N 127.0.0.1:N 127.0.0.1", translated.replaceAll(":\\d{5}", ":N"));
+    for (String other : List.of("http://db.example.com:2379", "--endpoints db.example.com:2379")) {
+      assertThrows(IllegalArgumentException.class, () -> addresses.translate(other, 1));
+    }
+  }
+
+  @Test
+  void deletedKeysAreRestoredFromTheHistory() throws Exception {
+    site.start("balsa", 1);
+    site.ctl(M1, "put app/name shop");
+    writeUpToTheGoodRevision("x");
+    site.ctl(M1, "del --prefix app/");
+    String printed = site.follow("undo.md", "Restore deleted or changed keys");
+    assertTrue(printed.startsWith("58 ") && printed.endsWith("app/name\nshop\n"), printed);
+  }
+
+  @Test
+  @Tag("extended")
+  void aDeletedNamespaceIsRestoredWithItsObjects() throws Exception {
+    site.start("balsa", 1);
+    site.ctl(M1, "put /registry/namespaces/shop active");
+    site.ctl(M1, "put /registry/pods/shop/cart running");
+    writeUpToTheGoodRevision("x");
+    site.ctl(M1, "put /registry/namespaces/shop terminating");
+    site.ctl(M1, "del --prefix /registry/");
+    site.ctl(M1, "put /registry/pods/other/later running");
+    site.follow("undo.md", "Restore a deleted Kubernetes namespace");
+    assertEquals("active\nrunning\nrunning", value(M1, "--prefix /registry/"));
+  }
+
+  @Test
+  void compactedKeysAreRecoveredFromScheduledBackups() throws Exception {
+    site.machine(1).set("balsa-backup-lag", "1s");
+    site.start("balsa", 1);
+    site.follow("backup.md", "Scheduled backups");
+    site.ctl(M1, "put shop/name corner");
+    site.ctl(M1, "del --prefix shop/");
+    site.ctl(M1, "put greeting hello");
+    site.ctl(M1, "compaction " + revision());
+    // Succeeds once the deletion has reached the archive.
+    site.eventually(
+        1, "balsautl snapshot restore --backup-dir /backups --revision 3 --data-dir /var/probe");
+    site.follow("backup.md", "Point-in-time recovery");
+    assertEquals("corner", value(M1, "shop/name"));
+    assertEquals("hello", value(M1, "greeting"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aSingleMemberIsRestored() throws Exception {
+    startWithGreeting("balsa", 1);
+    site.follow("backup.md", "Take a backup");
+    site.ctl(M1, "del greeting");
+    site.follow("backup.md", "Restore a single member");
+    assertEquals("hello", value(M1, "greeting"));
+    assertTrue(revision() > 1_000_000_000);
+  }
+
+  @Test
+  void aClusterIsRestored() throws Exception {
+    startWithGreeting("balsa", 1, 2, 3);
+    site.follow("backup.md", "Take a backup");
+    site.ctl(M1, "del greeting");
+    site.follow("backup.md", "Restore a cluster");
+    assertEquals("hello", value(M3, "greeting"));
+    assertVoters(M3, "m1", "m2", "m3");
+  }
+
+  @Test
+  void etcdIsReplacedInPlaceAndTheMoveIsFinished() throws Exception {
+    startWithGreeting("etcd", 1, 2, 3);
+    String members = site.ctl(M1, "member list");
+    site.follow("migration.md", "Replace etcd in place");
+    String printed = site.follow("migration.md", "Finish the move");
+    assertTrue(printed.contains("finished"), printed);
+    assertEquals("hello", value(M3, "greeting"));
+    assertEquals(members, site.ctl(M1, "member list"));
+  }
+
+  @Test
+  @Tag("extended")
+  void etcdReturnsWithWhatWasWrittenSince() throws Exception {
+    startWithGreeting("etcd", 1, 2, 3);
+    site.follow("migration.md", "Replace etcd in place");
+    site.ctl(M1, "put greeting again");
+    site.follow("migration.md", "Go back to etcd");
+    assertEquals("again", value(M3, "greeting"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aBackupIsRestoredIntoEtcd() throws Exception {
+    OnPath.assume("etcd", "etcdctl");
+    startWithGreeting("balsa", 1);
+    site.follow("migration.md", "Restore a backup into etcd");
+    assertEquals("hello", value(M1, "greeting"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aBalsaMemberReplacesAMemberOfARunningEtcd() throws Exception {
+    startWithGreeting("etcd", 1, 2, 3);
+    site.follow("migration.md", "Add Balsa members to an etcd cluster");
+    assertEquals("hello", value(M4, "greeting"));
+    assertVoters(M4, "m1", "m2", "m4");
+  }
+
+  @Test
+  @Tag("extended")
+  void aStoppedEtcdIsCopied() throws Exception {
+    startWithGreeting("etcd", 1);
+    site.follow("migration.md", "Copy a stopped etcd");
+    assertEquals("hello", value(M1, "greeting"));
+  }
+
+  @Test
+  @Tag("extended")
+  void anEtcdIsMirrored() throws Exception {
+    startWithGreeting("etcd", 1);
+    site.start("balsa", 4);
+    site.follow("migration.md", "Mirror a cluster");
+    assertEquals("hello", value(M4, "greeting"));
+  }
+
+  @Test
+  void aLostMemberIsReplaced() throws Exception {
+    startWithGreeting("balsa", 1, 2, 3);
+    site.machine(3).close();
+    site.ctl(M1, "put greeting again");
+    site.follow("operations.md", "Replace a member");
+    assertEquals("again", value(M4, "greeting"));
+    assertVoters(M4, "m1", "m2", "m4");
+  }
+
+  @Test
+  @Tag("extended")
+  void aDamagedMemberIsRebuilt() throws Exception {
+    startWithGreeting("balsa", 1, 2, 3);
+    String members = site.ctl(M1, "member list");
+    site.follow("operations.md", "Rebuild a damaged member");
+    assertEquals("hello", value(M2, "greeting"));
+    assertVoters(M2, "m1", "m2", "m3");
+    assertFalse(members.equals(site.ctl(M2, "member list")), "m2 has kept its ID");
+  }
+
+  @Test
+  @Tag("extended")
+  void theLastMemberContinuesAlone() throws Exception {
+    startWithGreeting("balsa", 1, 2, 3);
+    site.machine(2).close();
+    site.machine(3).close();
+    site.follow("operations.md", "Recover from the loss of a majority");
+    site.ctl(M1, "put later yes");
+    site.eventually(1, "systemctl restart balsa");
+    assertEquals("hello\nyes", value(M1, "--from-key greeting"));
+    assertVoters(M1, "m1");
+  }
+
+  @Test
+  @Tag("extended")
+  void allMembersMoveToNewAddresses() throws Exception {
+    startWithGreeting("balsa", 1, 2, 3);
+    site.follow("operations.md", "Change the addresses of all members");
+    assertEquals("hello", value("10.0.1.2", "greeting"));
+    assertVoters("10.0.1.2", "m1", "m2");
+  }
+
+  @Test
+  @Tag("extended")
+  void aFullStoreAcceptsWritesAgainAndItsDataAreIntact() throws Exception {
+    site.start("balsa", 1);
+    byte[] incompressible = new byte[100_000];
+    new Random(1).nextBytes(incompressible);
+    writeUpToTheGoodRevision("x" + Base64.getEncoder().encodeToString(incompressible).replace('/', '-'));
+    site.machine(1).set("quota-backend-bytes", "1000000");
+    site.eventually(1, "systemctl restart balsa");
+    Runbook.Command put = new Runbook.Command(1, "balsactl --endpoints 10.0.0.1:2379 put a b", "");
+    AssertionError full = assertThrows(AssertionError.class, () -> site.run(put));
+    assertTrue(full.getMessage().contains("database space exceeded"), full::getMessage);
+    site.follow("operations.md", "The store is full");
+    assertEquals("OK\n", site.run(put));
+    String printed = site.follow("operations.md", "Check a member's data");
+    assertTrue(printed.contains(" ok "), printed);
+  }
+
+  @Test
+  @Tag("extended")
+  void threeListedMembersFormAClusterWithUsers() throws Exception {
+    site.follow("running.md", "Three members");
+    assertVoters(M1, "m1", "m2", "m3");
+    site.follow("security.md", "Users and permissions");
+    assertEquals("1", value(M3, "--user alice:alicepw app/a"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aServerRequiresClientCertificates() throws Exception {
+    OnPath.assume("openssl");
+    String printed = site.follow("security.md", "TLS");
+    assertTrue(printed.endsWith("OK\n"), printed);
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(900) // fifteen server starts, one after another
+  void encryptionIsEnabledReKeyedAndDisabledWhileAClientWrites() throws Exception {
+    OnPath.assume("openssl");
+    startWithGreeting("balsa", 1, 2, 3);
+    AtomicBoolean done = new AtomicBoolean();
+    FutureTask<Integer> writer =
+        new FutureTask<>(
+            () -> {
+              int written = 0;
+              while (!done.get()) {
+                site.ctl(M1 + ":2379," + M2 + ":2379," + M3, "put load/" + written++ + " x");
+                Site.pause();
+              }
+              return written;
+            });
+    new Thread(writer, "writer").start();
+    try {
+      site.follow("encryption.md", "Enable");
+      assertTrue(isEncrypted(3));
+      site.follow("encryption.md", "Replace the key");
+      site.follow("encryption.md", "Disable");
+      assertFalse(isEncrypted(3));
+      for (int machine = 1; machine <= 3; machine++) {
+        site.machine(machine).set("balsa-encryption-previous-key-file", "\"\"");
+      }
+      site.follow("encryption.md", "Keys in a KMS, Vault or TPM");
+      assertTrue(isEncrypted(3));
+    } finally {
+      done.set(true);
+    }
+    long written = writer.get(Machine.TIMEOUT_SECONDS, SECONDS);
+    assertEquals(written, value(M3, "--prefix load/").lines().count());
+    assertEquals("hello", value(M3, "greeting"));
+  }
+
+  private boolean isEncrypted(int machine) throws Exception {
+    return Files.exists(site.machine(machine).root().resolve("var/lib/balsa/member/encryption-keys"));
+  }
+}

@@ -1,0 +1,244 @@
+package dev.balsa.tools.manual;
+
+import static dev.balsa.tools.manual.Machine.TIMEOUT_SECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Scratch;
+import dev.balsa.tools.balsactl.BalsaCtlRun;
+import dev.balsa.tools.balsautl.BalsaUtl;
+import dev.balsa.tools.manual.Runbook.Command;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The machines of a runbook, on which it executes the steps. Servers are real processes; {@code
+ * balsactl} and {@code balsautl} run in this JVM, because a new one for each command would take
+ * most of the time.
+ */
+final class Site implements AutoCloseable {
+
+  private static final Pattern ID_OF = Pattern.compile("the ID of (m\\d)");
+  private static final Output DONE = new Output(0, "", "");
+
+  private final Path directory = Scratch.directory("runbook");
+  private final LoopbackAddresses addresses = new LoopbackAddresses();
+  private final Map<Integer, Machine> machines = new ConcurrentSkipListMap<>();
+
+  /** Returns the machine whose address ends with this number. */
+  synchronized Machine machine(int number) throws IOException {
+    if (!machines.containsKey(number)) {
+      machines.put(number, new Machine(number, directory, addresses));
+    }
+    return machines.get(number);
+  }
+
+  /** Starts a cluster of the service {@code balsa} or {@code etcd} on these machines. */
+  void start(String service, int... numbers) throws IOException, InterruptedException {
+    String cluster =
+        IntStream.of(numbers)
+            .mapToObj(n -> "m" + n + "=http://10.0.0." + n + ":2380")
+            .collect(joining(","));
+    for (int number : numbers) {
+      Machine machine = machine(number);
+      String url = "http://10.0.0." + number;
+      machine.set("name", "m" + number);
+      machine.set("listen-client-urls", url + ":2379");
+      machine.set("advertise-client-urls", url + ":2379");
+      machine.set("listen-peer-urls", url + ":2380");
+      machine.set("initial-advertise-peer-urls", url + ":2380");
+      machine.set("initial-cluster", cluster);
+      machine.startService(service);
+    }
+    for (int number : numbers) {
+      machine(number).awaitReady();
+    }
+    if (service.equals("etcd")) {
+      for (int number : numbers) {
+        awaitClusterVersion(number);
+      }
+    }
+  }
+
+  /** Until a new etcd knows its cluster's version, Balsa does not take over its data. */
+  private void awaitClusterVersion(int number) throws IOException {
+    URI page = URI.create(addresses.translate("http://10.0.0." + number + ":2379/version", number));
+    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
+    while (true) {
+      try (InputStream answer = page.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+        String versions = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        if (versions.matches("(?s).*\"etcdcluster\":\"3\\.[1-9].*")) {
+          return;
+        }
+        assertTrue(pause(deadline), versions);
+      }
+    }
+  }
+
+  /** Follows a section of a page, and returns what its commands print. */
+  String follow(String page, String heading) throws IOException, InterruptedException {
+    StringBuilder printed = new StringBuilder();
+    for (Runbook.Step step : Runbook.of(page, heading).steps()) {
+      if (step instanceof Runbook.Setting setting) {
+        machine(step.machine()).set(setting.key(), setting.value());
+      } else {
+        printed.append(run((Command) step));
+      }
+    }
+    return printed.toString();
+  }
+
+  /** Runs a command until it succeeds, and returns what it prints. */
+  String eventually(int machine, String line) throws IOException, InterruptedException {
+    return run(new Command(machine, line, "repeat"));
+  }
+
+  /** Runs balsactl against the member at an address until it succeeds. */
+  String ctl(String address, String command) throws IOException, InterruptedException {
+    String line = "balsactl --endpoints " + address + ":2379 " + command;
+    return eventually(Runbook.WORKSTATION, line).strip();
+  }
+
+  /** Runs a command that must succeed, and returns what it prints. */
+  String run(Command command) throws IOException, InterruptedException {
+    Machine machine = machine(command.machine());
+    String line = machine.translate(command.line());
+    Matcher member = ID_OF.matcher(command.comment());
+    if (member.find()) {
+      line = line.replaceFirst(" \\p{XDigit}{16}\\b", " " + idOf(member.group(1), command));
+    }
+    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
+    Output output = execute(machine, line);
+    while (output.exit() != 0 && command.comment().contains("repeat") && pause(deadline)) {
+      output = execute(machine, line);
+    }
+    Output last = output;
+    assertEquals(0, last.exit(), () -> command.line() + "\n" + last + "\n" + logs());
+    return last.out();
+  }
+
+  /** Looks a member up at the command's endpoint. A new member has no name until it has started. */
+  private String idOf(String name, Command command) throws IOException, InterruptedException {
+    String list = command.line().replaceFirst(" member .*", " member list");
+    Matcher row = Pattern.compile("(?m)^(\\p{XDigit}+), started, " + name + ",").matcher("");
+    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
+    while (!row.reset(eventually(command.machine(), list)).find()) {
+      assertTrue(pause(deadline), () -> name + " is not a member\n" + logs());
+    }
+    return row.group(1);
+  }
+
+  /** Pauses between two commands of a loop. */
+  static void pause() {
+    LockSupport.parkNanos(MILLISECONDS.toNanos(200));
+  }
+
+  /** Pauses between two attempts; returns false after the deadline. */
+  private static boolean pause(long deadline) {
+    pause();
+    return System.nanoTime() - deadline < 0;
+  }
+
+  private Output execute(Machine machine, String line) throws IOException, InterruptedException {
+    List<String> words = Runbook.words(line);
+    List<String> arguments = words.subList(1, words.size());
+    String last = words.get(words.size() - 1);
+    switch (words.get(0)) {
+      case "balsactl" -> {
+        return balsactl(machine, arguments);
+      }
+      case "balsautl" -> {
+        return balsautl(arguments);
+      }
+      case "balsa" -> {
+        assertEquals("&", last, line);
+        machine.startJob(words.subList(0, words.size() - 1));
+      }
+      case "kill" -> machine.stopLastStarted();
+      case "systemctl" -> systemctl(machine, words.get(1), last, !words.contains("--no-block"));
+      case "journalctl" -> machine.awaitLog(last);
+      // These give files to the service's user, which is the test's own here.
+      case "chown", "install" -> {}
+      default -> {
+        return shell(machine, line);
+      }
+    }
+    return DONE;
+  }
+
+  private static void systemctl(Machine machine, String verb, String service, boolean blocks)
+      throws IOException, InterruptedException {
+    assertTrue(List.of("start", "stop", "restart").contains(verb), verb);
+    if (!verb.equals("start")) {
+      machine.stop(service);
+    }
+    if (!verb.equals("stop")) {
+      machine.startService(service);
+      if (blocks) {
+        machine.awaitReady();
+      }
+    }
+  }
+
+  private static Output balsactl(Machine machine, List<String> arguments) {
+    assertEquals("--endpoints", arguments.get(0), "the command would use the default address");
+    List<String> all = new ArrayList<>(List.of("--command-timeout=60s", "--dial-timeout=60s"));
+    for (String argument : arguments) {
+      // This JVM has another working directory than the machine's shell.
+      boolean file = argument.matches("\\w+\\.(pem|key)");
+      all.add(file ? machine.root().resolve(argument).toString() : argument);
+    }
+    return BalsaCtlRun.run(new byte[0], all.toArray(String[]::new));
+  }
+
+  private static Output balsautl(List<String> arguments) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int exit =
+        BalsaUtl.commandLine()
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err))
+            .execute(arguments.toArray(String[]::new));
+    return new Output(exit, out.toString(), err.toString());
+  }
+
+  private static Output shell(Machine machine, String line)
+      throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder("sh", "-ec", line)
+            .directory(machine.root().toFile())
+            .redirectErrorStream(true)
+            .start();
+    process.getOutputStream().close();
+    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Output(process.waitFor(), printed, "");
+  }
+
+  private String logs() {
+    return machines.values().stream().map(Machine::log).collect(joining());
+  }
+
+  @Override
+  public void close() {
+    machines.values().forEach(Machine::close);
+    Scratch.delete(directory);
+  }
+}
