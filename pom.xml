@@ -117,6 +117,10 @@
     <!-- Source and Javadoc jars; only with -Prelease. -->
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
+    <!-- The SBOM of a release; only with -Prelease. -->
+    <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
+    <!-- The coverage report; only with -Pcoverage. -->
+    <jacoco-maven-plugin.version>0.8.16</jacoco-maven-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
@@ -125,6 +129,8 @@
     <!-- Modules with generated code append exclusions here. -->
     <errorprone.excluded>.*/target/generated-sources/.*</errorprone.excluded>
     <test.jvm.args>-Xmx1g -Xshare:auto</test.jvm.args>
+    <!-- Set by the profile "coverage". -->
+    <test.jvm.agent></test.jvm.agent>
     <!-- Tests, and the servers that they start, do not run long enough to gain from the JVM's optimizing compiler. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <!--
@@ -429,7 +435,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <!-- Each test JVM needs its own file for failed seeds. -->
-            <argLine>${test.jvm.compiler} ${test.jvm.args} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.agent} ${test.jvm.compiler} ${test.jvm.args} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <forkCount>${test.jvms}</forkCount>
             <systemPropertyVariables>
@@ -654,10 +660,31 @@
       </build>
     </profile>
     <profile>
-      <!-- For publishing: mvn -Prelease -DskipTests package also builds source and Javadoc jars. -->
+      <!-- For publishing: mvn -Prelease -DskipTests package also builds source and Javadoc jars, and SBOMs. -->
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <!-- One for each module, and target/bom.json for all of them. -->
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeAggregateBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <!-- The tools are not in Maven Central, but they are in the archives. -->
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
             <version>${maven-source-plugin.version}</version>
@@ -685,6 +712,48 @@
                   <failOnWarnings>true</failOnWarnings>
                   <excludePackageNames>dev.balsa.api:dev.balsa.server.state.command</excludePackageNames>
                   <quiet>true</quiet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn verify -Pcoverage reports what each module's own tests cover, without servers that run as processes. It enforces nothing. -->
+      <id>coverage</id>
+      <properties>
+        <!-- Surefire resolves this late, after JaCoCo has set it. -->
+        <test.jvm.agent>@{argLine}</test.jvm.agent>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>coverage-agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>dev.balsa.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>coverage-report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+                <configuration>
+                  <excludes>
+                    <exclude>dev/balsa/api/**</exclude>
+                    <exclude>**/module-info.class</exclude>
+                  </excludes>
                 </configuration>
               </execution>
             </executions>
