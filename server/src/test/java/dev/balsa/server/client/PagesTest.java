@@ -104,10 +104,10 @@ class PagesTest {
   }
 
   @Test
-  void theReadReplicaOnTheEmbeddedPageCompiles() {
+  void theReadReplicaOnTheObserversPageCompiles() {
     Examples examples = new Examples(IMPORTS, "");
     examples.addBlocks(
-        ROOT.resolve("server/docs/testing.md"), "A read replica in your application");
+        ROOT.resolve("server/docs/observers.md"), "A read replica in your application");
     assertCompile(examples, 1);
   }
 

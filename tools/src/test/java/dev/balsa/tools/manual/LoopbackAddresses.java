@@ -30,7 +30,9 @@ final class LoopbackAddresses {
                     return LOOPBACK;
                   }
                   boolean local = address.group(1).matches("localhost|127\\..*");
-                  return LOOPBACK + ":" + port(local ? machine + address.group(2) : address.group());
+                  return LOOPBACK
+                      + ":"
+                      + port(local ? machine + address.group(2) : address.group());
                 });
     if (OTHER_HOST.matcher(translated).find()) {
       throw new IllegalArgumentException("use IP addresses with ports in runbooks: " + text);

@@ -100,7 +100,9 @@ final class References {
   }
 
   private static String row(String... cells) {
-    return "| " + String.join(" | ", List.of(cells).stream().map(References::cell).toList()) + " |\n";
+    return "| "
+        + String.join(" | ", List.of(cells).stream().map(References::cell).toList())
+        + " |\n";
   }
 
   private static String cell(String text) {

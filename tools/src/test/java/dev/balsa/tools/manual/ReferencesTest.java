@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The reference pages say what the code says. With {@code -Dreferences.update=true}, writes them. */
+/**
+ * The reference pages say what the code says. With {@code -Dreferences.update=true}, writes them.
+ */
 class ReferencesTest {
 
   private static final Pattern METRIC_NAME = Pattern.compile("\"(balsa_[a-z0-9_]+)\"");

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Each test creates the situation that a runbook starts from, follows it, and checks the result. */
+/**
+ * Each test creates the situation that a runbook starts from, follows it, and checks the result.
+ */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the runbooks are written for Linux")
 class RunbooksTest {
 
@@ -64,7 +66,8 @@ class RunbooksTest {
 
   private void assertVoters(String address, String... names) throws Exception {
     List<String> rows = site.ctl(address, "member list").lines().toList();
-    assertEquals(List.of(names), rows.stream().map(row -> row.split(", ", -1)[2]).sorted().toList());
+    assertEquals(
+        List.of(names), rows.stream().map(row -> row.split(", ", -1)[2]).sorted().toList());
     assertTrue(rows.stream().allMatch(row -> row.endsWith("false")), rows::toString);
   }
 
@@ -72,7 +75,8 @@ class RunbooksTest {
   void noAddressOfAPageIsUsedAsPrinted() {
     LoopbackAddresses addresses = new LoopbackAddresses();
     String translated = addresses.translate("m1=http://10.0.0.1:2380 localhost:2379 10.0.0.7", 1);
-    assertEquals("m1=http://127.0.0.1:N 127.0.0.1:N 127.0.0.1", translated.replaceAll(":\\d{5}", ":N"));
+    assertEquals(
+        "m1=http://127.0.0.1:N 127.0.0.1:N 127.0.0.1", translated.replaceAll(":\\d{5}", ":N"));
     for (String other : List.of("http://db.example.com:2379", "--endpoints db.example.com:2379")) {
       assertThrows(IllegalArgumentException.class, () -> addresses.translate(other, 1));
     }
@@ -245,7 +249,8 @@ class RunbooksTest {
     site.start("balsa", 1);
     byte[] incompressible = new byte[100_000];
     new Random(1).nextBytes(incompressible);
-    writeUpToTheGoodRevision("x" + Base64.getEncoder().encodeToString(incompressible).replace('/', '-'));
+    writeUpToTheGoodRevision(
+        "x" + Base64.getEncoder().encodeToString(incompressible).replace('/', '-'));
     site.machine(1).set("quota-backend-bytes", "1000000");
     site.eventually(1, "systemctl restart balsa");
     Runbook.Command put = new Runbook.Command(1, "balsactl --endpoints 10.0.0.1:2379 put a b", "");
@@ -312,6 +317,7 @@ class RunbooksTest {
   }
 
   private boolean isEncrypted(int machine) throws Exception {
-    return Files.exists(site.machine(machine).root().resolve("var/lib/balsa/member/encryption-keys"));
+    return Files.exists(
+        site.machine(machine).root().resolve("var/lib/balsa/member/encryption-keys"));
   }
 }
