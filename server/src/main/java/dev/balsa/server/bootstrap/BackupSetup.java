@@ -133,6 +133,11 @@ public final class BackupSetup implements AutoCloseable {
    * @throws ConfigException if they are invalid
    */
   static void check(BalsaConfig config, Environment environment) {
+    if (config.get(BackupSettings.RESTORE)
+        && (!JoinSettings.isOn(config) || config.get(BackupSettings.DIRECTORY).isEmpty())) {
+      throw new ConfigException(
+          "--balsa-backup-restore needs --balsa-join and --balsa-backup-dir; otherwise use balsautl snapshot restore");
+    }
     if (!config.get(BackupSettings.RECIPIENT).isEmpty()) {
       recipients(config);
     }

@@ -11,6 +11,7 @@ import dev.balsa.server.cluster.join.JoinRules;
 import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.cluster.peer.JoinCalls;
+import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
@@ -40,6 +41,9 @@ final class JoinSetup implements AutoCloseable {
 
   /** Null until the search has begun. */
   private Joiner joiner;
+
+  /** Null until then, and without a place for backups. */
+  private FoundingBackups backups;
 
   /** Answers probes until the real ports open; null before and after. */
   private HttpPort probes;
@@ -114,7 +118,11 @@ final class JoinSetup implements AutoCloseable {
   }
 
   private Backups backups() {
-    return Backups.NONE;
+    if (config.get(BackupSettings.DIRECTORY).isEmpty()) {
+      return Backups.NONE;
+    }
+    backups = new FoundingBackups(config, platform.environment());
+    return backups;
   }
 
   /** A member whose log is merely misplaced must not tell the others that it is empty. */
@@ -183,6 +191,9 @@ final class JoinSetup implements AutoCloseable {
     } finally {
       if (joiner != null) {
         joiner.close();
+      }
+      if (backups != null) {
+        backups.close();
       }
     }
   }

@@ -127,10 +127,7 @@ public final class ServerComponents implements AutoCloseable {
       lockDirectories(config);
     }
     // Invalid settings, unreadable files and ports in use are reported before anything is written.
-    if (!config.get(BackupSettings.DIRECTORY).isEmpty()
-        || !config.get(BackupSettings.RECIPIENT).isEmpty()) {
-      BackupSetup.check(config, environment);
-    }
+    BackupSetup.check(config, environment);
     RootUserSetup rootUser = RootUserSetup.of(config);
     metrics = new Metrics(config.get(MonitoringSettings.METRICS).equals("extensive"));
     if (platform.listens()) {

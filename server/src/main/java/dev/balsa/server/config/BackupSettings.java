@@ -64,6 +64,19 @@ public final class BackupSettings {
           "1h",
           "Timeout after which the backup command is killed and retried.");
 
+  /** Whether a self-managing cluster without data restores itself. */
+  public static final Setting<Boolean> RESTORE =
+      Setting.off(
+          "balsa-backup-restore",
+          "With --balsa-join: if all members have lost their data, restore the newest backup and archived log instead of waiting for an operator.");
+
+  /** Empty for none. */
+  public static final Setting<String> IDENTITY =
+      Setting.text(
+          "balsa-backup-identity",
+          "FILE",
+          "File with the age private key with which --balsa-backup-restore reads encrypted backups.");
+
   /** Whether a value of {@link #DIRECTORY} is a URL and not a path. */
   public static boolean isUrl(String location) {
     return location.matches("(?s)\\s*[A-Za-z][A-Za-z0-9]+://.*");
@@ -72,6 +85,15 @@ public final class BackupSettings {
   static SettingGroup group() {
     return new SettingGroup(
         "Backups",
-        List.of(DIRECTORY, INTERVAL, RETENTION, LAG, RECIPIENT, COMMAND, COMMAND_TIMEOUT));
+        List.of(
+            DIRECTORY,
+            INTERVAL,
+            RETENTION,
+            LAG,
+            RECIPIENT,
+            COMMAND,
+            COMMAND_TIMEOUT,
+            RESTORE,
+            IDENTITY));
   }
 }

@@ -43,6 +43,8 @@ class SettingsTest {
       balsa-backup-command ""
       balsa-backup-command-timeout 1h
       balsa-backup-dir ""
+      balsa-backup-identity ""
+      balsa-backup-restore false
       balsa-backup-interval 24h
       balsa-backup-lag 10s
       balsa-backup-recipient ""

@@ -11,6 +11,10 @@ import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.TimestampSearch;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BoltBackend;
+import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -77,8 +81,8 @@ final class ArchiveRestore {
    * @param before restores the state before the last such change up to the point in time; null for
    *     the point in time itself
    */
-  RestoredMemberWriter.Result run(
-      Moment moment, LastChange before, ClusterFlags.Plan plan, long bumpBy) throws IOException {
+  RestoredMemberWriter.Result run(Moment moment, LastChange before, RestorePlan plan, long bumpBy)
+      throws IOException {
     for (Archive.RestorePath restorePath : candidates(moment)) {
       Goal goal = goal(moment, restorePath);
       try {
@@ -153,12 +157,12 @@ final class ArchiveRestore {
    * Only applying an entry shows whether it deleted a key. So the log is applied twice: once to
    * find the change, once to stop before it.
    */
-  private Goal before(LastChange change, Goal goal, ClusterFlags.Plan plan) throws IOException {
+  private Goal before(LastChange change, Goal goal, RestorePlan plan) throws IOException {
     Goal from = goal;
     for (int i = restorePaths.indexOf(goal.restorePath()); ; i++) {
       Goal searched = from;
       try (BackupFile backup = open(searched.restorePath(), plan)) {
-        new RestoredMemberWriter(plan, err, records(backup))
+        new RestoredMemberWriter(plan, ProgressReporter.on(err), records(backup))
             .dryRun(
                 new BoltBackend(backup.bolt()),
                 store -> replay(searched, store, change::onApplied));
@@ -179,21 +183,20 @@ final class ArchiveRestore {
     }
   }
 
-  private BackupFile open(Archive.RestorePath restorePath, ClusterFlags.Plan plan)
-      throws IOException {
+  private BackupFile open(Archive.RestorePath restorePath, RestorePlan plan) throws IOException {
     return BackupFile.open(
         backups, restorePath.backup(), identities, plan.dataDir().toAbsolutePath());
   }
 
   private long records(BackupFile backup) throws IOException {
-    backup.verifyChecksum(err);
-    return backup.checkPages(err).getOrDefault("key", 0L);
+    backup.verifyChecksum(ProgressReporter.on(err));
+    return backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
   }
 
-  private RestoredMemberWriter.Result found(Goal goal, ClusterFlags.Plan plan, long bumpBy)
+  private RestoredMemberWriter.Result found(Goal goal, RestorePlan plan, long bumpBy)
       throws IOException {
     try (BackupFile backup = open(goal.restorePath(), plan)) {
-      return new RestoredMemberWriter(plan, err, records(backup))
+      return new RestoredMemberWriter(plan, ProgressReporter.on(err), records(backup))
           .run(
               new BoltBackend(backup.bolt()),
               bumpBy,

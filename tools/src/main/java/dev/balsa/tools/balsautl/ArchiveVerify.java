@@ -8,6 +8,8 @@ import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.ChunkHeader;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.LogSegmentName;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -104,14 +106,17 @@ final class ArchiveVerify {
     }
     try (BackupFile backup =
         BackupFile.open(directory.store(), name, identities, Path.of("").toAbsolutePath())) {
-      backup.verifyChecksum(err);
-      return "ok, " + backup.checkPages(err).getOrDefault("key", 0L) + " revisions";
+      backup.verifyChecksum(ProgressReporter.on(err));
+      return "ok, "
+          + backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L)
+          + " revisions";
     }
   }
 
   private String sha256(String name) throws IOException {
     try (InputStream in = directory.store().open(name)) {
-      return HexFormat.of().formatHex(Sha256.of(in, directory.store().sizeBytes(name), err));
+      return HexFormat.of()
+          .formatHex(Sha256.of(in, directory.store().sizeBytes(name), ProgressReporter.on(err)));
     }
   }
 }

@@ -9,6 +9,8 @@ import dev.balsa.server.storage.archive.ArchivedCluster;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BoltBackend;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -7,13 +7,14 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.restore.RestorePlan;
 import dev.balsa.tools.encryption.EncryptionFlags;
 import java.net.URI;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongFunction;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -94,7 +95,15 @@ final class ClusterFlags {
    *
    * @throws ConfigException if the flags contradict each other
    */
-  Plan plan() {
+  RestorePlan plan() {
+    String given = config().get(ClusterSettings.INITIAL_CLUSTER_TOKEN);
+    return plan(revision -> given);
+  }
+
+  /**
+   * @param tokenAt gives the token for the IDs, from the restored revision
+   */
+  private RestorePlan plan(LongFunction<String> tokenAt) {
     BalsaConfig config = config();
     config.initialCluster().verify(config.name(), config.initialAdvertisePeerUrls(), List::equals);
     List<MemberInfo> members = new ArrayList<>();
@@ -106,13 +115,12 @@ final class ClusterFlags {
               List<String> texts = urls.stream().map(URI::toString).toList();
               members.add(new MemberInfo(0, member, texts, List.of(), false));
             });
-    return new Plan(
+    return new RestorePlan(
         config.name(),
         config.dataDir(),
         config.walDir(),
-        withNewIds(members, config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN)),
-        Plan.Ids.AS_GIVEN,
-        encryption);
+        revision -> withNewIds(members, tokenAt.apply(revision)),
+        encryption::create);
   }
 
   private static List<MemberInfo> withNewIds(List<MemberInfo> members, String token) {
@@ -134,66 +142,15 @@ final class ClusterFlags {
    *
    * @throws ConfigException if the flags contradict each other
    */
-  Plan restoredPlan() {
-    return token != null
-        ? plan()
-        : plan().withIds(initialCluster == null ? Plan.Ids.RANDOM : Plan.Ids.OF_REVISION);
-  }
-
-  /**
-   * A member to be created.
-   *
-   * @param members all members of its cluster, sorted by ID, unsigned
-   * @param ids how IDs are chosen
-   * @param encryption the key that encrypts its data, if any
-   */
-  record Plan(
-      String name,
-      Path dataDir,
-      Path walDir,
-      List<MemberInfo> members,
-      Ids ids,
-      EncryptionFlags encryption) {
-
-    /** How the IDs of a cluster and its members are chosen. */
-    enum Ids {
-      /** The IDs are final. */
-      AS_GIVEN,
-      /** Random IDs: a cluster of one member need not agree with other machines. */
-      RANDOM,
-      /**
-       * Derived from the revision: every machine restores the same one and so computes the same
-       * IDs.
-       */
-      OF_REVISION
+  RestorePlan restoredPlan() {
+    if (token != null) {
+      return plan();
+    } else if (initialCluster == null) {
+      // A cluster of one member need not agree with other machines.
+      String random = "restored-" + new SecureRandom().nextLong();
+      return plan(revision -> random);
     }
-
-    private Plan withIds(Ids from) {
-      return new Plan(name, dataDir, walDir, members, from, encryption);
-    }
-
-    /** The same member with its final IDs. */
-    Plan identified(long revision) {
-      return switch (ids) {
-        case AS_GIVEN -> this;
-        case RANDOM -> withToken("restored-" + new SecureRandom().nextLong());
-        case OF_REVISION -> withToken("restored-r" + revision);
-      };
-    }
-
-    private Plan withToken(String token) {
-      return new Plan(name, dataDir, walDir, withNewIds(members, token), Ids.AS_GIVEN, encryption);
-    }
-
-    MemberInfo self() {
-      return members.stream()
-          .filter(member -> member.name().equals(name))
-          .findFirst()
-          .orElseThrow(() -> new IllegalStateException(name + " is not among its members"));
-    }
-
-    long clusterId() {
-      return MemberIds.clusterId(members.stream().map(MemberInfo::id).toList());
-    }
+    // Every machine restores the same revision, and so computes the same IDs.
+    return plan(revision -> "restored-r" + revision);
   }
 }

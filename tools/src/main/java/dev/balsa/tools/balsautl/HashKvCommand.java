@@ -3,6 +3,8 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BoltBackend;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.tools.encryption.EncryptionFlags;
 import java.io.IOException;

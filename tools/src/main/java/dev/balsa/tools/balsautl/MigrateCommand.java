@@ -1,6 +1,10 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BoltBackend;
+import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.EtcdStub;
@@ -62,15 +66,16 @@ final class MigrateCommand implements Callable<Integer> {
       throw output.usageError(
           "specify --from-wal-dir once for each --from-data-dir, or not at all");
     }
-    ClusterFlags.Plan plan = cluster.plan();
+    RestorePlan plan = cluster.plan();
     PrintWriter err = output.err();
     Source source = choose(err);
     try (BackupFile file = BackupFile.open(source.db())) {
-      long records = file.checkPages(err).getOrDefault("key", 0L);
+      long records = file.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
       BoltBackend state = new BoltBackend(file.bolt());
       printReplaySummary(source.tail(), members(state), err);
       RestoredMemberWriter.Result result =
-          new RestoredMemberWriter(plan, err, records).run(state, 0, source.tail()::replay);
+          new RestoredMemberWriter(plan, ProgressReporter.on(err), records)
+              .run(state, 0, source.tail()::replay);
       RestoreCommand.report(result, output);
     }
     return 0;

@@ -1,9 +1,9 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.server.storage.restore.RestoreProgress;
 import dev.balsa.tools.output.Sizes;
 import java.io.PrintWriter;
 import java.util.Locale;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
  *
  * <p>If the total is unknown, it shows the amount done and the rate. Not thread-safe.
  */
-final class ProgressReporter implements LongConsumer, AutoCloseable {
+final class ProgressReporter implements RestoreProgress.Step {
 
-  static final String BYTES = "bytes";
+  static final String BYTES = RestoreProgress.BYTES;
   static final String SECONDS = "s";
 
   private static final long FIRST_NANOS = 1_000_000_000L;
@@ -67,6 +67,11 @@ final class ProgressReporter implements LongConsumer, AutoCloseable {
     this.total = total;
     this.beginNanos = nanoTime.getAsLong();
     this.nextNanos = beginNanos + FIRST_NANOS;
+  }
+
+  /** Prints the progress of a restore's steps. */
+  static RestoreProgress on(PrintWriter err) {
+    return (work, unit, total) -> new ProgressReporter(err, work, unit, total);
   }
 
   /** Sets the total once it is known, at least roughly; 0 if unknown. */

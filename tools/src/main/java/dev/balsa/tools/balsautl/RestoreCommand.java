@@ -2,6 +2,10 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.server.state.history.Moment;
 import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BoltBackend;
+import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -80,7 +84,7 @@ final class RestoreCommand implements Callable<Integer> {
     if (conflict != null) {
       throw output.usageError(conflict);
     }
-    ClusterFlags.Plan plan = cluster.restoredPlan();
+    RestorePlan plan = cluster.restoredPlan();
     PrintWriter err = output.err();
     RestoredMemberWriter.Result result =
         file == null ? fromArchive(plan, err) : fromFile(plan, err);
@@ -88,7 +92,7 @@ final class RestoreCommand implements Callable<Integer> {
     return 0;
   }
 
-  private RestoredMemberWriter.Result fromArchive(ClusterFlags.Plan plan, PrintWriter err)
+  private RestoredMemberWriter.Result fromArchive(RestorePlan plan, PrintWriter err)
       throws IOException {
     Moment at;
     LastChange before;
@@ -104,29 +108,30 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private RestoredMemberWriter.Result fromFile(ClusterFlags.Plan plan, PrintWriter err)
+  private RestoredMemberWriter.Result fromFile(RestorePlan plan, PrintWriter err)
       throws IOException {
     try (BackupFile backup =
         BackupFile.open(file, identity.identities(), plan.dataDir().toAbsolutePath())) {
       if (!skipHashCheck) {
-        backup.verifyChecksum(err);
+        backup.verifyChecksum(ProgressReporter.on(err));
       }
-      long records = backup.checkPages(err).getOrDefault("key", 0L);
+      long records = backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
       BoltBackend state = new BoltBackend(backup.bolt());
-      return new RestoredMemberWriter(plan, err, records)
+      return new RestoredMemberWriter(plan, ProgressReporter.on(err), records)
           .run(state, bumpBy, RestoredMemberWriter.Finish.NOTHING);
     }
   }
 
   static void report(RestoredMemberWriter.Result result, OutputFlags output) {
-    ClusterFlags.Plan plan = result.plan();
+    RestorePlan plan = result.plan();
+    RestorePlan.Membership cluster = result.membership();
     output.printDone(
         new OutputFlags.Row()
             .put("DATA DIR", "dataDir", plan.dataDir().toString())
             .put("walDir", plan.walDir().toString())
             .put("NAME", "name", plan.name())
-            .put("MEMBER ID", "memberId", Long.toHexString(plan.self().id()))
-            .put("CLUSTER ID", "clusterId", Long.toHexString(plan.clusterId()))
+            .put("MEMBER ID", "memberId", Long.toHexString(cluster.self().id()))
+            .put("CLUSTER ID", "clusterId", Long.toHexString(cluster.clusterId()))
             .put("REVISION", "revision", result.revision())
             .put("compactRevision", result.compactRevision())
             .put("KEYS", "keys", result.keys())
@@ -138,7 +143,7 @@ final class RestoreCommand implements Callable<Integer> {
                 result.keys(),
                 result.leases(),
                 plan.name(),
-                plan.self().id(),
-                plan.clusterId()));
+                cluster.self().id(),
+                cluster.clusterId()));
   }
 }

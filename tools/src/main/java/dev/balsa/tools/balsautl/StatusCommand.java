@@ -3,6 +3,8 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.mvcc.bolt.BoltCursor;
 import dev.balsa.mvcc.bolt.BoltFile;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BoltBackend;
 import dev.balsa.tools.output.Sizes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,7 +60,10 @@ final class StatusCommand implements Callable<Integer> {
 
   private void readAll(BackupFile backup) throws IOException {
     PrintWriter err = output.err();
-    long total = backup.checkPages(err).values().stream().mapToLong(Long::longValue).sum();
+    long total =
+        backup.checkPages(ProgressReporter.on(err)).values().stream()
+            .mapToLong(Long::longValue)
+            .sum();
     try (ProgressReporter progress = new ProgressReporter(err, "reading", "records", total)) {
       for (String bucket : backup.bolt().buckets()) {
         read(backup.bolt(), bucket, progress);

@@ -12,6 +12,7 @@ import dev.balsa.raft.Entry;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.restore.FileOwners;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.tools.encryption.EncryptionFlags;

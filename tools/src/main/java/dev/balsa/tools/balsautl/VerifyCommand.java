@@ -3,6 +3,8 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.restore.BackupFile;
+import dev.balsa.server.storage.restore.BoltBackend;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -54,9 +56,9 @@ final class VerifyCommand implements Callable<Integer> {
     }
     try (BackupFile backup = BackupFile.open(file, identity.identities())) {
       if (!skipHashCheck) {
-        backup.verifyChecksum(err);
+        backup.verifyChecksum(ProgressReporter.on(err));
       }
-      long records = backup.checkPages(err).getOrDefault("key", 0L);
+      long records = backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
       try (Store store = history(backup, err, records)) {
         print(store);
       }

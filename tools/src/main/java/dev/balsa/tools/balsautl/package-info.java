@@ -1,16 +1,6 @@
 /**
  * The command {@code balsautl}: offline work on data. It inspects and restores backups, migrates
- * the data of an etcd, and checks data directories.
- *
- * <pre>
- *   backup (bbolt file + SHA-256) --+                                  data-dir/member/wal    a log that begins
- *                                   +--&gt;  StateImport  --&gt;                                    with the members
- *   etcd's member/snap/db + wal   --+     NewMemberDirectory           data-dir/member/store  the state, at that log's mark
- * </pre>
- *
- * <p>{@code NewMemberDirectory} builds a data directory under another name and renames it at the
- * end, so a server never starts on the remains of an interrupted attempt. Imported data is checked
- * as a server checks it at startup: every revision is in its place, and the versions of each key
- * are consecutive.
+ * the data of an etcd, and checks data directories. New data directories are written by {@link
+ * dev.balsa.server.storage.restore}.
  */
 package dev.balsa.tools.balsautl;

@@ -17,6 +17,7 @@ import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.storage.archive.Identities;
+import dev.balsa.server.storage.restore.BackupFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

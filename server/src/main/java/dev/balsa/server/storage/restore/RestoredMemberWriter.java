@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
@@ -16,7 +16,6 @@ import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.WalMetadata;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -29,11 +28,12 @@ import java.util.List;
  *
  * @param estimatedRecords estimated number of records to import
  */
-record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estimatedRecords) {
+public record RestoredMemberWriter(
+    RestorePlan plan, RestoreProgress progress, long estimatedRecords) {
 
   /** Changes the imported state before the members are written to it. */
   @FunctionalInterface
-  interface Finish {
+  public interface Finish {
     /** Does nothing: the state is complete as it was imported. */
     Finish NOTHING = store -> {};
 
@@ -43,11 +43,12 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estima
   /**
    * The result.
    *
-   * @param plan with the final IDs
+   * @param membership with the final IDs
    * @param records number of imported history records
    */
-  record Result(
-      ClusterFlags.Plan plan,
+  public record Result(
+      RestorePlan plan,
+      RestorePlan.Membership membership,
       long revision,
       long compactRevision,
       long keys,
@@ -60,10 +61,10 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estima
    * @param bumpBy how far to advance the revision; 0 for not at all
    * @throws dev.balsa.mvcc.MvccException if the state is inconsistent
    */
-  Result run(Backend state, long bumpBy, Finish finish) throws IOException {
+  public Result run(Backend state, long bumpBy, Finish finish) throws IOException {
     try (NewMemberDirectory member = NewMemberDirectory.begin(plan)) {
       Result result = makeStore(member, state, bumpBy, finish);
-      makeLog(member, result.plan());
+      makeLog(member, result.membership());
       member.complete();
       return result;
     }
@@ -73,7 +74,7 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estima
    * Does the same without keeping the result, for callers that only need what {@code finish}
    * observes.
    */
-  void dryRun(Backend state, Finish finish) throws IOException {
+  public void dryRun(Backend state, Finish finish) throws IOException {
     try (NewMemberDirectory member = NewMemberDirectory.begin(plan)) {
       makeStore(member, state, 0, finish);
     }
@@ -91,11 +92,12 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estima
         StateImport.bump(backend, store.revision() + bumpBy);
         store = check(backend, store.view().keyCount());
       }
-      ClusterFlags.Plan identified = plan.identified(store.revision());
+      RestorePlan.Membership identified = plan.membership(store.revision());
       putMembers(store, identified.members());
       store.flush();
       StoreDirectory.saveIndex(member.disk(), member.storeDirectory(), store);
       return new Result(
+          plan,
           identified,
           store.view().revision(),
           store.view().compactRevision(),
@@ -108,9 +110,8 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estima
   }
 
   private long copy(Backend state, Backend backend, long bumpBy) {
-    try (ProgressReporter progress =
-        new ProgressReporter(err, "importing", "revisions", estimatedRecords)) {
-      StateImport copy = new StateImport(state, backend, progress);
+    try (RestoreProgress.Step step = progress.begin("importing", "revisions", estimatedRecords)) {
+      StateImport copy = new StateImport(state, backend, step);
       long records = copy.run();
       if (bumpBy > 0) {
         copy.bump(bumpBy);
@@ -120,8 +121,8 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estima
   }
 
   private Store check(Backend backend, long records) {
-    try (ProgressReporter progress = new ProgressReporter(err, "checking", "revisions", records)) {
-      return Store.open(backend, StoreConfig.DEFAULT.withRebuildProgress(progress));
+    try (RestoreProgress.Step step = progress.begin("checking", "revisions", records)) {
+      return Store.open(backend, StoreConfig.DEFAULT.withRebuildProgress(step));
     }
   }
 
@@ -134,7 +135,7 @@ record RestoredMemberWriter(ClusterFlags.Plan plan, PrintWriter err, long estima
     store.commitBatch(members.size(), FirstEntries.TERM);
   }
 
-  private static void makeLog(NewMemberDirectory member, ClusterFlags.Plan identified)
+  private static void makeLog(NewMemberDirectory member, RestorePlan.Membership identified)
       throws IOException {
     byte[] metadata = new WalMetadata(identified.self().id(), identified.clusterId()).encode();
     List<Entry> entries = FirstEntries.of(identified.members());

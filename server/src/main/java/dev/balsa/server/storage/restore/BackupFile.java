@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.storage.archive.BackupName;
@@ -7,7 +7,6 @@ import dev.balsa.server.storage.archive.Identities;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
@@ -22,7 +21,7 @@ import java.util.Map;
  * A backup: a bbolt file, usually followed by its SHA-256. A file copied from a data directory has
  * no checksum; the file size shows which it is, because pages are a multiple of 512 bytes.
  */
-final class BackupFile implements Closeable {
+public final class BackupFile implements Closeable {
 
   private static final int SECTOR_BYTES = 512;
   private static final int SHA_BYTES = 32;
@@ -44,12 +43,13 @@ final class BackupFile implements Closeable {
     this.sizeBytes = plain.size();
   }
 
-  static BackupFile open(Path path) throws IOException {
+  /** Opens a backup that is not encrypted. */
+  public static BackupFile open(Path path) throws IOException {
     return open(path, Identities.NONE);
   }
 
   /** Opens a backup that may be encrypted; a decrypted copy goes to the current directory. */
-  static BackupFile open(Path path, Identities identities) throws IOException {
+  public static BackupFile open(Path path, Identities identities) throws IOException {
     return open(path, identities, Path.of("").toAbsolutePath());
   }
 
@@ -58,12 +58,12 @@ final class BackupFile implements Closeable {
    *
    * @param scratch a decrypted copy goes into this directory, or one above it
    */
-  static BackupFile open(Path path, Identities identities, Path scratch) throws IOException {
+  public static BackupFile open(Path path, Identities identities, Path scratch) throws IOException {
     if (Files.isDirectory(path)) {
-      throw new UtlException(path + " is a directory; expected a snapshot file");
+      throw new IOException(path + " is a directory; expected a snapshot file");
     }
     if (path.toString().startsWith("s3:") && !Files.exists(path)) {
-      throw new UtlException(
+      throw new IOException(
           "expected a local file; for a bucket, use --backup-dir s3://BUCKET/PREFIX");
     }
     if (!isSealed(path)) {
@@ -79,8 +79,8 @@ final class BackupFile implements Closeable {
    *
    * @param scratch a downloaded or decrypted copy goes into this directory, or one above it
    */
-  static BackupFile open(BackupStore store, BackupName name, Identities identities, Path scratch)
-      throws IOException {
+  public static BackupFile open(
+      BackupStore store, BackupName name, Identities identities, Path scratch) throws IOException {
     Path path = store.path(name.text());
     if (store.isLocal()) {
       return open(path, identities, scratch);
@@ -127,7 +127,7 @@ final class BackupFile implements Closeable {
   }
 
   /** Whether a file is encrypted, in age's format. */
-  static boolean isSealed(Path path) throws IOException {
+  public static boolean isSealed(Path path) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
       return Arrays.equals(in.readNBytes(SEALED.length), SEALED);
     }
@@ -138,40 +138,39 @@ final class BackupFile implements Closeable {
     try (ReadableByteChannel in = identities.open(Channels.newChannel(sealed))) {
       Channels.newInputStream(in).transferTo(Channels.newOutputStream(plain));
     } catch (IOException e) {
-      throw new UtlException(path + " cannot be opened: " + e.getMessage(), e);
+      throw new IOException(path + " cannot be opened: " + e.getMessage(), e);
     }
   }
 
-  BoltFile bolt() {
+  public BoltFile bolt() {
     return bolt;
   }
 
-  long sizeBytes() {
+  public long sizeBytes() {
     return sizeBytes;
   }
 
-  boolean hasChecksum() {
+  public boolean hasChecksum() {
     return sizeBytes % SECTOR_BYTES == SHA_BYTES;
   }
 
   /**
    * Verifies the checksum.
    *
-   * @param err receives progress
-   * @throws UtlException if the checksum is missing or wrong
+   * @throws IOException if the checksum is missing or wrong
    */
-  void verifyChecksum(PrintWriter err) throws IOException {
+  public void verifyChecksum(RestoreProgress progress) throws IOException {
     if (!hasChecksum()) {
-      throw new UtlException(
+      throw new IOException(
           path
               + " has no checksum at its end, which is normal for a file copied from a data"
               + " directory; use --skip-hash-check to accept it");
     }
     InputStream in = Channels.newInputStream(plain.position(0));
-    byte[] found = Sha256.of(in, sizeBytes - SHA_BYTES, err);
+    byte[] found = Sha256.of(in, sizeBytes - SHA_BYTES, progress);
     byte[] stored = in.readNBytes(SHA_BYTES);
     if (!Arrays.equals(stored, found)) {
-      throw new UtlException(
+      throw new IOException(
           path + " is damaged: its content does not match the SHA-256 at its end");
     }
   }
@@ -179,12 +178,11 @@ final class BackupFile implements Closeable {
   /**
    * Verifies every page.
    *
-   * @param err receives progress
    * @return the number of records in each bucket
    */
-  Map<String, Long> checkPages(PrintWriter err) throws IOException {
-    try (ProgressReporter progress = new ProgressReporter(err, "checking", "pages", bolt.pages())) {
-      return bolt.check(progress);
+  public Map<String, Long> checkPages(RestoreProgress progress) throws IOException {
+    try (RestoreProgress.Step step = progress.begin("checking", "pages", bolt.pages())) {
+      return bolt.check(step);
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.server.storage.restore;
 
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Gives files that root has written to the user of the service. Only their owner can read them, so
  * the service could not start otherwise.
  */
-final class FileOwners {
+public final class FileOwners {
 
   private static final boolean UNIX =
       FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
@@ -21,7 +21,7 @@ final class FileOwners {
   private FileOwners() {}
 
   /** Gives a path and all below it, as far as root owns them, to the owner of their directory. */
-  static void inherit(Path top) throws IOException {
+  public static void inherit(Path top) throws IOException {
     if (Files.exists(top, LinkOption.NOFOLLOW_LINKS)) {
       copyOwner(top.toAbsolutePath().getParent(), top);
       inheritBelow(top);
@@ -29,7 +29,7 @@ final class FileOwners {
   }
 
   /** Like {@link #inherit}, but leaves the directory itself as it is. */
-  static void inheritBelow(Path directory) throws IOException {
+  public static void inheritBelow(Path directory) throws IOException {
     if (UNIX && Files.isDirectory(directory)) {
       try (Stream<Path> paths = Files.walk(directory.toRealPath())) {
         for (Path path : paths.skip(1).toList()) { // directories come before their contents
@@ -40,7 +40,7 @@ final class FileOwners {
   }
 
   /** Creates a directory again that root has moved away from another user, who may be unable to. */
-  static void recreate(Path directory, Path movedTo) throws IOException {
+  public static void recreate(Path directory, Path movedTo) throws IOException {
     if (runsAsRoot() && !ROOT.equals(Files.getAttribute(movedTo, "unix:uid"))) {
       Files.createDirectory(directory);
       Files.setPosixFilePermissions(directory, Files.getPosixFilePermissions(movedTo));

@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.MvccException.Kind;
@@ -18,7 +18,7 @@ import java.util.Arrays;
  * A bbolt file as a read-only backend of a store, so that the code for a member's data can also
  * open, check, hash and copy a backup. The caller closes the file.
  */
-record BoltBackend(BoltFile file) implements Backend {
+public record BoltBackend(BoltFile file) implements Backend {
 
   private static String bucket(Space space) {
     return new String(space.bucketName(), StandardCharsets.UTF_8);

@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.Backend;

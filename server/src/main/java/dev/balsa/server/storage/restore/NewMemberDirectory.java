@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
@@ -6,7 +6,6 @@ import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
-import dev.balsa.tools.encryption.EncryptionFlags;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
@@ -61,9 +60,9 @@ final class NewMemberDirectory implements AutoCloseable {
   /**
    * Starts a new member.
    *
-   * @throws UtlException if the directory already has one
+   * @throws IOException if the directory already has one
    */
-  static NewMemberDirectory begin(ClusterFlags.Plan plan) throws IOException {
+  static NewMemberDirectory begin(RestorePlan plan) throws IOException {
     NewMemberDirectory member = new NewMemberDirectory(plan.dataDir(), plan.walDir());
     member.requireAbsent();
     for (Path at = member.dataDir; at != null && !Files.exists(at); at = at.getParent()) {
@@ -82,7 +81,7 @@ final class NewMemberDirectory implements AutoCloseable {
     }
   }
 
-  private void prepare(EncryptionFlags key) throws IOException {
+  private void prepare(RestorePlan.Encryption key) throws IOException {
     requireAbsent(); // again, because another process may have been faster
     Path unused = dataDir.resolve(DataDirectories.MEMBER);
     DirectoryLock.acquireExisting(disk, unused, unused).close();
@@ -107,13 +106,13 @@ final class NewMemberDirectory implements AutoCloseable {
   private void requireAbsent() throws IOException {
     Path member = dataDir.resolve(DataDirectories.MEMBER);
     if (Files.exists(member) && !isUnused(member)) {
-      throw new UtlException(
+      throw new IOException(
           "a member already exists in "
               + dataDir
               + "; specify another --data-dir, or move it away");
     }
     if (walElsewhere && Wal.exists(disk, walDir)) {
-      throw new UtlException(
+      throw new IOException(
           "a log already exists in " + walDir + "; specify another --wal-dir, or move it away");
     }
   }

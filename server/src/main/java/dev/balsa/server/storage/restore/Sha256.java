@@ -1,14 +1,13 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.server.storage.restore;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** Computes the SHA-256 checksum of backups. */
-final class Sha256 {
+public final class Sha256 {
 
   private static final int BUFFER_BYTES = 1 << 20;
 
@@ -17,15 +16,13 @@ final class Sha256 {
   /**
    * Hashes the next bytes of a stream.
    *
-   * @param err receives progress
    * @throws EOFException if there are fewer
    */
-  static byte[] of(InputStream in, long bytes, PrintWriter err) throws IOException {
+  public static byte[] of(InputStream in, long bytes, RestoreProgress progress) throws IOException {
     MessageDigest digest = digest();
-    try (ProgressReporter progress =
-        new ProgressReporter(err, "reading", ProgressReporter.BYTES, bytes)) {
+    try (RestoreProgress.Step step = progress.begin("reading", RestoreProgress.BYTES, bytes)) {
       byte[] buffer = new byte[BUFFER_BYTES];
-      for (long left = bytes; left > 0; progress.accept(bytes - left)) {
+      for (long left = bytes; left > 0; step.accept(bytes - left)) {
         int count = in.read(buffer, 0, (int) Math.min(left, buffer.length));
         if (count < 0) {
           throw new EOFException("the file was truncated while it was being read");

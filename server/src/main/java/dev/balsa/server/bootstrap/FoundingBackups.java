@@ -1,0 +1,196 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.cluster.join.Backups;
+import dev.balsa.server.config.BackupSettings;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.BackupName;
+import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.Identities;
+import dev.balsa.server.storage.backup.ClusterLabel;
+import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.restore.NewestState;
+import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoredMemberWriter;
+import dev.balsa.server.storage.store.DataDirectories;
+import dev.balsa.wal.disk.Disk;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Tells a self-managing member without data whether its cluster has backups, and restores them.
+ * Backups without a {@link ClusterLabel} may be this cluster's, so they prevent an empty cluster,
+ * too; but only an operator restores them.
+ */
+final class FoundingBackups implements Backups, AutoCloseable {
+
+  private static final Log LOG = Log.of(FoundingBackups.class);
+
+  private static final long MIN_BUMP = 1_000_000_000L;
+
+  /**
+   * More than any cluster writes. So revisions also rise if the same state is restored twice,
+   * because the restored cluster was lost before its first backup.
+   */
+  private static final long BUMP_PER_SECOND = 1_000_000L;
+
+  private final BalsaConfig config;
+  private final Environment environment;
+  private final String clusterName;
+  private final Identities identities;
+  private final BackupStore store;
+
+  /** The files that {@link #newest} was found in: reading all their headers again is expensive. */
+  private List<String> files;
+
+  private NewestState newest;
+
+  FoundingBackups(BalsaConfig config, Environment environment) {
+    this.config = config;
+    this.environment = environment;
+    this.clusterName = config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN);
+    this.identities = identities(config.get(BackupSettings.IDENTITY));
+    this.store = BackupSetup.store(config, environment);
+  }
+
+  private static Identities identities(String file) {
+    try {
+      return file.isEmpty() ? Identities.NONE : Identities.read(Path.of(file));
+    } catch (IOException e) {
+      throw new ConfigException(BackupSettings.IDENTITY + ": " + e.getMessage());
+    }
+  }
+
+  @Override
+  public Finding check() {
+    try {
+      return inspect();
+    } catch (IOException e) {
+      return Finding.waitFor(
+          "cannot tell whether this cluster has backups, so no empty one is founded: "
+              + e.getMessage());
+    }
+  }
+
+  private Finding inspect() throws IOException {
+    List<String> present = store.list();
+    if (newest != null && present.equals(files)) {
+      return Finding.restorable(newest.time().toEpochMilli());
+    }
+    newest = null;
+    Set<Long> own = new TreeSet<>();
+    Set<Long> foreign = new TreeSet<>();
+    Set<Long> writers =
+        new ArchiveDirectory(store, identities)
+            .backups().stream().map(BackupName::memberId).collect(Collectors.toSet());
+    for (long member : new TreeSet<>(writers)) {
+      Optional<String> label = ClusterLabel.read(store, member);
+      label.ifPresent(name -> (name.equals(clusterName) ? own : foreign).add(member));
+    }
+    if (foreign.equals(writers)) {
+      return Finding.NONE;
+    } else if (own.isEmpty()) {
+      return waitFor(
+          "has backups that do not name their cluster",
+          "set " + BackupSettings.DIRECTORY + " to another place",
+          "");
+    }
+    String found = "has backups of the cluster \"" + clusterName + "\"";
+    String startEmpty = "choose another " + ClusterSettings.INITIAL_CLUSTER_TOKEN;
+    if (!config.get(BackupSettings.RESTORE)) {
+      return waitFor(found, startEmpty, "start with " + BackupSettings.RESTORE + ", or ");
+    }
+    try {
+      newest = NewestState.find(store, identities, own, foreign, now());
+    } catch (IOException e) {
+      return waitFor(found + " that cannot be restored (" + e.getMessage() + ")", startEmpty, "");
+    }
+    files = present;
+    return Finding.restorable(newest.time().toEpochMilli());
+  }
+
+  private Finding waitFor(String found, String startEmpty, String otherWay) {
+    return Finding.waitFor(
+        ("%s %s, so no empty cluster is founded. To restore them, %sstop one member, run balsautl"
+                + " snapshot restore --backup-dir '%s' --data-dir %s%s --name %s"
+                + " --initial-advertise-peer-urls %s --bump-revision %d --mark-compacted, and"
+                + " start it again. To start empty, %s")
+            .formatted(
+                store,
+                found,
+                otherWay,
+                config.get(BackupSettings.DIRECTORY),
+                config.dataDir(),
+                config.walDir().startsWith(config.memberDir())
+                    ? ""
+                    : " --wal-dir " + config.walDir(),
+                config.name(),
+                config.initialAdvertisePeerUrls().stream()
+                    .map(URI::toString)
+                    .collect(Collectors.joining(",")),
+                MIN_BUMP,
+                startEmpty));
+  }
+
+  @Override
+  public void restore(MemberInfo self, Path dataDir) throws IOException {
+    Finding finding = inspect();
+    if (!finding.restorable()) {
+      throw new IOException(
+          finding.reason().isEmpty() ? "the backups have disappeared" : finding.reason());
+    }
+    LOG.info("all members are empty; restoring the newest backup", "directory", store.toString());
+    Duration age = Duration.between(newest.time(), now()).truncatedTo(ChronoUnit.SECONDS);
+    RestorePlan plan =
+        new RestorePlan(
+            self.name(),
+            dataDir,
+            dataDir.resolve(DataDirectories.MEMBER).resolve("wal"),
+            revision -> List.of(self),
+            this::encryption);
+    RestoredMemberWriter.Result result =
+        newest.restore(
+            store, identities, plan, MIN_BUMP + BUMP_PER_SECOND * Math.max(0, age.toSeconds()));
+    LOG.warn(
+        "restored the cluster from its backups; writes after that state are lost",
+        "state-of",
+        newest.time().truncatedTo(ChronoUnit.SECONDS).toString(),
+        "age",
+        age.toSeconds() + "s",
+        "keys",
+        result.keys(),
+        "revision",
+        result.revision());
+  }
+
+  private DataEncryption encryption(Disk disk, Path memberDir, Path walDir) throws IOException {
+    DataEncryption encryption = new DataEncryption(config, memberDir, walDir, disk);
+    encryption.unlock(environment.secrets("encryption"));
+    encryption.begin();
+    return encryption;
+  }
+
+  private Instant now() {
+    return Instant.ofEpochMilli(environment.clock().wallMillis());
+  }
+
+  /** Also ends a call that waits for a bucket. */
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,173 @@
+package dev.balsa.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.server.platform.logging.LogTap;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A self-managing cluster that has lost all its disks never starts empty beside its backups. */
+class RestoreAtFoundingTest extends JoiningServers {
+
+  private static final String RESTORE = "--balsa-backup-restore";
+  private static final String ALONE = "--balsa-voters=1";
+
+  /** A key pair from age-keygen, used only in tests. */
+  private static final String PUBLIC_KEY =
+      "age1rrzj275jmly4q9f7wccu5xevef8550c8l4k53fkt0al63fcecf7snnez67";
+
+  private static final String PRIVATE_KEY =
+      "AGE-SECRET-KEY-1TXTEDMF2L2H6CHD2H7MRZRCCAUZHY5SUGCUDPZSGKQ8CNXSY6YAQ0AQFX6";
+
+  private Path backups;
+
+  @BeforeEach
+  void keepBackups() {
+    backups = directory.resolve("backups");
+    flags.addAll(List.of("--balsa-backup-dir=" + backups, "--balsa-backup-lag=1s"));
+  }
+
+  private List<String> files(String pattern) {
+    String[] names = backups.toFile().list();
+    return names == null
+        ? List.of()
+        : List.of(names).stream().filter(name -> name.matches(pattern)).sorted().toList();
+  }
+
+  /** Writes a value that only the archived log has. */
+  private void putAndArchive(String name, String value) {
+    String backup =
+        cluster(name).members().stream()
+            .map(member -> Long.toHexString(member.id()))
+            .collect(Collectors.joining("|", "balsa-(", ")-.*\\.db(\\.age)?"));
+    await("a backup", () -> !files(backup).isEmpty());
+    List<String> before = files(".*\\.seg");
+    put(name, value);
+    long index = cluster(name).status().appliedIndex();
+    await(
+        "the archived log",
+        () ->
+            files(".*\\.seg").stream()
+                .filter(file -> !before.contains(file))
+                .anyMatch(file -> Long.parseLong(file.replaceAll(".*-|\\.seg", "")) >= index));
+  }
+
+  private void lose(String... names) throws IOException {
+    kill(names);
+    for (String name : names) {
+      wipe(name);
+    }
+  }
+
+  private void loseAClusterOfOne(String... more) throws IOException {
+    flags.addAll(List.of(joinList(0), ALONE));
+    start("a", 0, more);
+    putAndArchive("a", "archived");
+    lose("a");
+  }
+
+  private long revision(String name) {
+    return server(name).memberApi().reads().view().revision();
+  }
+
+  @Test
+  void threeEmptyMembersRestoreTheNewestStateWithHigherRevisionsAndSayItsAge() throws Exception {
+    flags.add(RESTORE);
+    startThree();
+    putAndArchive("a", "archived");
+    long lostCluster = cluster("a").clusterId();
+    lose("a", "b", "c");
+    try (LogTap log = new LogTap("dev.balsa.server.bootstrap.FoundingBackups")) {
+      startThree();
+      assertEquals(1, log.lines.stream().filter(line -> line.contains("restored the")).count());
+    }
+    awaitVoters("a", "b", "c");
+    for (String name : List.of("a", "b", "c")) {
+      assertEquals("archived", get(name));
+      assertTrue(server(name).memberApi().reads().view().compactRevision() > 1_000_000_000);
+    }
+    assertFalse(cluster("a").clusterId() == lostCluster);
+  }
+
+  @Test
+  void aSecondLossRestoresTheRestoredClusterAndEncryptionWorksThroughout() throws Exception {
+    Path identity = Files.writeString(directory.resolve("identity"), PRIVATE_KEY);
+    Path key =
+        Files.writeString(directory.resolve("key"), Base64.getEncoder().encodeToString(keyBytes()));
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    flags.addAll(
+        List.of(
+            RESTORE,
+            "--balsa-backup-recipient=" + PUBLIC_KEY,
+            "--balsa-encryption-key-file=" + key));
+    loseAClusterOfOne();
+    start("a", 0);
+    awaitReason("a", "--balsa-backup-identity is not set");
+    kill("a");
+    flags.add("--balsa-backup-identity=" + identity);
+    start("a", 0);
+    assertEquals("archived", get("a"));
+    putAndArchive("a", "after the first restore");
+    long revision = revision("a");
+    lose("a");
+    start("a", 0);
+    assertEquals("after the first restore", get("a"));
+    assertTrue(revision("a") > revision);
+  }
+
+  private static byte[] keyBytes() {
+    byte[] key = new byte[32];
+    new Random(1).nextBytes(key);
+    return key;
+  }
+
+  @Test
+  void withoutTheFlagItWaitsAndPrintsTheCommandWhileAnotherNameStartsEmpty() throws Exception {
+    loseAClusterOfOne();
+    start("a", 0);
+    awaitReason("a", "balsautl snapshot restore --backup-dir '" + backups + "' --data-dir");
+    kill("a");
+    start("a", 0, "--initial-cluster-token=other");
+    try (BalsaClient client = BalsaClient.connect(server("a").endpoint())) {
+      assertTrue(client.kv().get("key").await().isEmpty());
+    }
+  }
+
+  @Test
+  void damagedOrUnnamedBackupsAreLeftToAnOperator() throws Exception {
+    flags.add(RESTORE);
+    loseAClusterOfOne();
+    for (String name : files(".*\\.db")) {
+      byte[] content = Files.readAllBytes(backups.resolve(name));
+      content[content.length - 1] ^= 1;
+      Files.write(backups.resolve(name), content);
+    }
+    start("a", 0);
+    awaitReason("a", "does not match the SHA-256");
+    kill("a");
+    Files.delete(backups.resolve(files(".*\\.cluster").get(0)));
+    start("a", 0);
+    awaitReason("a", "backups that do not name their cluster");
+  }
+
+  @Test
+  void itWaitsUntilTheBackupsCanBeRead() throws Exception {
+    flags.addAll(List.of(joinList(0), ALONE));
+    Files.createFile(backups);
+    start("a", 0);
+    awaitReason("a", "cannot tell whether this cluster has backups");
+    Files.delete(backups);
+    assertEquals(1, revision("a"));
+  }
+}
