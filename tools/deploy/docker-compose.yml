@@ -17,13 +17,14 @@ x-variables: &variables
   ETCD_DATA_DIR: /var/lib/balsa
   ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
   ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
-  ETCD_INITIAL_CLUSTER: m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380
-  ETCD_INITIAL_CLUSTER_STATE: new
+  # The members manage their membership: one whose volume is deleted joins anew, and further ones need no change here.
+  ETCD_BALSA_JOIN: m1,m2,m3
   ETCD_INITIAL_CLUSTER_TOKEN: balsa-compose
   ETCD_AUTO_COMPACTION_MODE: periodic
   ETCD_AUTO_COMPACTION_RETENTION: 48h
   ETCD_QUOTA_BACKEND_BYTES: "8589934592"
   # Backups with point-in-time recovery; restore with: balsautl snapshot restore --backup-dir /backups
+  # If only this volume is left, the members wait, unless you add ETCD_BALSA_BACKUP_RESTORE: "true".
   ETCD_BALSA_BACKUP_DIR: /backups
 
 services:

@@ -1,36 +1,63 @@
-# Three members in Kubernetes: kubectl apply -f tools/deploy/kubernetes/balsa.yaml
-#
-# Members find each other by the DNS names of the headless service. A pod is ready when it can reach a quorum (/readyz), and live
-# when it can read its own state (/livez).
+# A self-managing cluster without TLS and users: kubectl apply -f tools/deploy/kubernetes/balsa.yaml
+# Generated from the Helm chart by tools/deploy/kubernetes/generate; see server/docs/kubernetes.md.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: balsa
+  labels:
+    app.kubernetes.io/name: "balsa"
+    app.kubernetes.io/instance: "balsa"
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: "balsa"
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 2380}, {port: 2379}]
+      from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: "balsa"
+    - ports: [{port: 2379}]
+    - ports: [{port: 2381}]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: balsa
+  labels:
+    app.kubernetes.io/name: "balsa"
+    app.kubernetes.io/instance: "balsa"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "balsa"
+---
+# Read when a container starts, so that scaling restarts no pod. A cluster is founded only if all its pods are there and empty.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: balsa
-  labels: {app.kubernetes.io/name: balsa}
+  name: balsa-size
+  labels:
+    app.kubernetes.io/name: "balsa"
+    app.kubernetes.io/instance: "balsa"
 data:
-  ETCD_INITIAL_CLUSTER: "balsa-0=http://balsa-0.balsa-peers:2380,balsa-1=http://balsa-1.balsa-peers:2380,balsa-2=http://balsa-2.balsa-peers:2380"
-  ETCD_INITIAL_CLUSTER_STATE: "new"
-  ETCD_INITIAL_CLUSTER_TOKEN: "balsa"
-  ETCD_DATA_DIR: "/var/lib/balsa/data"
-  ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379"
-  ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380"
-  ETCD_LISTEN_METRICS_URLS: "http://0.0.0.0:2381"
-  ETCD_AUTO_COMPACTION_MODE: "periodic"
-  ETCD_AUTO_COMPACTION_RETENTION: "48h"
-  ETCD_QUOTA_BACKEND_BYTES: "4294967296"
-  # To enable backups, uncomment the three lines that mention them, and create a claim balsa-backups with the access mode
-  # ReadWriteMany, because the members share it.
-  # ETCD_BALSA_BACKUP_DIR: "/backups"
-  BALSA_JAVA_OPTS: "-XX:MaxRAMPercentage=50"
+  ETCD_BALSA_FOUNDERS: "3"
+  ETCD_BALSA_VOTERS: "3"
 ---
 # The service for clients; it routes only to ready members.
 apiVersion: v1
 kind: Service
 metadata:
   name: balsa
-  labels: {app.kubernetes.io/name: balsa}
+  labels:
+    app.kubernetes.io/name: "balsa"
+    app.kubernetes.io/instance: "balsa"
 spec:
-  selector: {app.kubernetes.io/name: balsa}
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: "balsa"
   ports:
     - {name: client, port: 2379, targetPort: client}
 ---
@@ -39,113 +66,141 @@ apiVersion: v1
 kind: Service
 metadata:
   name: balsa-peers
-  labels: {app.kubernetes.io/name: balsa}
+  labels:
+    app.kubernetes.io/name: "balsa"
+    app.kubernetes.io/instance: "balsa"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: balsa}
+  selector:
+    app.kubernetes.io/name: "balsa"
   ports:
     - {name: peer, port: 2380, targetPort: peer}
     - {name: client, port: 2379, targetPort: client}
     - {name: metrics, port: 2381, targetPort: metrics}
 ---
-# Voluntary disruptions may take down one of the three members.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: balsa
-  labels: {app.kubernetes.io/name: balsa}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: balsa}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: balsa
-  labels: {app.kubernetes.io/name: balsa}
+  labels:
+    app.kubernetes.io/name: "balsa"
+    app.kubernetes.io/instance: "balsa"
 spec:
   serviceName: balsa-peers
   replicas: 3
   # The pods start in parallel, because none can become ready alone.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {app.kubernetes.io/name: balsa}
+    matchLabels:
+      app.kubernetes.io/name: "balsa"
   template:
     metadata:
-      labels: {app.kubernetes.io/name: balsa}
+      labels:
+        app.kubernetes.io/instance: balsa
+        app.kubernetes.io/name: balsa
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "2381"
+        prometheus.io/scrape: "true"
     spec:
-      # On SIGTERM, a member transfers leadership, completes pending requests and closes the store.
       terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
+      # A service named etcd would add variables that look like settings.
+      enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
-                matchLabels: {app.kubernetes.io/name: balsa}
+                matchLabels:
+                  app.kubernetes.io/name: "balsa"
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: "balsa"
       containers:
         - name: balsa
           image: balsa:0.1.0
           imagePullPolicy: IfNotPresent
-          command:
-            - balsa
-            - --name=$(POD_NAME)
-            - --advertise-client-urls=http://$(POD_NAME).balsa-peers:2379
-            - --initial-advertise-peer-urls=http://$(POD_NAME).balsa-peers:2380
+          command: [balsa]
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            # Empty, unless Kubernetes copies this label from the node.
+            - name: ETCD_BALSA_ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "http://$(POD_NAME).balsa-peers.$(POD_NAMESPACE).svc.cluster.local:2379"}
+            - {name: ETCD_AUTO_COMPACTION_MODE, value: "periodic"}
+            - {name: ETCD_AUTO_COMPACTION_RETENTION, value: "48h"}
+            - {name: ETCD_BALSA_JOIN, value: "balsa-peers"}
+            - {name: ETCD_BALSA_OBSERVER_TIMEOUT, value: "10m"}
+            - {name: ETCD_DATA_DIR, value: "/var/lib/balsa/data"}
+            - {name: ETCD_INITIAL_ADVERTISE_PEER_URLS, value: "http://$(POD_NAME).balsa-peers:2380"}
+            - {name: ETCD_INITIAL_CLUSTER_TOKEN, value: "balsa"}
+            - {name: ETCD_LISTEN_CLIENT_URLS, value: "http://0.0.0.0:2379"}
+            - {name: ETCD_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381"}
+            - {name: ETCD_LISTEN_PEER_URLS, value: "http://0.0.0.0:2380"}
+            - {name: ETCD_LOG_LEVEL, value: "info"}
+            - {name: ETCD_NAME, value: "$(POD_NAME)"}
+            - {name: ETCD_QUOTA_BACKEND_BYTES, value: "4294967296"}
           envFrom:
-            - configMapRef: {name: balsa}
+            - configMapRef: {name: balsa-size}
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
-          startupProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 2
-            failureThreshold: 60
           livenessProbe:
             httpGet: {path: /livez, port: metrics}
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
+            failureThreshold: 3
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 3
+          startupProbe:
+            httpGet: {path: /livez, port: metrics}
+            failureThreshold: 300
+            periodSeconds: 2
+            timeoutSeconds: 5
           resources:
-            requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 1Gi}
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/balsa}
             - {name: tmp, mountPath: /tmp}
-            # - {name: backups, mountPath: /backups}
       volumes:
-        - name: tmp
-          emptyDir: {}
-        # - {name: backups, persistentVolumeClaim: {claimName: balsa-backups}}
+        - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
         name: data
       spec:
-        accessModes: [ReadWriteOnce]
+        accessModes: ["ReadWriteOnce"]
         resources:
           requests: {storage: 10Gi}

@@ -66,10 +66,15 @@ final class Containers {
     String name = (String) in(set, "metadata").get("name");
     for (int i = 0; i < (Integer) in(set, "spec").get("replicas"); i++) {
       String self = name + "-" + i;
-      List<String> command =
-          ((List<?>) container.get("command"))
-              .stream().map(word -> ((String) word).replace(SELF, self)).toList();
-      write(dir, self, in(settings, "data"), command, fields);
+      Map<Object, Object> environment = new LinkedHashMap<>(in(settings, "data"));
+      for (Object each : (List<?>) container.get("env")) {
+        if (((Map<?, ?>) each).get("value") instanceof String value) {
+          environment.put(
+              ((Map<?, ?>) each).get("name"),
+              value.replace(SELF, self).replace("$(POD_NAMESPACE)", "default"));
+        }
+      }
+      write(dir, self, environment, (List<?>) container.get("command"), fields);
     }
   }
 

@@ -1,5 +1,9 @@
 package dev.balsa.tools.deploy;
 
+import static dev.balsa.tools.deploy.Manifest.documentsIn;
+import static dev.balsa.tools.deploy.Manifest.map;
+import static dev.balsa.tools.deploy.Manifest.text;
+import static dev.balsa.tools.deploy.Manifest.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -11,8 +15,10 @@ import dev.balsa.server.BalsaServer;
 import dev.balsa.server.bootstrap.Versions;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.HistorySettings;
+import dev.balsa.server.config.JoinSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,9 +49,11 @@ class DeployFilesTest {
 
   @Test
   void everyObjectHasTheFieldsThatKubernetesRequires() {
-    assertEquals(5, objects.size());
+    assertEquals(6, objects.size());
     for (Map<String, Object> object : objects) {
-      assertTrue(Set.of("v1", "apps/v1", "policy/v1").contains(object.get("apiVersion")));
+      assertTrue(
+          Set.of("v1", "apps/v1", "policy/v1", "networking.k8s.io/v1")
+              .contains(object.get("apiVersion")));
       assertTrue(text(object, "metadata.name").startsWith("balsa"));
       assertEquals("balsa", map(object, "metadata.labels").get("app.kubernetes.io/name"));
     }
@@ -69,7 +77,7 @@ class DeployFilesTest {
         "port: 2380, | port: peer, | v1 Service: java.lang.NumberFormatException",
         "containerPort: 2379 | hostPort: 2379 | StatefulSet: The required field `containerPort` is",
         "maxUnavailable: 1 | maxUnavailable: [1] | PodDisruptionBudget: Expected the field",
-        "drop: [ALL] | drop: ALL | StatefulSet: Expected the field `drop` to be an array",
+        "command: [balsa] | command: balsa | StatefulSet: Expected the field `command` to be an array",
         "apps/v1 | apps/v2 | no such kind: apps/v2 StatefulSet",
       })
   void schemaValidationDetectsAMistake(String right, String wrong, String mistake)
@@ -84,28 +92,38 @@ class DeployFilesTest {
   }
 
   @Test
-  void thePodsCommandLineAndVariablesMakeAMemberOfThree() {
-    for (int i = 0; i < 3; i++) {
-      String pod = "balsa-" + i;
-      List<String> command = command(pod);
-      assertEquals("balsa", command.remove(0));
-      Map<String, String> variables = new TreeMap<>(Map.of("POD_NAME", pod));
-      map(object("ConfigMap"), "data").forEach((k, v) -> variables.put(k, (String) v));
-      CommandLine line = CommandLine.parse(command, variables);
-      BalsaConfig config = line.config();
-      assertEquals(List.of(), line.warnings());
-      assertEquals(pod, config.name());
-      assertEquals(3, config.initialCluster().peerUrls().size());
-      assertEquals(config.initialAdvertisePeerUrls(), config.initialCluster().peerUrls().get(pod));
-    }
+  void thePodsVariablesMakeAMemberOfASelfManagingCluster() {
+    CommandLine line = new Manifest(objects).commandLine("balsa-1");
+    BalsaConfig config = line.config();
+    assertEquals(List.of(), line.warnings());
+    assertEquals("balsa-1", config.name());
+    assertEquals("balsa-peers", config.get(JoinSettings.JOIN));
+    assertEquals(3, config.get(JoinSettings.FOUNDERS));
+    JoinSettings.checkFirstStart(config);
   }
 
-  private List<String> command(String pod) {
-    List<String> command = new ArrayList<>();
-    for (Object word : (List<?>) container().get("command")) {
-      command.add(((String) word).replace("$(POD_NAME)", pod));
-    }
-    return command;
+  /** Kubernetes refuses to change these fields, and the members must find their data and peers. */
+  @Test
+  void aClusterFromTheManifestWithFixedMembersUpgradesInPlace() {
+    Map<String, Object> immutable = new TreeMap<>(map(set(), "spec"));
+    immutable.keySet().removeAll(Set.of("replicas", "template"));
+    assertEquals(
+        yaml(
+            """
+            serviceName: balsa-peers
+            podManagementPolicy: Parallel
+            selector: {matchLabels: {app.kubernetes.io/name: balsa}}
+            volumeClaimTemplates:
+              - metadata: {name: data}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
+            """),
+        immutable);
+    BalsaConfig config = new Manifest(objects).commandLine("balsa-0").config();
+    assertEquals(Path.of("/var/lib/balsa/data"), config.dataDir());
+    assertEquals("[http://balsa-0.balsa-peers:2380]", config.initialAdvertisePeerUrls().toString());
+    assertEquals("balsa", config.get(ClusterSettings.INITIAL_CLUSTER_TOKEN));
+    // A pod that restarts before its turn still needs the old settings, in the ConfigMap "balsa".
+    assertEquals("balsa-size", text(object("ConfigMap"), "metadata.name"));
   }
 
   @Test
@@ -201,8 +219,8 @@ class DeployFilesTest {
           merged(map(service, "environment")).forEach((k, v) -> variables.put(k, (String) v));
           BalsaConfig config = CommandLine.parse(List.of(), variables).config();
           assertEquals(name, config.name());
-          assertEquals(
-              config.initialAdvertisePeerUrls(), config.initialCluster().peerUrls().get(name));
+          assertEquals("m1,m2,m3", config.get(JoinSettings.JOIN));
+          JoinSettings.checkFirstStart(config);
           assertEquals(IMAGE, merged(map(service, "")).get("image"));
         });
   }
@@ -277,8 +295,7 @@ class DeployFilesTest {
 
   /** The settings of every installation method except the archive, which has none. */
   private Map<String, BalsaConfig> installations() throws IOException {
-    Map<String, String> pod = new TreeMap<>();
-    map(object("ConfigMap"), "data").forEach((name, value) -> pod.put(name, (String) value));
+
     Map<String, String> compose = new TreeMap<>();
     merged(map(documents("docker-compose.yml").get(0), "services.m1.environment"))
         .forEach((name, value) -> compose.put(name, (String) value));
@@ -286,7 +303,7 @@ class DeployFilesTest {
     return Map.of(
         "Debian package", CommandLine.parse(service, Map.of()).config(),
         "Compose", CommandLine.parse(List.of(), compose).config(),
-        "Kubernetes", CommandLine.parse(command("balsa-0").subList(1, 4), pod).config());
+        "Kubernetes", new Manifest(objects).commandLine("balsa-0").config());
   }
 
   @Test
@@ -311,6 +328,7 @@ class DeployFilesTest {
     assertTrue(dockerfile.contains("ln -s /opt/balsa/bin/balsactl /usr/local/bin/etcdctl"));
     assertTrue(dockerfile.contains("ln -s /opt/balsa/bin/balsautl /usr/local/bin/etcdutl"));
     assertTrue(dockerfile.contains(",java.net.http,"), "history, tree and top use it");
+    assertTrue(dockerfile.contains(",java.xml,"), "the S3 client uses it");
   }
 
   @Test
@@ -325,31 +343,6 @@ class DeployFilesTest {
     assertEquals("/backups", service.config().get(BackupSettings.DIRECTORY));
     assertEquals("/backups", installations().get("Compose").get(BackupSettings.DIRECTORY));
     assertTrue(Files.readString(FILES.resolve("Dockerfile")).contains("/var/lib/balsa /backups"));
-    String manifest =
-        Files.readString(FILES.resolve("kubernetes/balsa.yaml"))
-            .replace("# ETCD_BALSA", "ETCD_BALSA")
-            .replace("# - {name: backups", "- {name: backups");
-    for (Map<String, Object> object : documentsIn(manifest)) {
-      assertEquals("", KubernetesSchema.mistakeOf(object));
-    }
-    assertEquals(4, manifest.split("(?m)^ *[^# ].*\\bbackups\\b", -1).length);
-  }
-
-  private static String text(Object root, String path) {
-    return (String) value(root, path);
-  }
-
-  @SuppressWarnings("unchecked") // these YAML maps have string keys
-  private static Map<String, Object> map(Object root, String path) {
-    return (Map<String, Object>) value(root, path);
-  }
-
-  private static Object value(Object root, String path) {
-    Object at = root;
-    for (String key : path.isEmpty() ? new String[0] : path.split("\\.", -1)) {
-      at = ((Map<?, ?>) at).get(key);
-    }
-    return at;
   }
 
   private static Object yaml(String text) {
@@ -362,12 +355,5 @@ class DeployFilesTest {
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }
-  }
-
-  private static List<Map<String, Object>> documentsIn(String text) {
-    List<Map<String, Object>> documents = new ArrayList<>();
-    LoadSettings settings = LoadSettings.builder().build();
-    new Load(settings).loadAllFromString(text).forEach(each -> documents.add(map(each, "")));
-    return documents;
   }
 }

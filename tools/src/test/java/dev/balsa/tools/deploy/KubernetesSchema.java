@@ -17,10 +17,16 @@ final class KubernetesSchema {
 
   private static final Map<String, String> KINDS =
       Map.of(
-          "v1 ConfigMap", "V1ConfigMap",
-          "v1 Service", "V1Service",
-          "policy/v1 PodDisruptionBudget", "V1PodDisruptionBudget",
-          "apps/v1 StatefulSet", "V1StatefulSet");
+          "v1 ConfigMap",
+          "V1ConfigMap",
+          "v1 Service",
+          "V1Service",
+          "networking.k8s.io/v1 NetworkPolicy",
+          "V1NetworkPolicy",
+          "policy/v1 PodDisruptionBudget",
+          "V1PodDisruptionBudget",
+          "apps/v1 StatefulSet",
+          "V1StatefulSet");
 
   private KubernetesSchema() {}
 

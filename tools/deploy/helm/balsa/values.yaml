@@ -1,0 +1,181 @@
+# Names follow the charts for etcd where the meaning is the same.
+
+# The number of members. Changing it restarts no pod.
+replicaCount: 3
+# How many of them vote; the others are observers. The cluster stores this number when it is founded: to change it later, run
+# `balsactl cluster set-voters N`, and set the same number here.
+voters: 3
+# A member that stays away for this long, as after scaling down, is removed. If it returns, it joins anew.
+observerTimeout: 10m
+# The name of the cluster, by which it recognizes its backups. Default: NAMESPACE/NAME.
+initialClusterToken: ""
+
+image:
+  registry: ""
+  repository: balsa
+  # Default: the chart's appVersion.
+  tag: ""
+  digest: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+nameOverride: ""
+fullnameOverride: ""
+clusterDomain: cluster.local
+commonLabels: {}
+
+auth:
+  rbac:
+    # Creates the user root and enables authentication when the cluster is founded. Change the password later with balsactl.
+    create: true
+    # Default: a random one.
+    rootPassword: ""
+    existingSecret: ""
+    existingSecretPasswordKey: etcd-root-password
+  # Certificates come from existingSecret, from cert-manager, or from an authority that the chart creates. Members use renewed
+  # ones without a restart.
+  client:
+    secureTransport: false
+    # Requires a certificate from every client.
+    enableAuthentication: false
+    existingSecret: ""
+    certFilename: tls.crt
+    certKeyFilename: tls.key
+    caFilename: ca.crt
+  peer:
+    # Members always verify each other's certificates. Choose this when you install; an upgrade cannot change it.
+    secureTransport: true
+    # Its certificate must name SERVICE.NAMESPACE.svc.DOMAIN and *.SERVICE.NAMESPACE.svc.DOMAIN, for the headless service.
+    existingSecret: ""
+    certFilename: tls.crt
+    certKeyFilename: tls.key
+    caFilename: ca.crt
+    # Without TLS, new members prove with a shared secret that they belong to the cluster.
+    joinSecret:
+      enabled: true
+      # With the key join-secret. Default: a random one.
+      existingSecret: ""
+  certManager:
+    enabled: false
+    # An issuer that fills in ca.crt, such as {name: my-ca, kind: ClusterIssuer}. Default: authorities for this cluster alone.
+    issuerRef: {}
+    duration: 2160h
+  # More names for the certificate that clients see.
+  extraDnsNames: []
+
+persistence:
+  # false: the data end with the pod, and a member that stops leaves the cluster.
+  enabled: true
+  storageClass: ""
+  accessModes: [ReadWriteOnce]
+  size: 10Gi
+
+backup:
+  # s3://BUCKET/PREFIX. Alternatively, existingClaim names a ReadWriteMany volume.
+  url: ""
+  existingClaim: ""
+  # For stores other than AWS.
+  endpoint: ""
+  region: ""
+  # With AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Not needed if the service account has a role.
+  existingSecret: ""
+  interval: 24h
+  retention: 7
+  lag: 10s
+  # If all volumes are lost: true restores the newest state, false waits for you.
+  restore: false
+  # The age public key that encrypts backups, and a Secret whose key "identity" holds the private key for restore.
+  recipient: ""
+  identitySecret: ""
+
+# Encryption at rest. To rotate the key, add the new one to the Secret, and name both files.
+encryption:
+  existingSecret: ""
+  keyFilename: key
+  previousKeyFilename: ""
+
+# Writes the audit log to standard output.
+audit:
+  enabled: false
+  methods: writes
+
+autoCompactionMode: periodic
+autoCompactionRetention: 48h
+quotaBackendBytes: 4294967296
+logLevel: info
+# Every flag of the server has a variable.
+extraEnvVars: []
+extraEnvVarsCM: ""
+extraEnvVarsSecret: ""
+extraVolumes: []
+extraVolumeMounts: []
+
+service:
+  type: ClusterIP
+  ports:
+    client: 2379
+  annotations: {}
+  headless:
+    # Default: NAME-peers.
+    nameOverride: ""
+
+serviceAccount:
+  create: true
+  name: ""
+  annotations: {}
+
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 1Gi}
+
+# soft or hard: whether two members should not, or must not, share a node. Ignored if affinity is set.
+podAntiAffinityPreset: soft
+affinity: {}
+# Default: evenly over zones, as far as possible.
+topologySpreadConstraints: []
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+# On SIGTERM, a member hands over leadership and its vote, and completes pending requests.
+terminationGracePeriodSeconds: 30
+
+# These meet the "restricted" Pod Security Standard. On OpenShift, set the three IDs to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+containerSecurityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+# A pod is live while its process works, also when it waits for others; it is ready when it can reach a quorum.
+startupProbe: {periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
+livenessProbe: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
+readinessProbe: {periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 3}
+
+pdb:
+  create: true
+  maxUnavailable: 1
+
+# Only members may use the peer port.
+networkPolicy:
+  enabled: true
+  # false: only pods of this namespace with the label NAME-client=true may use the client port.
+  allowExternal: true
+  extraIngress: []
+
+# For the Prometheus operator.
+metrics:
+  serviceMonitor:
+    enabled: false
+    interval: 30s
+    labels: {}
+  prometheusRule:
+    enabled: false
+    additionalLabels: {}
