@@ -20,8 +20,9 @@ for %%j in ("%JAVA%") do set "RELEASE=%%~dpj..\release"
 if exist "%RELEASE%" for /f "usebackq tokens=1,2 delims==." %%a in ("%RELEASE%") do if %%a==JAVA_VERSION set VERSION=%%b
 set VERSION=%VERSION:"=%
 if %VERSION% GEQ 24 set "NEWER=--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+if %VERSION% LEQ 25 if defined BALSA_COLLECTOR set "BALSA_COLLECTOR=%BALSA_COLLECTOR% -XX:GCTimeRatio=0 -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
 
 rem java.exe replaces characters outside the system's code page in its arguments, and expands wildcards. Variables arrive unchanged.
 rem With jdk.console=java.base, versions 22 to 24 also have a console only at a terminal.
-"%JAVA%" %NEWER% -XX:MaxRAMPercentage=50 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dfile.encoding=UTF-8 -Djdk.console=java.base -Dbalsa.arguments.variable=BALSA_COMMAND_LINE -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled "-Djava.library.path=%BALSA_HOME%\native" %BALSA_JAVA_OPTS% -cp "%BALSA_HOME%\lib\*" %1
+"%JAVA%" %NEWER% %BALSA_COLLECTOR% -XX:MaxRAMPercentage=50 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dfile.encoding=UTF-8 -Djdk.console=java.base -Dbalsa.arguments.variable=BALSA_COMMAND_LINE -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled "-Djava.library.path=%BALSA_HOME%\native" %BALSA_JAVA_OPTS% -cp "%BALSA_HOME%\lib\*" %1
 exit /b %ERRORLEVEL%
