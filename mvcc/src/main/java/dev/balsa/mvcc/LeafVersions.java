@@ -1,5 +1,8 @@
 package dev.balsa.mvcc;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Collects the versions that a list reads from one leaf of the key index: from the {@link
  * ValueRing} if they are there, adjacent ones with one read, and otherwise from the backend. Not
@@ -40,10 +43,31 @@ final class LeafVersions {
     this.parts = parts;
   }
 
-  /** Adds a version of the next key. */
-  void add(IndexEntry entry, int position) {
-    long place = ring.locationOf(entry, position);
-    KeyValue kv = place == 0 ? stored(entry, position) : null;
+  /** Adds to the list the versions that these keys of one leaf have at a revision. */
+  void addAll(List<IndexEntry> existing, long revision) {
+    int[] visible = new int[existing.size()];
+    long[] locations = new long[existing.size()];
+    List<StoredValues.Version> elsewhere = new ArrayList<>();
+    for (int i = 0; i < visible.length; i++) {
+      IndexEntry entry = existing.get(i);
+      KeyHistory history = entry.history();
+      int position = history.visible(revision);
+      visible[i] = position;
+      locations[i] = ring.locationOf(entry, position);
+      if (locations[i] == 0) {
+        elsewhere.add(
+            new StoredValues.Version(entry.key(), history.main(position), history.sub(position)));
+      }
+    }
+    KeyValue[] stored = values.values(elsewhere);
+    for (int i = 0, next = 0; i < visible.length; i++) {
+      add(existing.get(i), visible[i], locations[i], locations[i] == 0 ? stored[next++] : null);
+    }
+    end();
+  }
+
+  /** Collects a version, which either has a place in the ring or was read. */
+  private void add(IndexEntry entry, int position, long place, KeyValue kv) {
     int length = kv == null ? ValueRing.lengthAt(place) : kv.wire().length;
     if (length > ValueRing.MAX_LENGTH) {
       end();
@@ -71,7 +95,7 @@ final class LeafVersions {
   }
 
   /** Adds the collected versions to the list. */
-  void end() {
+  private void end() {
     if (count == 0) {
       return;
     }

@@ -1,9 +1,11 @@
 package dev.balsa.mvcc;
 
+import java.util.List;
+
 /**
  * Reads one plain list: the keys of an interval in key order, in wire format. Iterates over the
  * leaves of the key index. If a leaf has not changed since the requested revision and is read
- * repeatedly, its versions are cached in one piece; otherwise they are read one by one.
+ * repeatedly, its versions are cached in one piece; otherwise they are collected for this list.
  */
 final class ListReader {
 
@@ -51,13 +53,12 @@ final class ListReader {
     if (versions == null) {
       versions = new LeafVersions(values, parts);
     }
-    boolean hasMore = gather(leaf, from, to);
     long bytes = parts.bytes();
-    versions.end();
+    versions.addAll(select(leaf, from, to), at);
     if (parts.bytes() - bytes > leaves.maxLeafBytes()) {
       leaves.tooLarge(leaf);
     }
-    return hasMore;
+    return next == null;
   }
 
   private boolean take(CachedLeafVersions ready, byte[] from, byte[] to) {
@@ -72,18 +73,15 @@ final class ListReader {
     return next == null;
   }
 
-  private boolean gather(IndexLeaf leaf, byte[] from, byte[] to) {
-    for (IndexEntry entry : leaf.entries(from, to)) {
-      int position = entry.history().visible(at);
-      if (position >= 0) {
-        if (keys == limit) {
-          next = entry.key();
-          return false;
-        }
-        versions.add(entry, position);
-        keys++;
-      }
+  /** The keys of a leaf that belong to the list. */
+  private List<IndexEntry> select(IndexLeaf leaf, byte[] from, byte[] to) {
+    List<IndexEntry> existing = leaf.entries(from, to);
+    existing.removeIf(entry -> entry.history().visible(at) < 0);
+    int taken = (int) Math.min(existing.size(), limit - keys);
+    if (taken < existing.size()) {
+      next = existing.get(taken).key();
     }
-    return true;
+    keys += taken;
+    return existing.subList(0, taken);
   }
 }

@@ -29,6 +29,8 @@ final class RecentValues {
    */
   private static final int SLOTS_PER_VERSION = 4;
 
+  private static final int ADMITTED_ONE_IN = 16;
+
   /**
    * A transaction may change a key several times; the sub revision distinguishes these versions.
    */
@@ -53,6 +55,7 @@ final class RecentValues {
   private final AtomicInteger count = new AtomicInteger();
 
   private final AtomicInteger hand = new AtomicInteger();
+  private final AtomicInteger offered = new AtomicInteger();
 
   /**
    * Creates an empty cache.
@@ -69,7 +72,19 @@ final class RecentValues {
     this.maxBytes = maxBytes;
   }
 
-  /** Caches a version that was read. */
+  /**
+   * Called when a version was read from the backend. A full cache takes only some: if it took all,
+   * random reads of a large store would replace its whole content between two young collections,
+   * which would have to copy it every time. A key that is read often still gets in soon.
+   */
+  void offer(int sub, KeyValue kv) {
+    boolean full = count.get() >= countMax || bytes.get() + kv.wire().length > maxBytes;
+    if (!full || offered.getAndIncrement() % ADMITTED_ONE_IN == 0) {
+      put(sub, kv);
+    }
+  }
+
+  /** Caches a version. */
   void put(int sub, KeyValue kv) {
     int at = slotOf(kv);
     if (at >= 0) {

@@ -2,12 +2,21 @@ package dev.balsa.mvcc;
 
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Space;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Reads versions from the caches ({@link RecentValues}, {@link ValueRing}) or the backend.
  * Thread-safe.
  */
 final class StoredValues implements ValueSource {
+
+  /** Versions are read from the backend in groups of about this size, or fewer bytes. */
+  private static final int GROUP_BYTES = 1 << 20;
+
+  /** A version of a key. */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Version(byte[] key, long main, int sub) {}
 
   private final Backend backend;
   private final RecentValues recent;
@@ -59,8 +68,40 @@ final class StoredValues implements ValueSource {
     return kv;
   }
 
+  /** Several versions, in the same order; cheaper than reading them one by one. */
+  KeyValue[] values(List<Version> versions) {
+    KeyValue[] kvs = new KeyValue[versions.size()];
+    List<Integer> missing = new ArrayList<>();
+    for (int i = 0; i < kvs.length; i++) {
+      Version version = versions.get(i);
+      kvs[i] = recent.get(version.key, version.main, version.sub);
+      if (kvs[i] == null) {
+        missing.add(i);
+      }
+    }
+    // The first version is read alone, because its size suggests how many to read at a time.
+    for (int from = 0, count = 1; from < missing.size(); ) {
+      List<Integer> group = missing.subList(from, Math.min(missing.size(), from + count));
+      List<byte[]> keys = new ArrayList<>(group.size());
+      group.forEach(
+          i -> keys.add(RevisionKey.of(versions.get(i).main, versions.get(i).sub, false)));
+      List<byte[]> wires = backend.getVersions(keys);
+      for (int i = 0; i < group.size(); i++) {
+        Version version = versions.get(group.get(i));
+        kvs[group.get(i)] = accept(wires.get(i), version.key, version.main, version.sub);
+      }
+      from += group.size();
+      count = 1 + GROUP_BYTES / wires.get(0).length;
+    }
+    return kvs;
+  }
+
   private KeyValue stored(byte[] key, long main, int sub) {
-    byte[] wire = backend.get(Space.KEY, RevisionKey.of(main, sub, false));
+    return accept(backend.get(Space.KEY, RevisionKey.of(main, sub, false)), key, main, sub);
+  }
+
+  /** Checks and caches what the backend returned for a version. */
+  private KeyValue accept(byte[] wire, byte[] key, long main, int sub) {
     if (wire == null) {
       throw new MissingVersionException(key, main, sub);
     }
@@ -77,7 +118,7 @@ final class StoredValues implements ValueSource {
               + " holds another version: "
               + kv);
     }
-    recent.put(sub, kv);
+    recent.offer(sub, kv);
     return kv;
   }
 }

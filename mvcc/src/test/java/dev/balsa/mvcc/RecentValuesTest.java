@@ -121,6 +121,20 @@ final class RecentValuesTest {
     assertEquals(1 << 10, cachedOf(12_000, new RecentValues(1 << 10, 500, Long.MAX_VALUE)));
   }
 
+  @Test
+  void aFullCacheKeepsMostOfItsContentDuringAScanButTakesAKeyThatIsReadOften() {
+    RecentValues recent = new RecentValues(1 << 10, 500, Long.MAX_VALUE);
+    for (int key = 0; key < 4_000; key++) {
+      recent.offer(0, version(key, 7, 10));
+    }
+    long kept = IntStream.range(0, 1_000).filter(key -> recent.get(key(key), 7, 0) != null).count();
+    assertTrue(kept > 700, kept + " of the first 1,000");
+    for (int read = 0; read < 16; read++) {
+      recent.offer(0, version(5_000, 7, 10));
+    }
+    assertNotNull(recent.get(key(5_000), 7, 0));
+  }
+
   /** Reads each of so many keys once; returns how many of them are cached afterwards. */
   private static int cachedOf(int keys, RecentValues recent) {
     for (int key = 0; key < keys; key++) {

@@ -2,6 +2,8 @@ package dev.balsa.mvcc.backend;
 
 import dev.balsa.mvcc.MvccException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,6 +27,13 @@ public interface Backend extends AutoCloseable {
 
   /** The value stored under {@code key}, or null. */
   byte[] get(Space space, byte[] key);
+
+  /** What {@link #get} returns for each of these keys of {@link Space#KEY}; may be cheaper. */
+  default List<byte[]> getVersions(List<byte[]> keys) {
+    List<byte[]> values = new ArrayList<>(keys.size());
+    keys.forEach(key -> values.add(get(Space.KEY, key)));
+    return values;
+  }
 
   /**
    * Visits the records with {@code from <= key < to} in unsigned byte order, as of the call or

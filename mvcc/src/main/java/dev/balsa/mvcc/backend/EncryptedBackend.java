@@ -1,6 +1,8 @@
 package dev.balsa.mvcc.backend;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -129,6 +131,15 @@ public final class EncryptedBackend implements Backend {
     }
     byte[] value = raw.get(space, key);
     return value == null ? null : codec.decryptVersion(key, value);
+  }
+
+  @Override
+  public List<byte[]> getVersions(List<byte[]> keys) {
+    List<byte[]> values = new ArrayList<>(keys.size());
+    for (byte[] value : raw.getVersions(keys)) {
+      values.add(value == null ? null : codec.decryptVersion(keys.get(values.size()), value));
+    }
+    return values;
   }
 
   @Override

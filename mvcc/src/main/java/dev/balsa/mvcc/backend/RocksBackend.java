@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -227,6 +228,38 @@ public final class RocksBackend implements Backend {
     }
   }
 
+  /** One native call, which reads and decompresses each block once. */
+  @Override
+  public List<byte[]> getVersions(List<byte[]> keys) {
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    List<ColumnFamilyHandle> families = Collections.nCopies(keys.size(), history);
+    List<byte[]> values =
+        new ArrayList<>(guarded("read", () -> db.multiGetAsList(options.read, families, keys)));
+    for (int i = 0; i < keys.size(); i++) {
+      if (values.get(i) == null) { // also stands for an error, which only a single read reports
+        values.set(i, get(Space.KEY, keys.get(i)));
+      }
+    }
+    return values;
+  }
+
+  private interface EngineCall<T> {
+    T call() throws RocksDBException;
+  }
+
+  private <T> T guarded(String what, EngineCall<T> call) {
+    nativeGuard.enter();
+    try {
+      return call.call();
+    } catch (RocksDBException e) {
+      throw toMvccException(what, e);
+    } finally {
+      nativeGuard.leave();
+    }
+  }
+
   @Override
   public void scan(Space space, byte[] from, byte[] to, Visitor visitor) {
     byte[] end = to == null ? endOf(space) : stored(space, to);
@@ -358,14 +391,7 @@ public final class RocksBackend implements Backend {
 
   @Override
   public boolean isPurged() {
-    nativeGuard.enter();
-    try {
-      return sizes.isPurged();
-    } catch (RocksDBException e) {
-      throw toMvccException("check for obsolete files", e);
-    } finally {
-      nativeGuard.leave();
-    }
+    return guarded("check for obsolete files", () -> sizes.isPurged());
   }
 
   @Override
@@ -375,49 +401,22 @@ public final class RocksBackend implements Backend {
 
   @Override
   public long sizeBytes() {
-    nativeGuard.enter();
-    try {
-      return sizes.bytes();
-    } catch (RocksDBException e) {
-      throw toMvccException("get the size", e);
-    } finally {
-      nativeGuard.leave();
-    }
+    return guarded("get the size", () -> sizes.bytes());
   }
 
   /** Records of the history, including deleted ones that no compaction has removed yet. */
   public long storedRecords() {
-    nativeGuard.enter();
-    try {
-      return sizes.storedRecords();
-    } catch (RocksDBException e) {
-      throw toMvccException("get the size", e);
-    } finally {
-      nativeGuard.leave();
-    }
+    return guarded("get the size", () -> sizes.storedRecords());
   }
 
   @Override
   public long sizeInUseBytes(long historyRecords) {
-    nativeGuard.enter();
-    try {
-      return sizes.bytesInUse(historyRecords);
-    } catch (RocksDBException e) {
-      throw toMvccException("get the size", e);
-    } finally {
-      nativeGuard.leave();
-    }
+    return guarded("get the size", () -> sizes.bytesInUse(historyRecords));
   }
 
   private long property(String name) {
-    nativeGuard.enter();
-    try {
-      return db.getLongProperty(small, name) + db.getLongProperty(history, name);
-    } catch (RocksDBException e) {
-      throw toMvccException("get " + name, e);
-    } finally {
-      nativeGuard.leave();
-    }
+    return guarded(
+        "get " + name, () -> db.getLongProperty(small, name) + db.getLongProperty(history, name));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.balsa.mvcc.backend;
 
 import dev.balsa.mvcc.MvccException;
+import java.util.List;
 
 /**
  * Can hold one batch back, so that clients need not wait until the engine has written it. The next
@@ -65,6 +66,11 @@ public final class WriteBehindBackend extends ForwardingBackend {
   protected Backend target() {
     writeWaiting();
     return engine;
+  }
+
+  @Override
+  public List<byte[]> getVersions(List<byte[]> keys) {
+    return target().getVersions(keys);
   }
 
   // These can do without the records held back, and must not wait or fail because of them.

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -124,12 +125,36 @@ class RocksBackendTest {
   }
 
   @Test
+  void damageIsNotTakenForAMissingVersionWhenSeveralAreReadAtOnce() throws IOException {
+    Path directory = filled();
+    Path table = tableFile(directory);
+    byte[] bytes = Files.readAllBytes(table);
+    bytes[3] ^= 0x10;
+    Files.write(table, bytes);
+    try (RocksBackend backend = RocksBackend.open(directory)) {
+      List<byte[]> keys = List.of(new byte[] {7, 0}, new byte[] {0, 0});
+      MvccException e = assertThrows(MvccException.class, () -> backend.getVersions(keys));
+      assertEquals(Kind.CORRUPT, e.kind());
+    }
+  }
+
+  @Test
   void everyFlippedBitThatKeepsATableFromBeingOpenedIsBlamedOnThatTable() throws IOException {
+    flipBitsAtTheEndOfATable(17);
+  }
+
+  @Test
+  @Tag("extended")
+  void soIsAFlippedBitInEveryThirdByte() throws IOException {
+    flipBitsAtTheEndOfATable(3);
+  }
+
+  private void flipBitsAtTheEndOfATable(int step) throws IOException {
     Path directory = filled();
     Path table = tableFile(directory);
     byte[] good = Files.readAllBytes(table);
     int refused = 0;
-    for (int at = good.length - TABLE_END_BYTES; at < good.length; at += 3) {
+    for (int at = good.length - TABLE_END_BYTES; at < good.length; at += step) {
       byte[] bad = good.clone();
       bad[at] ^= 0x10;
       Files.write(table, bad);
@@ -142,7 +167,7 @@ class RocksBackendTest {
         assertTrue(e.getMessage().matches(".*offset \\d+.*"), e.getMessage());
       }
     }
-    assertTrue(refused > TABLE_END_BYTES / 6, refused + " were noticed when it was opened");
+    assertTrue(refused > TABLE_END_BYTES / step / 2, refused + " were noticed when it was opened");
   }
 
   @Test
