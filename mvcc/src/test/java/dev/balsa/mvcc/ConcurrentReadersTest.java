@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,30 +37,41 @@ class ConcurrentReadersTest {
 
   @Test
   void readsAreConsistentOverMemory() throws InterruptedException {
-    race(new MemoryBackend(), 6000);
+    race(new MemoryBackend(), 1500);
   }
 
   @Test
   void readsAreConsistentWithScratchSpace() throws InterruptedException {
     HeapScratch scratch = new HeapScratch(SEED);
-    race(new MemoryBackend(scratch), 6000);
+    race(new MemoryBackend(scratch), 1500);
     assertTrue(scratch.read() > 0);
   }
 
   @Test
   void readsAreConsistentOverRocksDb(@TempDir Path directory) throws InterruptedException {
-    race(RocksBackend.open(directory, new RocksConfig(256 << 10, 2, 1 << 20, 64)), 4000);
+    race(RocksBackend.open(directory, new RocksConfig(256 << 10, 2, 1 << 20, 64)), 1000);
   }
 
   @Test
   void readsAreConsistentOverMemoryWhileSnapshotsAreInstalled() throws InterruptedException {
-    raceCopies(new StoreInstallTest.OnHeap(), 20);
+    raceCopies(new StoreInstallTest.OnHeap(), 8);
   }
 
   @Test
   void readsAreConsistentOverRocksDbWhileSnapshotsAreInstalled(@TempDir Path directory)
       throws InterruptedException {
-    raceCopies(new StoreInstallTest.OnDisk(directory), 15);
+    raceCopies(new StoreInstallTest.OnDisk(directory), 4);
+  }
+
+  @Test
+  @Tag("extended")
+  void readsStayConsistentInLongerRaces(@TempDir Path one, @TempDir Path other)
+      throws InterruptedException {
+    race(new MemoryBackend(), 6000);
+    race(new MemoryBackend(new HeapScratch(SEED)), 6000);
+    race(RocksBackend.open(one, new RocksConfig(256 << 10, 2, 1 << 20, 64)), 4000);
+    raceCopies(new StoreInstallTest.OnHeap(), 20);
+    raceCopies(new StoreInstallTest.OnDisk(other), 15);
   }
 
   private static void raceCopies(StoreInstallTest.Kind kind, int copies)

@@ -15,6 +15,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,15 +26,25 @@ import org.junit.jupiter.api.io.TempDir;
 class CrashTest {
 
   private static final RocksConfig SMALL = new RocksConfig(64 << 10, 2, 1 << 20, 32);
-  private static final int KILLS = 4;
 
   @Test
   void aKilledProcessLeavesAPrefixOfItsWritesOnDisk(@TempDir Path root)
       throws IOException, InterruptedException {
+    killRepeatedly(root, 2);
+  }
+
+  @Test
+  @Tag("extended")
+  void soDoesAProcessThatIsKilledMoreOften(@TempDir Path root)
+      throws IOException, InterruptedException {
+    killRepeatedly(root, 4);
+  }
+
+  private void killRepeatedly(Path root, int kills) throws IOException, InterruptedException {
     long seed = 7_2026;
     Path directory = root.resolve("db");
     long reached = 0;
-    for (int kill = 0; kill < KILLS; kill++) {
+    for (int kill = 0; kill < kills; kill++) {
       long killAt = reached + 1500 + 700L * kill;
       long flushed = runUntilKilled(directory, seed, killAt);
       try (Store survivor = Store.open(RocksBackend.open(directory, SMALL), StoreConfig.DEFAULT)) {

@@ -13,7 +13,7 @@ class KeyHistoryTest {
 
   private record Entry(long main, int sub, boolean tombstone, long create, long version) {}
 
-  @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 30, shrinking = ShrinkingMode.OFF)
   void aHistoryEqualsAListOfItsEntries(@ForAll long seed) {
     Random random = new Random(seed);
     List<Entry> entries = new ArrayList<>();

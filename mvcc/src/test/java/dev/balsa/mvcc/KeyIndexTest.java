@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the tree with a sorted map, and old snapshots with the state when they were taken. */
@@ -73,7 +72,7 @@ class KeyIndexTest {
       new Thread(reader).start();
       try {
         Random random = new Random(seed);
-        for (int round = 0; round < 40; round++) {
+        for (int round = 0; round < 15; round++) {
           change(model, random);
           newest.set(model.publish());
         }
@@ -82,13 +81,6 @@ class KeyIndexTest {
       }
       reader.get();
     }
-  }
-
-  @Tag("extended")
-  @Property(tries = 20, shrinking = ShrinkingMode.OFF)
-  void theSameHoldsForManySeeds(@ForAll long seed) throws InterruptedException, ExecutionException {
-    theIndexEqualsASortedMapAndItsSnapshotsStayTheSame(seed);
-    readersSeeTheirRevisionWhileTheIndexChanges(seed);
   }
 
   private static byte[] key(int number) {

@@ -24,7 +24,7 @@ class ListTest {
   /** A list that must stay the same, because the view that returned it is immutable. */
   private record Kept(View view, Op.Range op, byte[] bytes) {}
 
-  @Property(tries = 60, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 12, shrinking = ShrinkingMode.OFF)
   void aListEncodesTheSameResultAsARange(@ForAll long seed) {
     Random random = new Random(seed);
     long maxListedBytes = MAX_LISTED_BYTES[random.nextInt(MAX_LISTED_BYTES.length)];

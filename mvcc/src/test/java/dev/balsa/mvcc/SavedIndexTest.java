@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A store opened with a saved key index equals one that reads its whole history. */
@@ -151,10 +152,20 @@ class SavedIndexTest {
 
   @Test
   void aStoreLoadedFromASavedIndexEqualsOneRebuiltFromHistory() {
+    compareLoadedWithRebuilt(21);
+  }
+
+  @Test
+  @Tag("extended")
+  void soDoManyMoreStores() {
+    compareLoadedWithRebuilt(150);
+  }
+
+  private void compareLoadedWithRebuilt(int enoughUsed) {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     int used = 0;
-    for (int run = 0; run < 150; run++) {
+    for (int run = 0; run < 150 && used < enoughUsed; run++) {
       String where = "seed " + seed + ", run " + run;
       RandomLife life = new RandomLife(random.nextLong());
       MemoryBackend backend = new MemoryBackend();

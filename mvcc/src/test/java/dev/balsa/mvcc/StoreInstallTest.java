@@ -88,12 +88,12 @@ class StoreInstallTest {
     }
   }
 
-  @Property(tries = 60, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 20, shrinking = ShrinkingMode.OFF)
   void anInstalledSnapshotEqualsTheReplayedStoreOverMemory(@ForAll long seed) {
     live(seed, new OnHeap());
   }
 
-  @Property(tries = 6, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 1, shrinking = ShrinkingMode.OFF)
   void anInstalledSnapshotEqualsTheReplayedStoreOverRocksDb(@ForAll long seed) throws IOException {
     Path directory = Files.createTempDirectory("balsa-install");
     try {

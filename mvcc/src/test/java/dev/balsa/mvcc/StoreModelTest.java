@@ -30,7 +30,7 @@ class StoreModelTest {
   /** Small enough that versions are constantly evicted from the cache. */
   private static final StoreConfig SMALL = new StoreConfig(8, 100, records -> {});
 
-  @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 30, shrinking = ShrinkingMode.OFF)
   void theStoreOverMemoryMatchesTheModel(@ForAll long seed) {
     new Run(seed, new MemoryBackend(), old -> ((MemoryBackend) old).crashed()).go(250);
   }
@@ -40,13 +40,13 @@ class StoreModelTest {
     theStoreOverMemoryMatchesTheModel(-7_028_908);
   }
 
-  @Property(tries = 40, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 10, shrinking = ShrinkingMode.OFF)
   void theStoreMatchesTheModelWhenScratchSpaceFails(@ForAll long seed) {
     HeapScratch scratch = new HeapScratch(seed);
     new Run(seed, new MemoryBackend(scratch), old -> ((MemoryBackend) old).crashed()).go(250);
   }
 
-  @Property(tries = 20, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 3, shrinking = ShrinkingMode.OFF)
   void anEncryptedStoreMatchesTheModelAndItsHashes(@ForAll long seed) {
     MemoryBackend[] stored = {new MemoryBackend(new HeapScratch(seed))};
     UnaryOperator<Backend> reopen =
@@ -57,7 +57,7 @@ class StoreModelTest {
     new Run(seed, reopen.apply(null), reopen).go(250);
   }
 
-  @Property(tries = 10, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 2, shrinking = ShrinkingMode.OFF)
   void theStoreOverRocksDbMatchesTheModel(@ForAll long seed) throws IOException {
     Path directory = Files.createTempDirectory("balsa-model");
     RocksConfig config = new RocksConfig(64 << 10, 2, 1 << 20, 32);

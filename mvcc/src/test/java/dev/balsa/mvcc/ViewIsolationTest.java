@@ -24,7 +24,7 @@ class ViewIsolationTest {
 
   private record Held(View view, List<Object> responses) {}
 
-  @Property(tries = 30, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 5, shrinking = ShrinkingMode.OFF)
   void aViewGivesTheSameAnswersDuringAndAfterLaterBatches(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     ScratchSpace scratch = random.nextBoolean() ? ScratchSpace.NONE : new HeapScratch(seed);

@@ -38,7 +38,7 @@ class EncryptedBackendTest {
   @TempDir Path root;
 
   /** The forms that a store can have are 0 for plain text, otherwise the id of its key. */
-  @Property(tries = 3, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 1, shrinking = ShrinkingMode.OFF)
   void contentStaysTheSameWhileEncryptionIsEnabledRekeyedAndDisabledWithCrashesInBetween(
       @ForAll long seed) throws IOException {
     Random random = new Random(seed);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,9 +103,19 @@ class BoltRoundTripTest {
 
   @Test
   void anyContentRoundTrips() throws IOException {
+    roundTrip(5);
+  }
+
+  @Test
+  @Tag("extended")
+  void muchMoreContentRoundTrips() throws IOException {
+    roundTrip(25);
+  }
+
+  private void roundTrip(int rounds) throws IOException {
     System.out.println("bolt: -Dbolt.seed=" + SEED);
     Random random = new Random(SEED);
-    for (int round = 0; round < 25; round++) {
+    for (int round = 0; round < rounds; round++) {
       Map<String, NavigableMap<byte[], byte[]>> content = randomContent(random);
       Path path = directory.resolve("file" + round);
       Files.write(path, write(content));
