@@ -22,7 +22,8 @@ import java.nio.file.Path;
  *
  * <p>The cost of saving depends on the number of keys. Without saving, the next start has to read
  * all revisions since the last save. So the index is saved when these are half as many as the
- * records, and never for a small store, which is read quickly anyway. Used by one thread at a time.
+ * records (sooner in a very large store), and never for a small store, which is read quickly
+ * anyway. Used by one thread at a time.
  */
 final class IndexFile implements SavedIndex {
 
@@ -34,6 +35,9 @@ final class IndexFile implements SavedIndex {
 
   /** With fewer new revisions than this, the index is not saved at a stop. */
   private static final long MIN_REVISIONS_AT_STOP = 10_000;
+
+  /** A start reads about this many changes in half a minute. */
+  private static final long LONG_START_CHANGES = 8_000_000;
 
   private static final int BUFFER_BYTES = 1 << 20;
   private static final Log LOG = Log.of(IndexFile.class);
@@ -103,7 +107,12 @@ final class IndexFile implements SavedIndex {
   /** Whether enough has changed to slow down the next start noticeably. */
   boolean isDue(View view) {
     long records = view.versionCount();
-    return records >= minRecords && changes(view) >= Math.max(2 * minRecords, records / 2);
+    return records >= minRecords && changes(view) >= Math.max(2 * minRecords, maxChanges(records));
+  }
+
+  /** Saving costs a fixed share of the work of writing, so the limit must grow with the store. */
+  private static long maxChanges(long records) {
+    return Math.max(Math.min(records / 2, LONG_START_CHANGES), records / 16);
   }
 
   /** Whether the index must be saved before a compaction at this revision, to remain usable. */
