@@ -43,7 +43,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   /** Rows that start their own servers. */
   private static final List<String> READINGS =
-      List.of("first-seconds", "low-load", "cold", "kubernetes", "neighbour", "million");
+      List.of("first-seconds", "low-load", "cold", "kubernetes", "neighbour", "million", "tail");
 
   @Spec private CommandSpec spec;
 
@@ -51,7 +51,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--short",
-      description = "Three pairs, short measurements, and no million-key test.")
+      description = "Three pairs, short measurements, and no million-key tests.")
   private boolean brief;
 
   @Option(
@@ -93,8 +93,8 @@ public final class CompareCommand implements Callable<Integer> {
       description =
           "Only these: put-1 put-100 put-1024 get get-serializable txn mixed list list-page watch"
               + " watch-age lease-grant lease-keepalive, first-seconds, low-load, cold, kubernetes,"
-              + " neighbour, million; of several members also follower-put-1 follower-put-1024"
-              + " follower-get.")
+              + " neighbour, million, tail; of several members also follower-put-1"
+              + " follower-put-1024 follower-get.")
   private List<String> only = List.of();
 
   @Option(
@@ -201,8 +201,8 @@ public final class CompareCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     List<ServerTurn.Reading> readings = new ArrayList<>();
     for (String kind : READINGS) {
-      boolean wanted =
-          only.isEmpty() ? kind.equals("million") && !brief && members == 1 : only.contains(kind);
+      boolean usual = (kind.equals("million") || kind.equals("tail")) && !brief && members == 1;
+      boolean wanted = only.isEmpty() ? usual : only.contains(kind);
       if (wanted && kind.equals("first-seconds")) {
         readings.addAll(FirstSeconds.measure(command, disk));
       } else if (wanted) {
@@ -224,6 +224,7 @@ public final class CompareCommand implements Callable<Integer> {
       case "kubernetes" ->
           Kubernetes.measure(Kubernetes.LARGE, command, observer, data, seconds(), before);
       case "neighbour" -> NoisyNeighbour.measure(command, data, seconds(), before);
+      case "tail" -> TailLatency.measure(command, members, data, seconds(), warmup());
       default -> new ManyKeys(1_000_000, 256, false).measure(command, data);
     };
   }

@@ -101,6 +101,7 @@ record PerformanceGoals(Map<String, Goal> rows, Map<String, ReadingGoal> reading
               Map.entry("lease-keepalive", new Goal(5, 0.4, false))),
           Map.of(
               ColdLists.LIST_CPU, new ReadingGoal(0.33, Double.POSITIVE_INFINITY),
+              ColdLists.FIRST_LIST_CPU, new ReadingGoal(0.5, Double.POSITIVE_INFINITY),
               ColdLists.GET_CPU, new ReadingGoal(0.25, Double.POSITIVE_INFINITY),
               ColdLists.MEMORY, new ReadingGoal(1, Double.POSITIVE_INFINITY),
               ManyKeys.FILLED, new ReadingGoal(1, Double.POSITIVE_INFINITY),

@@ -38,6 +38,15 @@ public interface CallMaker {
         new RangeCall(keys, width, plan.keys(), serializable, minResponseBytes);
   }
 
+  /**
+   * Linearizable reads of ranges that do not overlap. The plan's number of keys is the number of
+   * ranges, so a plan that uses each key once reads each value once.
+   */
+  static CallMaker disjointReads(LoadPlan plan, int width) {
+    return (keys, number) ->
+        RangeCall.disjoint(keys, width, plan.keys(), width * plan.valueBytes());
+  }
+
   /** Reads of single keys at an old revision. */
   static CallMaker readsAt(LoadPlan plan, long revision) {
     return (keys, number) -> RangeCall.at(keys, plan.keys(), revision, plan.valueBytes());

@@ -21,6 +21,9 @@ final class RangeCall extends SingleCall {
   private final long width;
   private final long starts;
 
+  /** The distance between the keys at which reads can start. */
+  private long step = 1;
+
   /**
    * Creates a reader.
    *
@@ -76,6 +79,13 @@ final class RangeCall extends SingleCall {
         .setLimit(limit);
   }
 
+  /** Creates a reader of ranges that do not overlap: number n of the keys selects range n. */
+  static RangeCall disjoint(NumberedKeys keys, long width, long ranges, int minResponseBytes) {
+    RangeCall call = new RangeCall(keys, width, ranges * width, false, minResponseBytes);
+    call.step = width;
+    return call;
+  }
+
   /** The same with streamed ranges, which the server may split into any number of messages. */
   static RangeCall streams(NumberedKeys keys, long limit, long keyCount) {
     return new RangeCall(STREAM_PATH, keys, page(keys, limit, keyCount), limit, keyCount, 1);
@@ -89,7 +99,7 @@ final class RangeCall extends SingleCall {
 
   @Override
   byte[] request() {
-    long number = keys.next() % starts;
+    long number = keys.next() * step % starts;
     keys.put(request, keyAt, number);
     if (endAt != NO_END) {
       keys.put(request, endAt, number + width);
