@@ -127,10 +127,14 @@ class JoinTest extends JoiningServers {
     kill("b");
 
     start("b", 1, joinList(0, 1));
-    // ALARM
+    await("the alarm on a", () -> otherCluster("a") == cluster("b").clusterId());
+    await("the alarm on b", () -> otherCluster("b") == cluster("a").clusterId());
     start("c", 2, joinList(0, 1));
-    server("b");
     awaitReason("c", "two clusters of this name answer");
+  }
+
+  private long otherCluster(String name) {
+    return server(name).memberApi().membership().clusterStatus().getOtherClusterId();
   }
 
   @Test

@@ -3,7 +3,10 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.AuthEnableRequest;
+import dev.balsa.api.AuthGrpc;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.server.api.wire.AuthWarning;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
@@ -23,13 +26,18 @@ class SecuredJoinTest extends JoiningServers {
     return file("--balsa-join-secret-file", content.strip(), content);
   }
 
-  private void enableAuth(String name) {
+  /** Returns the server's warning. */
+  private String enableAuth(String name) {
     put(name, "private");
     try (BalsaClient client = BalsaClient.connect(server(name).endpoint())) {
       client.auth().addUser("root", "password").await();
       client.auth().addRole("root").await();
       client.auth().grantRole("root", "root").await();
-      client.auth().enable().await();
+      return AuthWarning.of(
+          client
+              .raw()
+              .write(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance())
+              .await());
     }
   }
 
@@ -50,7 +58,7 @@ class SecuredJoinTest extends JoiningServers {
     String key = file("--balsa-encryption-key-file", "key", "0123456789abcdef".repeat(4));
     flags.addAll(List.of(joinList(0), "--balsa-voters=1", key));
     start("a", 0);
-    enableAuth("a");
+    assertTrue(enableAuth("a").contains("no new member is admitted"));
     start("b", 1);
     assertRefused("b", "needs a peer certificate or the join secret");
 
@@ -99,7 +107,7 @@ class SecuredJoinTest extends JoiningServers {
     start("a", 0, listen(0));
     start("b", 1, listen(1));
     server("b");
-    enableAuth("a");
+    assertEquals("", enableAuth("a"));
     start("c", 2, listen(2));
     assertEquals("private", getAsRoot("c"));
     assertTrue(

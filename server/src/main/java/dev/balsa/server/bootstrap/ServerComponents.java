@@ -13,6 +13,7 @@ import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
+import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.config.AuditSettings;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
@@ -344,7 +345,8 @@ public final class ServerComponents implements AutoCloseable {
         Math.toIntExact(config.get(LimitSettings.MAX_TXN_OPS)),
         config.quotaBytes(),
         config.electionTimeout().toMillis(),
-        config.get(LoggingSettings.WARNING_UNARY_REQUEST_DURATION).toNanos());
+        config.get(LoggingSettings.WARNING_UNARY_REQUEST_DURATION).toNanos(),
+        JoinConfig.authWarning(config));
   }
 
   /** Rewrites the store in the background if encryption was enabled, re-keyed or disabled. */

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
  * archive instead of reading the jars.
  *
  * <p>The process is a normal server, started by {@link ServerMain}. Beside it, three members form a
- * cluster over TLS. Classes that this run does not use are slow to load when a server first needs
- * them.
+ * cluster over TLS, and two more a self-managing one. Classes that this run does not use are slow
+ * to load when a server first needs them.
  */
 final class ArchiveTraining {
 
@@ -73,6 +73,7 @@ final class ArchiveTraining {
         }
       }
       members.forEach(BalsaServer::closeWithCluster);
+      foundAndJoin(dir).forEach(BalsaServer::closeWithCluster);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -104,6 +105,28 @@ final class ArchiveTraining {
       starts.add(
           CompletableFuture.supplyAsync(
               () -> start(config), new SystemEnvironment("starter" + i)::execute));
+    }
+    return starts.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** Two members agree on a founder, and the other one joins it. */
+  private static List<BalsaServer> foundAndJoin(Path dir) throws IOException {
+    List<String> peers = List.of("127.0.0.1:" + freePort(), "127.0.0.1:" + freePort());
+    List<CompletableFuture<BalsaServer>> starts = new ArrayList<>();
+    for (int i = 0; i < peers.size(); i++) {
+      BalsaConfig config =
+          CommandLine.parse(
+                  List.of(
+                      "--balsa-join=" + String.join(",", peers),
+                      "--balsa-voters=1",
+                      "--data-dir=" + dir.resolve("j" + i),
+                      "--listen-client-urls=http://127.0.0.1:0",
+                      "--listen-peer-urls=http://" + peers.get(i)),
+                  Map.of())
+              .config();
+      starts.add(
+          CompletableFuture.supplyAsync(
+              () -> start(config), new SystemEnvironment("joiner" + i)::execute));
     }
     return starts.stream().map(CompletableFuture::join).toList();
   }

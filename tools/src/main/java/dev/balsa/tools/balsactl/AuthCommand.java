@@ -2,10 +2,12 @@ package dev.balsa.tools.balsactl;
 
 import dev.balsa.api.AuthDisableRequest;
 import dev.balsa.api.AuthEnableRequest;
+import dev.balsa.api.AuthEnableResponse;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.api.AuthStatusRequest;
 import dev.balsa.api.AuthStatusResponse;
 import dev.balsa.client.InvalidRequestException;
+import dev.balsa.server.api.wire.AuthWarning;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -41,10 +43,13 @@ final class AuthCommand extends CtlCommand {
   }
 
   private int enableOnce() {
-    return changeWithHeader(
-        AuthGrpc.getAuthEnableMethod(),
-        AuthEnableRequest.getDefaultInstance(),
-        "Authentication Enabled");
+    AuthEnableResponse response =
+        write(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+    if (!AuthWarning.of(response).isEmpty()) {
+      terminal().printError("Warning: " + AuthWarning.of(response));
+    }
+    return print(
+        CommandOutput.of(response).simple(RawBytes.of("Authentication Enabled")).headerFields());
   }
 
   @Command(

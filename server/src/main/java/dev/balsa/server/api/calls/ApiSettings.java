@@ -11,6 +11,7 @@ package dev.balsa.server.api.calls;
  * @param quotaBytes the store's quota that {@code Status} reports
  * @param electionTimeoutMillis how often streams that need a leader are checked
  * @param slowCallNanos a unary call that takes longer is logged; 0 or less for never
+ * @param authWarning what the operator who enables authentication is told; usually empty
  */
 public record ApiSettings(
     String serverVersion,
@@ -18,7 +19,8 @@ public record ApiSettings(
     int maxTxnOps,
     long quotaBytes,
     long electionTimeoutMillis,
-    long slowCallNanos) {
+    long slowCallNanos,
+    String authWarning) {
 
   /** What gRPC accepts beyond the size of a request, for its envelope. */
   public static final int RECEIVE_MARGIN_BYTES = 512 << 10;
@@ -26,6 +28,24 @@ public record ApiSettings(
   /** etcd's defaults. */
   public static final ApiSettings DEFAULT =
       new ApiSettings("3.7.0", 1_572_864, 128, 2L << 30, 1000, 300_000_000L);
+
+  /** Settings without a warning. */
+  public ApiSettings(
+      String serverVersion,
+      int maxRequestBytes,
+      int maxTxnOps,
+      long quotaBytes,
+      long electionTimeoutMillis,
+      long slowCallNanos) {
+    this(
+        serverVersion,
+        maxRequestBytes,
+        maxTxnOps,
+        quotaBytes,
+        electionTimeoutMillis,
+        slowCallNanos,
+        "");
+  }
 
   /** The largest message that is accepted. */
   public int maxReceiveBytes() {
@@ -35,6 +55,12 @@ public record ApiSettings(
   /** A copy with another threshold for slow calls. */
   public ApiSettings withSlowCallNanos(long nanos) {
     return new ApiSettings(
-        serverVersion, maxRequestBytes, maxTxnOps, quotaBytes, electionTimeoutMillis, nanos);
+        serverVersion,
+        maxRequestBytes,
+        maxTxnOps,
+        quotaBytes,
+        electionTimeoutMillis,
+        nanos,
+        authWarning);
   }
 }

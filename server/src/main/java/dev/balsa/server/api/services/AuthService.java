@@ -27,6 +27,7 @@ import dev.balsa.server.api.calls.ReadPath;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WriteCall;
+import dev.balsa.server.api.wire.AuthWarning;
 import dev.balsa.server.api.wire.MethodCatalog;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -109,6 +110,7 @@ final class AuthService {
 
   /** Proposes a change; the response to every change is just a header. */
   private void propose(CommandKind kind, byte[] body, UnaryCall call) {
+    String warning = kind == CommandKind.AUTH_ENABLE ? context.settings().authWarning() : "";
     WriteCall.propose(
         context,
         kind,
@@ -117,7 +119,11 @@ final class AuthService {
         CallAuthorizer.ROOT,
         outcome ->
             WireMessage.of(
-                AuthEnableResponse.newBuilder().setHeader(context.headers().of(outcome)).build()));
+                AuthWarning.add(
+                    AuthEnableResponse.newBuilder()
+                        .setHeader(context.headers().of(outcome))
+                        .build(),
+                    warning)));
   }
 
   private void userAdd(byte[] bytes, UnaryCall call) throws IOException {

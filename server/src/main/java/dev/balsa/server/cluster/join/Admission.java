@@ -20,6 +20,11 @@ final class Admission {
   static final String WRONG_SECRET =
       "the join secrets differ; give all members the same --balsa-join-secret-file";
 
+  static final String UNPROTECTED =
+      "authentication is enabled without peer certificates or a join secret, so no new member"
+          + " is admitted and the peer port is unprotected; set --balsa-join-secret-file or"
+          + " --peer-trusted-ca-file on all members";
+
   private static final Log LOG = Log.of(Admission.class);
 
   private final JoinContext context;
@@ -97,10 +102,7 @@ final class Admission {
   void warnIfClosed() {
     boolean closed = admitsNoOne();
     if (closed && !warned) {
-      LOG.warn(
-          "authentication is enabled without peer certificates or a join secret, so no new member"
-              + " is admitted and the peer port is unprotected; set --balsa-join-secret-file or"
-              + " --peer-trusted-ca-file on all members");
+      LOG.warn(UNPROTECTED);
     }
     warned = closed;
   }

@@ -66,6 +66,15 @@ public record JoinConfig(
         config.walDir());
   }
 
+  /** What is wrong with these settings if authentication is enabled; empty if nothing is. */
+  public static String authWarning(BalsaConfig config) {
+    boolean open =
+        JoinSettings.isOn(config)
+            && config.get(JoinSettings.SECRET_FILE).isEmpty()
+            && !checksCertificates(config);
+    return open ? Admission.UNPROTECTED : "";
+  }
+
   private static boolean checksCertificates(BalsaConfig config) {
     return config.listenPeerUrls().stream().allMatch(UrlList::isSecure)
         && !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty()

@@ -163,7 +163,7 @@ final class RunningPhase implements Phase {
           Long.toHexString(otherCluster),
           "other-member",
           Reports.describe(report.getSelf()));
-      // ALARM
+      member.api().membership().reportOtherCluster(otherCluster);
     }
   }
 
@@ -178,7 +178,7 @@ final class RunningPhase implements Phase {
           "other-cluster-id",
           Long.toHexString(otherCluster));
       otherCluster = 0;
-      // ALARM
+      member.api().membership().reportOtherCluster(0);
     }
   }
 

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -47,7 +47,7 @@ public final class JoinCalls implements JoinNetwork {
    * For each resolved URL, the names for which its certificate may be valid, the likeliest first.
    * Certificates seldom name the addresses of containers.
    */
-  private final Map<String, List<String>> serverNames = new ConcurrentHashMap<>();
+  private final Map<String, List<String>> serverNames = new ConcurrentSkipListMap<>();
 
   /**
    * @param own this member's peer URL, whose scheme all members use
@@ -222,7 +222,9 @@ public final class JoinCalls implements JoinNetwork {
       default ->
           status.getCause() == null
               ? String.valueOf(status.getDescription())
-              : HandshakeErrors.textOf(status.getCause());
+              : HandshakeErrors.textOf(status.getCause())
+                  .replaceFirst(
+                      "^\\w+\\(\\.\\.\\) failed[^:]*: ", ""); // Netty's name of the system call
     };
   }
 }

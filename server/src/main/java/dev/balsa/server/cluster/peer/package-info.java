@@ -18,6 +18,7 @@
  *                 in its place
  *
  *     Members     the member list; open to every caller, so that a member can join
+ *     Join        members with --balsa-join find each other; open to every caller, see cluster.join
  *     Promote     promotes a learner, for a client of another member
  *
  *     Reverse     stream of bytes -> bytes          a connection in the opposite direction
@@ -28,6 +29,7 @@
  *                      balsa-to        member id of the callee
  *                      balsa-process   distinguishes processes with the same data; streams only
  *                      balsa-urls      the caller's peer URLs, for members that do not know it yet
+ *                      balsa-proof     HMAC of the IDs and URLs, if the caller has a join secret
  * </pre>
  *
  * <p>HTTP/1.1 clients get etcd's pages there: {@code /members}, {@code /version}.
