@@ -34,7 +34,7 @@ abstract sealed class IndexNode permits IndexBranch, IndexLeaf {
     this.firstKey = firstKey;
   }
 
-  /** The number of keys of a leaf, or of children of a branch. Apply thread only. */
+  /** The number of children of a branch; for the apply thread, the number of keys of a leaf. */
   abstract int size();
 
   /** New nodes with the contents of this node and its right sibling. */

@@ -16,6 +16,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -288,6 +289,32 @@ class SavedIndexTest {
       fill(loaded, 20_000);
       fill(scanned, 20_000);
       assertEquals(keys(scanned), keys(loaded));
+    }
+  }
+
+  @Test
+  void anIndexThatAReleasedVersionSavedIsUsedAndSavedAgainAsTheSameBytes() {
+    byte[] released =
+        HexFormat.of()
+            .parseHex(
+                "42414c5341494458000000010000000000000008aff0e72f4b0000001873e9809600026162120202"
+                    + "06020702020163090a000501000162040cab4f6685450000000269e9ce62030098550aff");
+    MemoryBackend backend = new MemoryBackend();
+    Store store = Store.open(backend, SMALL);
+    store.beginBatch();
+    for (String key : List.of("ab", "ab", "ab", "abc", "b")) {
+      store.apply(Op.Put.of(Scenario.bytes(key), new byte[1]));
+    }
+    store.apply(new Op.Delete(KeyRange.prefix(Scenario.bytes("ab")), false));
+    store.apply(Op.Put.of(Scenario.bytes("ab"), new byte[1]));
+    store.compact(3);
+    store.commitBatch(1, 1);
+    while (store.compactStep(100) > 0) {}
+    assertArrayEquals(released, save(store, () -> {}));
+    Saved saved = new Saved(released);
+    try (Store loaded = Store.open(backend.crashed(), SMALL, saved)) {
+      assertEquals(store.revision(), saved.usedRevision);
+      assertEquals(keys(store), keys(loaded));
     }
   }
 
