@@ -182,6 +182,29 @@ class AutopilotTest {
   }
 
   @Test
+  void aSnapshotCarriesASwapInProgress() throws Exception {
+    ManagedCluster cluster = ManagedCluster.ofThree(10, 2);
+    int leader = cluster.sim.leader();
+    cluster.sim.crash(4);
+    for (int i = 0; i < 30; i++) {
+      cluster.write(leader);
+    }
+    cluster.sim.crash((leader + 1) % 3);
+    cluster.sim.turnUntil(() -> cluster.state().isSwapping(), "a swap");
+    cluster.sim.crash((leader + 2) % 3); // the swap cannot end without it
+    int sent = cluster.snapshotsSent();
+    cluster.sim.boot(4);
+    cluster.sim.turnUntil(
+        () -> cluster.sim.replica(4).cluster().autopilot().isSwapping(), "the swap arrives");
+    assertTrue(cluster.snapshotsSent() > sent);
+
+    cluster.sim.crash(4);
+    cluster.sim.start().agree();
+    cluster.awaitVoters(swapped((leader + 1) % 3, 3));
+    cluster.write(4);
+  }
+
+  @Test
   void aForcedNewClusterEndsASwapAndLetsTheOthersJoinAgain() throws Exception {
     ManagedCluster cluster = swapping(9);
     int survivor = cluster.sim.leader();

@@ -139,6 +139,10 @@ final class ManagedCluster {
     sim.turnUntil(() -> voters().equals(wanted) && !state().isSwapping(), "voters " + wanted);
   }
 
+  int snapshotsSent() {
+    return sim.network.snapshots.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
   long nowNanos(int at) {
     return sim.machine(at).environment.clock().nanoTime();
   }

@@ -51,7 +51,7 @@ public final class EntryDecoder {
       return switch (entry.type()) {
         case NORMAL -> normal(entry.data());
         case CONF_CHANGE -> confChange(entry.data());
-        case CONF_CHANGE_V2 -> confChangeV2(UnknownFieldSet.parseFrom(entry.data()));
+        case CONF_CHANGE_V2 -> confChangeV2(entry.data());
       };
     } catch (IOException e) {
       Map<String, Object> content = new LinkedHashMap<>();
@@ -141,8 +141,8 @@ public final class EntryDecoder {
     return new Decoded("conf-change", content);
   }
 
-  private static Decoded confChangeV2(UnknownFieldSet fields)
-      throws InvalidProtocolBufferException {
+  private static Decoded confChangeV2(byte[] data) throws InvalidProtocolBufferException {
+    UnknownFieldSet fields = UnknownFieldSet.parseFrom(data);
     Map<String, Object> content = new LinkedHashMap<>();
     content.put("transition", number(fields.getField(1)));
     List<Object> changes = new ArrayList<>();
@@ -154,8 +154,20 @@ public final class EntryDecoder {
       changes.add(tree);
     }
     content.put("changes", changes);
-    fields.getField(3).getLengthDelimitedList().forEach(bytes -> content.put("context", bytes));
+    fields
+        .getField(3)
+        .getLengthDelimitedList()
+        .forEach(bytes -> content.put("context", context(data, bytes)));
     return new Decoded("conf-change-v2", content);
+  }
+
+  /** The autopilot's change; the bytes if another program wrote the entry. */
+  private static Object context(byte[] entry, ByteString bytes) {
+    try {
+      return MessageTree.of(AutopilotCodec.decodeChange(entry));
+    } catch (InvalidProtocolBufferException foreign) {
+      return bytes;
+    }
   }
 
   private static ConfChangeType type(Field field) throws InvalidProtocolBufferException {

@@ -33,14 +33,16 @@ final class MessageTree {
       return HIDDEN;
     }
     if (value instanceof List<?> list) {
-      return list.stream().map(MessageTree::single).toList();
+      return list.stream().map(each -> value(field, each)).toList();
     }
     return value instanceof Long id && isId(field) ? new Id(id) : single(value);
   }
 
   /** IDs of leases and members are random, and etcdctl shows them in hexadecimal. */
   private static boolean isId(FieldDescriptor field) {
-    return field.getName().equals("lease")
+    return field.getType() == FieldDescriptor.Type.FIXED64 // only the autopilot's member IDs
+        || field.getName().equals("request_id")
+        || field.getName().equals("lease")
         || field.getName().equals("member_ID")
         || field.getName().equals("memberID")
         || (field.getName().equals("ID")

@@ -105,7 +105,8 @@ class ClusterCommandTest {
       assertContains("denied", refused(ctl, "--user=ann:secret", "cluster", "resume"));
       assertContains("denied", refused(ctl, "--user=ann:secret", "cluster", "set-voters", "5"));
       assertContains(
-          "Automation:  paused\n", ctl.balsactl("", "--user=ann:secret", "cluster", "status").out());
+          "Automation:  paused\n",
+          ctl.balsactl("", "--user=ann:secret", "cluster", "status").out());
       assertEquals(0, ctl.balsactl("", "--user=root:secret", "cluster", "resume").exit());
     }
     List<String> lines = Files.readAllLines(audit);

@@ -94,6 +94,14 @@ final class MovedCluster implements AutoCloseable {
     start(name, Map.of("ETCD_INITIAL_CLUSTER", founders), more);
   }
 
+  /**
+   * Starts an empty member that finds the cluster by its flags, with the certificate of another.
+   */
+  void join(String other, String name, String... flags) throws IOException {
+    copy(data(other).resolve("fixtures"), data(name).resolve("fixtures"));
+    start(name, Map.of(), flags);
+  }
+
   private void start(String name, Map<String, String> variables, String... more)
       throws IOException {
     String url = Ports.url(ports(name)[0]);

@@ -154,9 +154,9 @@ public enum VoterPolicy implements AutopilotPolicy {
               .filter(member -> member.info().learner() || !successorIsComing)
               .map(Observed::id)
               .toList();
-      return ids.isEmpty()
-          ? Optional.empty()
-          : Optional.of(new Step.Release(ids, "it has no vote, or no observer can take it"));
+      boolean votes = cluster.voters().stream().anyMatch(voter -> ids.contains(voter.id()));
+      String reason = votes ? "there is no observer to take a vote" : "it does not vote";
+      return ids.isEmpty() ? Optional.empty() : Optional.of(new Step.Release(ids, reason));
     }
 
     private Optional<Step> promote() {

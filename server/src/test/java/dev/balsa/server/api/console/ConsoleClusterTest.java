@@ -53,6 +53,21 @@ class ConsoleClusterTest {
   }
 
   @Test
+  void theAutomationSaysWhatItWaitsForAndCanBePaused() throws Exception {
+    try (EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .join("127.0.0.1:" + Ports.free(1)[0])
+            .flag("balsa-founders", "1")
+            .flag("balsa-console", "on")
+            .start()) {
+      browser.open(balsa.endpoints().get(0) + "/console/#/cluster");
+      browser.see(".automation", "Waiting for a new member: the cluster has 1 voter");
+      browser.click(".automation button", "Pause");
+      browser.see(".automation", "Automation is paused.");
+    }
+  }
+
+  @Test
   void observersAreShownWithTheirZoneAndDoNotCountForTheMajority() throws Exception {
     String peerUrl = "http://127.0.0.1:" + Ports.free(1)[0];
     try (EmbeddedBalsa balsa =
