@@ -24,6 +24,7 @@ class JoinTest extends JoiningServers {
     start("b", 1);
     awaitReason("a", "no answer from " + Ports.url(peerPort(2)));
     assertEquals("200 ok\n", page("a", "/livez"));
+    assertTrue(page("a", "/v3/kv/range").startsWith("503"));
     start("c", 2);
     put("a", "kept");
     long clusterId = cluster("a").clusterId();
@@ -119,6 +120,17 @@ class JoinTest extends JoiningServers {
   }
 
   @Test
+  void aClientPassesOverAWaitingMember() {
+    start("a", 0, joinList(0), "--balsa-voters=1", "--initial-cluster-token=other");
+    start("b", 1, joinList(0, 1), "--balsa-voters=2");
+    awaitReason("b", "leads to 1 (ignoring 1 with another --initial-cluster-token)");
+    try (BalsaClient client = BalsaClient.connect(clientUrl(1), server("a").endpoint())) {
+      client.kv().put("key", "served").await();
+    }
+    assertEquals("served", get("a"));
+  }
+
+  @Test
   void twoClustersOfOneNameRaiseAnAlarmAndStayApart() {
     flags.add("--balsa-voters=1");
     start("a", 0, joinList(0));
@@ -138,6 +150,7 @@ class JoinTest extends JoiningServers {
   }
 
   @Test
+  @Tag("extended")
   void aMemberWithAMisplacedLogDoesNotCountAsEmpty() throws Exception {
     flags.addAll(List.of(joinList(0), "--balsa-voters=1"));
     start("a", 0);

@@ -42,6 +42,8 @@ final class JoinSetup implements AutoCloseable {
   /** Null until the search has begun. */
   private Joiner joiner;
 
+  private JoinCalls network;
+
   /** Null until then, and without a place for backups. */
   private FoundingBackups backups;
 
@@ -103,7 +105,7 @@ final class JoinSetup implements AutoCloseable {
         String.join(",", joinConfig.peerUrls()),
         "has-data",
         hasLog);
-    JoinCalls network =
+    network =
         new JoinCalls(
             peerPort.transport(),
             JoinSettings.addresses(config),
@@ -191,6 +193,9 @@ final class JoinSetup implements AutoCloseable {
     } finally {
       if (joiner != null) {
         joiner.close();
+      }
+      if (network != null) {
+        network.close();
       }
       if (backups != null) {
         backups.close();

@@ -200,6 +200,8 @@ public final class HttpPages {
       console.serve(request.forConsole(), answer -> reply.accept(HttpAnswer.of(answer)));
     } else if (operator != null && operator.owns(query.path())) {
       operator.serve(request, reply);
+    } else if (page == null && isWaiting()) {
+      pages.get("/readyz").get(query, reply); // clients of the gateway retry after a 503
     } else if (page == null) {
       reply.accept(HttpAnswer.notFound());
     } else if (!query.method().equals(GET)) {

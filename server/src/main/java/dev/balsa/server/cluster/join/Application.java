@@ -133,6 +133,9 @@ final class Application {
         Long.toHexString(id),
         "admitted-by",
         Reports.describe(report.getSelf()));
+    if (answer.proof() == Proof.MISSING) {
+      LOG.warn("the cluster has no join secret yet; it is enforced once all voters have it");
+    }
     JoinedCluster cluster =
         new JoinedCluster(report.getClusterId(), "", Reports.members(report.getMembersList()));
     context.driver().start(Identity.admitted(id, cluster), new StartingPhase(context));

@@ -38,6 +38,13 @@ final class BackupSearch {
     }
   }
 
+  /** Drops the result, because a running cluster may write backups from now on. */
+  void invalidate() {
+    if (!backups.equals(Backups.NONE)) {
+      finding = null;
+    }
+  }
+
   /** Starts the restore, unless a search is under way. Its success ends this start. */
   void restore(MemberInfo self) {
     if (!busy) {

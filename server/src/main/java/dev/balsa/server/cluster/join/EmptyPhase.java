@@ -123,6 +123,7 @@ final class EmptyPhase implements Phase {
     }
     List<Answer> withData = answers.stream().filter(each -> each.report().getHasData()).toList();
     if (!withData.isEmpty()) {
+      backups.invalidate();
       application.submit(report(), withData);
       return;
     }

@@ -10,6 +10,7 @@ import dev.balsa.server.cluster.join.JoinSecret.Proof;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.util.List;
@@ -46,6 +47,7 @@ final class RunningPhase implements Phase {
   private long otherCluster;
 
   private long otherClusterNanos;
+  private boolean votersCompared;
 
   RunningPhase(JoinContext context, Member member) {
     this.context = context;
@@ -171,6 +173,7 @@ final class RunningPhase implements Phase {
   public void tick() throws IOException {
     addresses.tick();
     admission.warnIfClosed();
+    compareVoters();
     requireProofsOnceAllGiveThem();
     if (otherCluster != 0 && context.now() - otherClusterNanos > ALARM_NANOS) {
       LOG.info(
@@ -179,6 +182,20 @@ final class RunningPhase implements Phase {
           Long.toHexString(otherCluster));
       otherCluster = 0;
       member.api().membership().reportOtherCluster(0);
+    }
+  }
+
+  /** An operator who edits the flag may expect the cluster to follow. */
+  private void compareVoters() {
+    AutopilotState state = cluster.autopilot();
+    if (!votersCompared && member.ready().isDone() && state.enabled()) {
+      votersCompared = true;
+      int voters = context.config().voters();
+      if (context.config().votersGiven() && voters != state.voters()) {
+        LOG.warn(
+            "ignoring --balsa-voters=%d: the cluster has stored %d; to change that, run balsactl cluster set-voters %d"
+                .formatted(voters, state.voters(), voters));
+      }
     }
   }
 

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** The {@link JoinNetwork} of the machine: its DNS, and gRPC calls to peer ports. Thread-safe. */
-public final class JoinCalls implements JoinNetwork {
+public final class JoinCalls implements JoinNetwork, AutoCloseable {
 
   private static final int CONNECT_MILLIS = 1_000;
 
@@ -48,6 +48,10 @@ public final class JoinCalls implements JoinNetwork {
    * Certificates seldom name the addresses of containers.
    */
   private final Map<String, List<String>> serverNames = new ConcurrentSkipListMap<>();
+
+  // Guarded by this.
+  private final Set<ManagedChannel> channels = new LinkedHashSet<>();
+  private boolean closed;
 
   /**
    * @param own this member's peer URL, whose scheme all members use
@@ -132,6 +136,25 @@ public final class JoinCalls implements JoinNetwork {
     new Call(target, request, timeoutMillis, onReply, onFailure).start();
   }
 
+  /** Returns null after {@link #close}. */
+  private synchronized ManagedChannel open(URI url, String serverName) {
+    if (closed) {
+      return null;
+    }
+    channels.removeIf(ManagedChannel::isShutdown);
+    PeerEventLoops loops = transport.loops();
+    ManagedChannel channel = loops.open(url, loops.copies(), CONNECT_MILLIS, serverName);
+    channels.add(channel);
+    return channel;
+  }
+
+  /** Ends the calls in progress. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+
   /** One call, which tries each server name while the handshake fails. */
   private final class Call implements StreamObserver<byte[]> {
     private final URI url;
@@ -159,9 +182,10 @@ public final class JoinCalls implements JoinNetwork {
     }
 
     void start() {
-      PeerEventLoops loops = transport.loops();
-      channel = loops.open(url, loops.copies(), CONNECT_MILLIS, names.get(attempt));
-      ClientCalls.asyncUnaryCall(channel.newCall(PeerMethods.JOIN, options), request, this);
+      channel = open(url, names.get(attempt));
+      if (channel != null) {
+        ClientCalls.asyncUnaryCall(channel.newCall(PeerMethods.JOIN, options), request, this);
+      }
     }
 
     @Override
