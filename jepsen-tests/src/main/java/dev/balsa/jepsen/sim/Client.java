@@ -43,7 +43,7 @@ final class Client implements RequestGenerator.Knowledge {
     boolean done;
 
     Call(Request request, int place) {
-      this.sentToVoter = !world.machine(place).observes();
+      this.sentToVoter = world.managed == null && !world.machine(place).observes();
       this.request = request;
       this.place = place;
       this.record = world.recorder.invoke(number, "m" + (place + 1), request);
@@ -124,7 +124,7 @@ final class Client implements RequestGenerator.Knowledge {
     }
     world.trace.event(Kind.CLIENT, place);
     Machine machine = world.machine(place);
-    if (!machine.isUp()) {
+    if (!machine.serves()) {
       moveOn();
       think();
       return;

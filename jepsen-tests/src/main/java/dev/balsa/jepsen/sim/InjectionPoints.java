@@ -5,6 +5,8 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.raft.Message;
 import dev.balsa.server.api.audit.AuditFilter;
+import dev.balsa.server.cluster.join.JoinRules;
+import dev.balsa.server.member.membership.AutopilotPolicy;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.wal.disk.Disk;
 import java.util.List;
@@ -59,6 +61,14 @@ class InjectionPoints {
    */
   boolean sendsRefusalsToEtcds() {
     return false;
+  }
+
+  JoinRules joinRules() {
+    return JoinRules.SAFE;
+  }
+
+  AutopilotPolicy policy(AutopilotPolicy real) {
+    return real;
   }
 
   void beforeBoot(Machine machine) {

@@ -23,7 +23,7 @@ final class Invariants {
   static final String LED_TERMS = "terms with a leader";
 
   private final SimWorld world;
-  private final MessageChecks messages = new MessageChecks();
+  private MessageChecks messages = new MessageChecks();
 
   /** The leader of each term. Only accessed by key. */
   private final Map<Long, Long> leaders = new HashMap<>();
@@ -49,6 +49,9 @@ final class Invariants {
   }
 
   void sent(Machine sender, Message message) {
+    if (sender instanceof ManagedMachine managed) {
+      world.managed.checks.sent(managed);
+    }
     if (!world.hasTwoHistories()) {
       messages.sent(sender.id(), message);
     }
@@ -122,6 +125,13 @@ final class Invariants {
             status.committedIndex(),
             status.appliedIndex(),
             view.revision());
+  }
+
+  /** Forgets a cluster of which no data are left, so that another one can be founded. */
+  void forgetCluster() {
+    messages = new MessageChecks();
+    leaders.clear();
+    hashes.clear();
   }
 
   /** Handles the end of a process: a restarted member continues from its disk. */

@@ -24,6 +24,8 @@ enum Kind {
   FAULT,
   /** A member starts, stops or refuses to start. */
   MEMBER,
+  /** A line in the log of a member of a self-managing cluster. */
+  LOG,
   /** A member's role, term or indexes changed. */
   STATE;
 

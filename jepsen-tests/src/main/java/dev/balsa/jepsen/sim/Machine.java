@@ -27,7 +27,7 @@ import java.util.List;
  * <p>All actions inside the process go through {@link #after}: they are dropped if the process has
  * ended in the meantime, and deferred while it is paused.
  */
-final class Machine {
+class Machine {
 
   enum State {
     DOWN,
@@ -116,6 +116,20 @@ final class Machine {
     return state != State.DOWN;
   }
 
+  /** Whether the process has started its member; with {@code --balsa-join} that takes a while. */
+  boolean hasMember() {
+    return member != null;
+  }
+
+  /** Whether clients can connect. */
+  boolean serves() {
+    return isUp();
+  }
+
+  Member member() {
+    return member;
+  }
+
   /** Whether the member was added as an observer and has not been promoted, as far as it knows. */
   boolean observes() {
     return MemberIds.isObserver(self.id()) && (!isUp() || api().cluster().status().learner());
@@ -130,8 +144,11 @@ final class Machine {
     return member.api();
   }
 
-  /** The clients' access to the member. */
+  /** The clients' access to the member; built on first use, because that is expensive. */
   MemberServices counter() {
+    if (counter == null) {
+      counter = world.injectionPoints.counter(this, environment.clock());
+    }
     return counter;
   }
 
@@ -223,7 +240,7 @@ final class Machine {
       return;
     }
     if (member != null && member.failure().isDone()) {
-      endedByItself(member.failure().join());
+      memberFailed(member.failure().join());
     }
     world.happened(this);
   }
@@ -234,7 +251,8 @@ final class Machine {
     }
   }
 
-  private void endedByItself(Throwable cause) {
+  /** Ends the process after its member has stopped by itself. */
+  void memberFailed(Throwable cause) {
     for (Throwable t = cause; t != null; t = t.getCause()) {
       if (t instanceof BrokenPromiseException found) {
         throw found; // from a check that ran within the member's own step
@@ -280,11 +298,11 @@ final class Machine {
   }
 
   /** Restarts the process after a while, as a supervisor does. */
-  private void bootLater() {
+  void bootLater() {
     world.schedule.after(lives.between(100, 3_000) * 1_000_000L, this::boot);
   }
 
-  private void note(String what) {
+  void note(String what) {
     trace().line(Kind.MEMBER, place, what);
     trace().mix(what.length());
   }
@@ -299,19 +317,7 @@ final class Machine {
     note("starts");
     try {
       world.injectionPoints.beforeBoot(this);
-      member =
-          Member.start(
-              config(WAL),
-              environment,
-              location,
-              new Metrics(),
-              world.network.port(place),
-              Upkeep::tasks);
-      store = member.store();
-      counter = world.injectionPoints.counter(this, environment.clock());
-      if (world.settings.has(SimFeature.BACKUPS)) {
-        SimBackups.start(environment, member.api());
-      }
+      launch(environment);
     } catch (SimulatedCrash crash) {
       losePower(crash.getMessage());
     } catch (IOException | MvccException refusal) {
@@ -319,7 +325,22 @@ final class Machine {
     }
   }
 
-  private void refused(Exception cause) {
+  /** The first action of a new process. */
+  void launch(SimEnvironment process) throws IOException {
+    startMember(config(WAL));
+  }
+
+  void startMember(MemberConfig config) throws IOException {
+    member =
+        Member.start(
+            config, environment, location, new Metrics(), world.network.port(place), Upkeep::tasks);
+    store = member.store();
+    if (world.settings.has(SimFeature.BACKUPS)) {
+      SimBackups.start(environment, member.api());
+    }
+  }
+
+  void refused(Throwable cause) {
     if (cause instanceof MemberRemovedException && world.operator.isRetiring(this)) {
       note("does not start because it was removed");
       losePower("removed");
@@ -333,7 +354,7 @@ final class Machine {
           cause);
     }
     note("does not start: " + cause.getMessage());
-    if (damaged && world.operator.replace(this)) {
+    if (damaged && world.managed == null && world.operator.replace(this)) {
       note("will be replaced");
     }
     gone();
@@ -362,9 +383,13 @@ final class Machine {
   void wipe() {
     note("is wiped");
     disk = new SimulatedDisk(new SimRandom(lives.nextLong()));
-    location = new SimStoreLocation(this);
+    discardStore();
     firstMembers = world.firstMembers;
     damaged = false;
+  }
+
+  void discardStore() {
+    location = new SimStoreLocation(this);
   }
 
   MemberConfig config(Path wal) {
@@ -410,16 +435,22 @@ final class Machine {
 
   void stop() {
     note("stops");
-    Member stopping = member;
     try {
-      stopping.close();
-      location.close();
+      closeProcess();
     } catch (SimulatedCrash crash) {
       losePower(crash.getMessage());
       return;
     }
     gone();
     disk.kill();
+  }
+
+  /** The last action of a process that ends in order. */
+  void closeProcess() {
+    if (member != null) {
+      member.close();
+      location.close();
+    }
   }
 
   boolean isRetired() {

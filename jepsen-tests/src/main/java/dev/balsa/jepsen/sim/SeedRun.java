@@ -42,6 +42,10 @@ final class SeedRun {
   }
 
   SeedResult run() {
+    return world.managed == null ? play() : world.managed.log.capture(this::play);
+  }
+
+  private SeedResult play() {
     BrokenPromiseException broken = null;
     try {
       safety();
@@ -73,6 +77,7 @@ final class SeedRun {
       machine.boot();
     }
     if (world.settings.has(SimFeature.USERS)) {
+      await(this::hasConvergedIfManaged, timeoutNanos(), "the cluster is founded");
       SimUsers users = new SimUsers(world);
       users.enable();
       await(users::isEnabled, timeoutNanos(), "authentication is enabled");
@@ -82,14 +87,15 @@ final class SeedRun {
     world.clients.forEach(Client::start);
     world.subscribers.forEach(Subscriber::start);
     world.nemesis.start();
-    world.operator.start();
+    if (world.managed == null) {
+      world.operator.start();
+    } else {
+      world.managed.faults.start();
+    }
     if (world.settings.has(SimFeature.FROM_ETCD)) {
       world.operator.finishMoveLater();
     }
-    long end = world.schedule.nowNanos() + world.settings.safetyMillis * MILLI;
-    while (world.schedule.step(end)) {
-      checkStop();
-    }
+    pass(world.settings.safetyMillis * MILLI);
     mistakes.end();
   }
 
@@ -99,15 +105,20 @@ final class SeedRun {
 
   /** Checks what the history does not hold, and ends with the mistake that destroys the cluster. */
   private void checkFeatures() {
-    SimDates dates = new SimDates(world);
-    await(dates::areComplete, timeoutNanos(), "all members date the revisions");
-    dates.compare();
+    if (world.managed == null) {
+      SimDates dates = new SimDates(world);
+      await(dates::areComplete, timeoutNanos(), "all members date the revisions");
+      dates.compare();
+    }
     world.audit.check();
     if (world.settings.has(SimFeature.BACKUPS)) {
       SimBackups.check(world);
     }
     if (world.settings.deployment.mistakes().contains(SimMistake.LAST_COPY)) {
       new LastCopy(this, world).play(timeoutNanos());
+    }
+    if (world.managed != null && world.settings.managed.losesMajority()) {
+      new LostMajority(this, world).play(timeoutNanos());
     }
   }
 
@@ -122,6 +133,10 @@ final class SeedRun {
     long replacing = 3 * GRACE_NANOS + ELECTIONS * world.settings.electionNanos();
     await(world.operator::isSettled, replacing, "the operator has replaced a member");
     long timeout = timeoutNanos();
+    if (world.managed != null) {
+      world.managed.faults.end();
+      await(world.managed::hasConverged, timeout, "the configured number of members vote");
+    }
     await(this::hasOneLeader, timeout, "all members follow one leader");
     Long before = world.counts.get("writes");
     await(
@@ -209,10 +224,22 @@ final class SeedRun {
     }
   }
 
+  private boolean hasConvergedIfManaged() {
+    return world.managed == null || world.managed.hasConverged();
+  }
+
+  /** Lets virtual time pass. */
+  void pass(long nanos) {
+    long end = world.schedule.nowNanos() + nanos;
+    while (world.schedule.step(end)) {
+      checkStop();
+    }
+  }
+
   private boolean hasOneLeader() {
     long leader = 0;
     for (Machine machine : world.members()) {
-      if (!machine.isUp()) {
+      if (!machine.serves()) {
         return false;
       }
       ConsensusStatus status = machine.api().cluster().status();
@@ -227,7 +254,7 @@ final class SeedRun {
   private boolean isQuiet() {
     long applied = -1;
     for (Machine machine : world.members()) {
-      if (!machine.isUp()) {
+      if (!machine.serves()) {
         return false;
       }
       ConsensusStatus status = machine.api().cluster().status();
@@ -242,7 +269,7 @@ final class SeedRun {
         return false;
       }
     }
-    return true;
+    return hasConvergedIfManaged();
   }
 
   /** The run has reached the last requested event. */

@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.sim;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -8,7 +9,7 @@ import java.util.stream.Collectors;
  * The features of a cluster and the mistakes of its operator. They have random sources of their
  * own, so that a seed has the same settings and kinds of faults with and without them.
  */
-record SimDeployment(Set<SimFeature> features, Set<SimMistake> mistakes) {
+record SimDeployment(Set<SimFeature> features, Set<SimMistake> mistakes, boolean selfManaging) {
 
   static final SimDeployment PLAIN = new SimDeployment(Set.of(), Set.of());
 
@@ -17,21 +18,36 @@ record SimDeployment(Set<SimFeature> features, Set<SimMistake> mistakes) {
     mistakes = Set.copyOf(mistakes);
   }
 
-  /** Selects each feature and each mistake with a probability of one third. */
-  static SimDeployment draw(long seed) {
-    return new SimDeployment(some(SimFeature.values(), seed), some(SimMistake.values(), seed));
+  /** A cluster that an operator manages. */
+  SimDeployment(Set<SimFeature> features, Set<SimMistake> mistakes) {
+    this(features, mistakes, false);
   }
 
-  private static <T> Set<T> some(T[] all, long seed) {
+  /** A cluster with {@code --balsa-join}; features are rare, because they make a seed slow. */
+  static SimDeployment drawSelfManaging(long seed) {
+    SimFeature[] possible =
+        EnumSet.complementOf(EnumSet.of(SimFeature.FROM_ETCD)).toArray(SimFeature[]::new);
+    return new SimDeployment(some(possible, seed, 16), Set.of(), true);
+  }
+
+  /** Selects each feature and each mistake with a probability of one third. */
+  static SimDeployment draw(long seed) {
+    return new SimDeployment(
+        some(SimFeature.values(), seed, 3), some(SimMistake.values(), seed, 3));
+  }
+
+  private static <T> Set<T> some(T[] all, long seed, int oneIn) {
     return Arrays.stream(all)
-        .filter(each -> SimRandom.of(seed, "uses " + each).oneIn(3))
+        .filter(each -> SimRandom.of(seed, "uses " + each).oneIn(oneIn))
         .collect(Collectors.toSet());
   }
 
   /** In the form of the options of {@code sim}. */
   @Override
   public String toString() {
-    return "--features " + names(features) + " --mistakes " + names(mistakes);
+    return "--features "
+        + names(features)
+        + (selfManaging ? " --self-managing" : " --mistakes " + names(mistakes));
   }
 
   private static String names(Set<?> some) {

@@ -6,6 +6,8 @@ import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.wal.disk.Disk;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,6 +27,7 @@ final class SimEnvironment implements Environment {
   private final SimRandom taskTimes;
   private final long seed;
   private final Clock clock;
+  private final Map<String, RandomGenerator> secrets = new TreeMap<>();
   private int tasks;
 
   SimEnvironment(Machine machine, long seed) {
@@ -43,6 +46,12 @@ final class SimEnvironment implements Environment {
   @Override
   public RandomGenerator random(String purpose) {
     return SimRandom.of(seed, purpose);
+  }
+
+  /** One generator for each purpose: callers ask for it anew whenever they need a fresh value. */
+  @Override
+  public RandomGenerator secrets(String purpose) {
+    return secrets.computeIfAbsent(purpose, this::random);
   }
 
   @Override

@@ -37,7 +37,16 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   @Override
   public void setMembers(Members members) {
-    // every member, past or present, has a wire
+    if (machine instanceof ManagedMachine managed) {
+      managed.routes.list(self.cluster().members());
+    }
+  }
+
+  @Override
+  public void redirect(long memberId, List<String> urls) {
+    if (machine instanceof ManagedMachine managed) {
+      managed.routes.learn(memberId, urls);
+    }
   }
 
   @Override
@@ -52,7 +61,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   @Override
   public boolean isConnected(long memberId) {
-    int to = machine.world.placeOf(memberId);
+    int to = machine.world.route(machine, memberId);
     return network.reachable(machine.place, to) != null;
   }
 
@@ -63,7 +72,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   @Override
   public void promote(long leaderId, long learnerId, CommandReply reply) {
-    int to = machine.world.placeOf(leaderId);
+    int to = machine.world.route(machine, leaderId);
     PeerHost leader = network.reachable(machine.place, to);
     if (leader == null) {
       reply.done(new CommandOutcome.Failed(EtcdError.NO_LEADER));
@@ -85,7 +94,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
   @Override
   public void hashKv(long memberId, long revision, HashReply reply) {
     int from = machine.place;
-    int to = machine.world.placeOf(memberId);
+    int to = machine.world.route(machine, memberId);
     PeerHost host = network.reachable(from, to);
     if (host == null) {
       machine.after(TIMEOUT_NANOS, Kind.TASK, () -> reply.failed(EtcdError.TIMEOUT));
@@ -96,7 +105,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   @Override
   public void sendSnapshotFrom(long memberId, Message request, Consumer<Message> whenOver) {
-    int to = machine.world.placeOf(memberId);
+    int to = machine.world.route(machine, memberId);
     boolean[] over = {false};
     Consumer<Message> first =
         sent -> {
@@ -115,6 +124,9 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   /** Delivers a request to another member, unless the wire is cut when it arrives. */
   private void deliver(int to, Consumer<PeerHost> request) {
+    if (to < 0) {
+      return;
+    }
     int from = machine.place;
     machine
         .world
@@ -139,7 +151,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   /** Sends a request to the leader and returns its answer; both may get lost. */
   private void ask(long leaderId, LeaseReply reply, BiConsumer<PeerHost, LeaseReply> question) {
-    int to = machine.world.placeOf(leaderId);
+    int to = machine.world.route(machine, leaderId);
     boolean[] answered = {false};
     Consumer<Consumer<LeaseReply>> first =
         answer -> {

@@ -90,6 +90,13 @@ public final class SimMain implements Callable<Integer> {
           "all, none, or some of second-process, changed-flags, last-copy; each seed selects its own if not set.")
   private List<String> mistakes = new ArrayList<>();
 
+  @Option(
+      names = "--self-managing",
+      description =
+          "Members run with --balsa-join, and are also wiped, moved, added and taken away under"
+              + " wrong answers from DNS.")
+  private boolean selfManaging;
+
   @Option(names = "--encrypted", description = "Members encrypt their data in every seed.")
   private boolean encrypted;
 
@@ -191,12 +198,21 @@ public final class SimMain implements Callable<Integer> {
   }
 
   private SimDeployment deployment(long of) {
-    SimDeployment drawn = SimDeployment.draw(of);
+    SimDeployment drawn =
+        selfManaging ? SimDeployment.drawSelfManaging(of) : SimDeployment.draw(of);
     Set<SimFeature> chosen = chosen(features, SimFeature.values(), drawn.features());
     if (encrypted) {
       chosen.add(SimFeature.ENCRYPTION);
     }
-    return new SimDeployment(chosen, chosen(mistakes, SimMistake.values(), drawn.mistakes()));
+    Set<SimMistake> made = chosen(mistakes, SimMistake.values(), drawn.mistakes());
+    if (selfManaging && (features.contains("from-etcd") || !made.isEmpty())) {
+      throw new ParameterException(
+          spec.commandLine(), "--self-managing cannot be combined with from-etcd or --mistakes");
+    }
+    if (selfManaging) {
+      chosen.remove(SimFeature.FROM_ETCD);
+    }
+    return new SimDeployment(chosen, made, selfManaging);
   }
 
   private <T> Set<T> chosen(List<String> names, T[] all, Set<T> drawn) {

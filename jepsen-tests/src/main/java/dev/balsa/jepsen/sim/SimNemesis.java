@@ -230,7 +230,7 @@ final class SimNemesis {
   }
 
   void transfer(Machine machine) {
-    if (machine.state() == Machine.State.RUNNING) {
+    if (machine.state() == Machine.State.RUNNING && machine.hasMember()) {
       long target = victim().id();
       note(machine, "is told to let " + target + " lead");
       machine.after(
@@ -239,6 +239,10 @@ final class SimNemesis {
   }
 
   void replace(Machine machine) {
+    if (machine instanceof ManagedMachine managed) {
+      world.managed.faults.removeByOperator(managed);
+      return;
+    }
     // A member that may need to be replaced requires a free operator.
     boolean sound = world.members().stream().noneMatch(Machine::isDamaged);
     if (sound && world.operator.replace(machine)) {
@@ -251,6 +255,10 @@ final class SimNemesis {
    * it loses.
    */
   void rotInLog(Machine machine) {
+    if (machine instanceof ManagedMachine managed) {
+      world.managed.faults.damageLog(managed);
+      return;
+    }
     boolean sound = world.members().stream().noneMatch(Machine::isDamaged);
     if (sound && world.operator.canReplace(machine)) {
       kill(machine);

@@ -132,6 +132,11 @@ final class SimNetwork {
     }
   }
 
+  /** The member that runs at a place; null if there is none. */
+  PeerHost host(int place) {
+    return hosts.get(place);
+  }
+
   /** That member, if it is running and reachable. */
   PeerHost reachable(int from, int to) {
     return to < 0 || wires[from][to].cut ? null : hosts.get(to);
@@ -144,7 +149,7 @@ final class SimNetwork {
     if (message == null) {
       return;
     }
-    int to = world.placeOf(message.to());
+    int to = world.route(sender, message.to());
     if (to < 0) {
       self.unreachable(message.to());
       return;
@@ -194,6 +199,11 @@ final class SimNetwork {
     return delayNanos(wires[from][to]);
   }
 
+  /** Whether a request between members, or its answer, is lost now. */
+  boolean drops(int from, int to) {
+    return wires[from][to].cut || random.oneIn(wires[from][to].lossOneIn);
+  }
+
   private static long sizeBytes(Message message) {
     long bytes = 0;
     for (Entry entry : message.entries()) {
@@ -234,7 +244,7 @@ final class SimNetwork {
             return;
           }
           if (host != null && host.cluster().removed().contains(message.from())) {
-            notifyRemoved(from);
+            notifyRemoved(from, message.from());
           } else if (host != null) {
             host.receive(message);
           }
@@ -259,7 +269,10 @@ final class SimNetwork {
   }
 
   /** Tells a removed member that it was removed, as recipients of its messages do. */
-  private void notifyRemoved(int place) {
-    world.machine(place).after(0, Kind.MESSAGE, () -> notifyMember(place, PeerHost::removed));
+  void notifyRemoved(int place, long memberId) {
+    Machine machine = world.machine(place);
+    if (machine.id() == memberId) {
+      machine.after(0, Kind.MESSAGE, () -> notifyMember(place, PeerHost::removed));
+    }
   }
 }

@@ -72,6 +72,9 @@ final class SimSettings {
 
   final SimDeployment deployment;
 
+  /** Null unless the cluster manages its own membership. */
+  final ManagedSettings managed;
+
   /** The settings of a seed without features and mistakes. */
   static SimSettings draw(long seed) {
     return draw(seed, SimDeployment.PLAIN);
@@ -86,6 +89,12 @@ final class SimSettings {
       if (random.nextInt(10) < share) {
         faults.add(fault);
       }
+    }
+    if (deployment.selfManaging()) {
+      if (ManagedSettings.hasOnlyDnsFaults(seed)) {
+        faults.clear();
+      }
+      return new SimSettings(seed, faults, random.logBetween(500, 8_000), 0, 0, deployment);
     }
     // One seed in four has one or two, so that either kind can have the majority.
     int etcds = random.oneIn(4) ? (int) random.between(1, 2) : 0;
@@ -120,7 +129,9 @@ final class SimSettings {
     this.etcds = etcds;
     this.observers = observers;
     members = random.nextInt(3) == 0 ? 5 : 3;
-    heartbeatMillis = random.between(20, 200);
+    // A self-managing cluster spends its time on changes of the membership, not on clients.
+    boolean light = deployment.selfManaging();
+    heartbeatMillis = light ? random.between(60, 140) : random.between(20, 200);
     electionTicks = (int) random.between(8, 12);
     latencyNanos = random.logBetween(20_000, 5 * MILLI);
     jitterNanos = random.logBetween(1_000, 10 * MILLI);
@@ -128,10 +139,12 @@ final class SimSettings {
     syncNanos = random.logBetween(20_000, 20 * MILLI);
     // With a tiny log, the archive would lose its place all the time and ask for a new backup.
     segmentBytes =
-        Math.max(random.logBetween(4_096, 1 << 18), has(SimFeature.BACKUPS) ? 1 << 17 : 0);
+        Math.max(
+            random.logBetween(4_096, light ? 1 << 14 : 1 << 18),
+            has(SimFeature.BACKUPS) ? 1 << 17 : 0);
     watch = watchLimits(random);
-    clients = (int) random.between(2, 10);
-    subscribers = (int) random.between(0, 4);
+    clients = (int) random.between(2, light ? 3 : 10);
+    subscribers = (int) random.between(0, light ? 1 : 4);
     load =
         new RequestGenerator.Load(
             (int) random.between(5, 40),
@@ -141,13 +154,14 @@ final class SimSettings {
             (int) random.between(0, 20),
             random.nextBoolean() ? (int) random.between(0, 3) : 0);
     keys = (int) random.logBetween(1, 64);
-    thinkMillis = random.logBetween(20, 1_000);
-    valueBytes = (int) random.logBetween(8, 2_048);
-    safetyMillis = random.between(10, 40) * 1_000;
-    long snapshotCount = random.logBetween(5, 2_000);
-    long catchupEntries = random.logBetween(1, 2_000);
-    long quotaBytes = random.oneIn(4) ? random.between(400_000, 800_000) : 0;
+    thinkMillis = random.logBetween(light ? 300 : 20, 1_000);
+    valueBytes = (int) random.logBetween(8, light ? 64 : 2_048);
+    safetyMillis = (light ? random.between(6, 16) : random.between(10, 40)) * 1_000;
+    long snapshotCount = random.logBetween(5, light ? 200 : 2_000);
+    long catchupEntries = random.logBetween(1, light ? 200 : 2_000);
+    long quotaBytes = !light && random.oneIn(4) ? random.between(400_000, 800_000) : 0;
     node = node(snapshotCount, catchupEntries, quotaBytes);
+    managed = light ? ManagedSettings.draw(seed, electionNanos()) : null;
   }
 
   private NodeConfig node(long snapshotCount, long catchupEntries, long quotaBytes) {

@@ -20,6 +20,7 @@ final class SimTrace {
   private final TraceFilter filter;
   private final Schedule schedule;
   private long events;
+  private int lastPlace = -1;
   private long hash = 0x62616c7361L;
 
   SimTrace(Schedule schedule, TraceFilter filter) {
@@ -29,6 +30,7 @@ final class SimTrace {
 
   void event(Kind kind, int place) {
     events++;
+    lastPlace = place;
     mix(schedule.nowNanos() * 31 + kind.name().hashCode());
     mix(place);
   }
@@ -59,9 +61,19 @@ final class SimTrace {
     }
   }
 
+  /** Adds a line to the current event. */
+  void line(Kind kind, String what) {
+    line(kind, lastPlace, what);
+  }
+
   /** Whether the run has reached the last requested event. */
   boolean isOver() {
     return events >= filter.untilEvent();
+  }
+
+  /** The place of the current event. */
+  int lastPlace() {
+    return lastPlace;
   }
 
   long events() {

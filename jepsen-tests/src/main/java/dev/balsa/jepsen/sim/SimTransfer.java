@@ -34,7 +34,7 @@ final class SimTransfer {
     this.self = self;
     this.message = message;
     this.copy = copy;
-    this.to = sender.world.placeOf(message.to());
+    this.to = sender.world.route(sender, message.to());
   }
 
   void start() {

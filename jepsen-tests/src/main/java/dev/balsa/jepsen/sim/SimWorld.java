@@ -40,6 +40,10 @@ final class SimWorld {
 
   final SimNemesis nemesis;
   final Operator operator;
+
+  /** Null unless the cluster manages its own membership. */
+  final ManagedCluster managed;
+
   final SimAudit audit = new SimAudit(this);
   private boolean twoHistories;
   private final SimRandom seeds;
@@ -65,8 +69,12 @@ final class SimWorld {
     long clusterId = MemberIds.clusterId(firstMembers.stream().map(MemberInfo::id).toList());
     Membership founding =
         settings.has(SimFeature.FROM_ETCD) ? joining(clusterId) : Membership.DEFAULT;
-    for (int place = 0; place < settings.members; place++) {
+    this.managed = settings.managed == null ? null : new ManagedCluster(this, seeds);
+    for (int place = 0; managed == null && place < settings.members; place++) {
       machines.add(new Machine(this, place, firstMembers.get(place), founding, seeds.nextLong()));
+    }
+    for (int i = 0; managed != null && i < settings.managed.machines(); i++) {
+      managed.addMachine();
     }
     for (int i = 0; i < settings.clients; i++) {
       clients.add(new Client(this, i, seed));
@@ -111,7 +119,9 @@ final class SimWorld {
 
   /** The maximum number of machines in a run. */
   int capacity() {
-    return settings.members + settings.observers + Operator.NEWCOMERS;
+    return settings.managed != null
+        ? ManagedCluster.CAPACITY
+        : settings.members + settings.observers + Operator.NEWCOMERS;
   }
 
   static String peerUrl(int place) {
@@ -144,10 +154,20 @@ final class SimWorld {
     return -1;
   }
 
+  /** The place at which a machine reaches the member with this ID; -1 if it knows none. */
+  int route(Machine from, long memberId) {
+    return from instanceof ManagedMachine caller
+        ? managed.route(caller, memberId)
+        : placeOf(memberId);
+  }
+
   /** Checks the invariants after an event in that machine's process. */
   void happened(Machine machine) {
-    if (machine.isUp() && !twoHistories) {
+    if (machine.hasMember() && !twoHistories) {
       invariants.check(machine);
+    }
+    if (machine instanceof ManagedMachine process) {
+      managed.checks.check(process);
     }
   }
 
@@ -159,6 +179,9 @@ final class SimWorld {
   void processEnded(Machine machine) {
     invariants.forget(machine);
     audit.processEnded(machine);
+    if (managed != null) {
+      managed.checks.processEnded(machine);
+    }
     for (Client client : clients) {
       client.connectionLost(machine);
     }
@@ -171,7 +194,10 @@ final class SimWorld {
     StringBuilder text = new StringBuilder();
     for (Machine machine : members()) {
       text.append('m').append(machine.place + 1).append(' ').append(machine.state());
-      if (machine.isUp()) {
+      if (machine instanceof ManagedMachine process) {
+        text.append(' ').append(process.describe());
+      }
+      if (machine.hasMember()) {
         text.append(' ')
             .append(Invariants.text(machine.api().cluster().status(), machine.store().view()));
       }

@@ -94,7 +94,7 @@ final class Subscriber {
     world.trace.event(Kind.WATCH, place);
     place = random.nextInt(world.machines.size());
     Machine machine = world.machine(place);
-    if (!machine.isUp()) {
+    if (!machine.serves()) {
       connectLater();
       return;
     }

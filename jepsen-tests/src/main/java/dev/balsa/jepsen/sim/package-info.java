@@ -6,6 +6,7 @@
  *     Machine     disk, clock, process: production code of a member between SimEnvironment and SimNetwork
  *     Client      sends requests to the member's services and records the responses
  *     SimNemesis  starts and ends faults
+ *   ManagedCluster    with --self-managing: addresses, DNS, MembershipFaults and MembershipChecks
  *   Invariants        check a member after every event that concerned it
  *   SeedRun           faults, then healing: the cluster must recover in time
  *   SimMain           seed after seed

@@ -1,0 +1,355 @@
+package dev.balsa.jepsen.sim;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.server.cluster.join.Backups;
+import dev.balsa.server.cluster.join.DataMoves;
+import dev.balsa.server.cluster.join.Identity;
+import dev.balsa.server.cluster.join.JoinConfig;
+import dev.balsa.server.cluster.join.JoinSecret;
+import dev.balsa.server.cluster.join.Joiner;
+import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.member.MaintenanceConfig;
+import dev.balsa.server.member.MemberConfig;
+import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.member.NodeConfig;
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.membership.AutopilotConfig;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.wal.Wal;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A machine whose process runs with {@code --balsa-join}: it starts a {@link Joiner}, then the
+ * member with the identity that the joiner finds, and starts over if that member is removed.
+ */
+final class ManagedMachine extends Machine {
+
+  private static final Path DATA = Path.of("/data");
+  private static final long MILLI = 1_000_000L;
+  private static final long PATROL_NANOS = 500 * MILLI;
+
+  /** The number of patrols after which a waiting process must have said what it waits for. */
+  private static final int SILENT_PATROLS = 10;
+
+  final PeerRoutes routes = new PeerRoutes();
+  final boolean ephemeral;
+  private final String zone;
+  private final SimRandom delays;
+  private String url;
+
+  /** The IDs in the log on this disk, once a member has run with it; else 0. */
+  private long memberId;
+
+  private long clusterId;
+
+  /** Counts the logs that this machine has had. */
+  private int logs;
+
+  private Joiner joiner;
+
+  /** What follows the graceful stop that is in progress; null if none is. */
+  private Runnable afterStop;
+
+  private boolean forcesNewCluster;
+  private boolean keptDown;
+
+  ManagedMachine(SimWorld world, int place, String url, long seed) {
+    super(
+        world,
+        place,
+        new MemberInfo(0, "m" + (place + 1), List.of(url), List.of(), false),
+        MemberConfig.Membership.DEFAULT,
+        seed);
+    this.url = url;
+    this.delays = SimRandom.of(seed, "start");
+    this.ephemeral = delays.oneIn(world.settings.managed.ephemeralOneIn());
+    this.zone = "zone-" + place % world.settings.managed.zones();
+  }
+
+  @Override
+  long id() {
+    return memberId;
+  }
+
+  long clusterId() {
+    return clusterId;
+  }
+
+  /** Names the current log; no other log of the run has the same name. */
+  String logName() {
+    return "log " + logs + " of " + name();
+  }
+
+  String url() {
+    return url;
+  }
+
+  /** Gives a machine that is down another address. */
+  void moveTo(String other) {
+    note("moves to " + other);
+    url = other;
+  }
+
+  /** The joiner of the current process; null if the machine is down. */
+  Joiner joiner() {
+    return isUp() ? joiner : null;
+  }
+
+  @Override
+  boolean serves() {
+    return hasMember() && member().ready().isDone() && afterStop == null;
+  }
+
+  @Override
+  void wipe() {
+    super.wipe();
+    memberId = 0;
+    clusterId = 0;
+  }
+
+  /** Sets or clears {@code --force-new-cluster} for the next start. */
+  void forceNewCluster(boolean forces) {
+    forcesNewCluster = forces;
+  }
+
+  /** Sets whether starts are suppressed, also those that earlier faults have scheduled. */
+  void keepDown(boolean down) {
+    keptDown = down;
+  }
+
+  @Override
+  void boot() {
+    if (!keptDown) {
+      super.boot();
+    }
+  }
+
+  @Override
+  void launch(SimEnvironment process) throws IOException {
+    routes.clear();
+    afterStop = null;
+    joiner = null;
+    var unused = DataMoves.finish(simulatedDisk(), DATA, WAL);
+    if (!Wal.exists(disk(), WAL)) {
+      world.managed.checks.startsEmpty(this);
+      discardStore(); // a real store is in the directory that was set aside
+      memberId = 0;
+      clusterId = 0;
+      logs++;
+    }
+    joiner =
+        Joiner.start(
+            joinConfig(),
+            process,
+            new SimJoinNetwork(this),
+            Backups.NONE,
+            world.injectionPoints.joinRules());
+    var ignored =
+        joiner
+            .outcome()
+            .whenComplete(
+                (identity, failure) ->
+                    after(
+                        delays.logBetween(1, 200) * MILLI,
+                        Kind.MEMBER,
+                        () -> proceed(identity, failure)));
+    patrol(1);
+  }
+
+  private JoinConfig joinConfig() {
+    ManagedSettings settings = world.settings.managed;
+    boolean hasSecret = settings.hasSecret() || world.settings.has(SimFeature.USERS);
+    return new JoinConfig(
+        "simulated",
+        name(),
+        List.of(url),
+        zone,
+        settings.voters(),
+        true,
+        settings.founders(),
+        true,
+        ephemeral,
+        settings.voterTimeoutNanos(),
+        hasSecret
+            ? JoinSecret.of("the secret of all members".getBytes(StandardCharsets.UTF_8))
+            : JoinSecret.NONE,
+        false,
+        DATA,
+        WAL);
+  }
+
+  private void proceed(Identity identity, Throwable failure) {
+    if (failure == null) {
+      start(identity);
+    } else if (failure instanceof RestartRequiredException) {
+      startOver();
+    } else if (failure instanceof MemberRemovedException) {
+      stayOut();
+    } else {
+      refused(failure);
+    }
+  }
+
+  private void start(Identity identity) {
+    try {
+      startMember(identity.applyTo(memberConfig()));
+    } catch (MemberRemovedException removed) {
+      if (joiner.removed()) {
+        startOver();
+      } else {
+        stayOut();
+      }
+      return;
+    } catch (IOException | MvccException refusal) {
+      refused(refusal);
+      return;
+    }
+    memberId = api().cluster().memberId();
+    clusterId = api().cluster().clusterId();
+    note("runs member %x of cluster %x at %s".formatted(memberId, clusterId, url));
+    joiner.attach(member());
+    world.managed.checks.started(this);
+  }
+
+  private MemberConfig memberConfig() {
+    ManagedSettings settings = world.settings.managed;
+    MemberConfig plain = config(WAL);
+    AutopilotConfig autopilot =
+        new AutopilotConfig(true, settings.voters(), settings.voterTimeoutNanos(), ephemeral)
+            .withPolicy(world.injectionPoints::policy);
+    return new MemberConfig(
+        plain.name(),
+        0,
+        List.of(),
+        plain.clientUrls(),
+        plain.clusterVersion(),
+        WAL,
+        plain.wal(),
+        plain.watch(),
+        nodeConfig(plain.node()),
+        new MemberConfig.Membership(true, 1, forcesNewCluster, List.of(url)).managing(autopilot),
+        plain.auth());
+  }
+
+  /** One tick for each heartbeat: most events of a run would otherwise be idle ticks. */
+  private NodeConfig nodeConfig(NodeConfig plain) {
+    MaintenanceConfig usual = plain.upkeep();
+    return new NodeConfig(
+        world.settings.heartbeatMillis * MILLI,
+        1,
+        world.settings.electionTicks,
+        plain.shortFirstElection(),
+        plain.snapshotCount(),
+        plain.snapshotCatchupEntries(),
+        plain.maxRequestBytes(),
+        plain.maxPendingRequests(),
+        plain.maxPendingBytes(),
+        plain.maxApplyLag(),
+        plain.requestTimeoutNanos(),
+        plain.quotaBytes(),
+        plain.autoCompaction(),
+        plain.corruptCheckNanos(),
+        new MaintenanceConfig(
+            usual.slowApplyNanos(),
+            usual.compactionBatch(),
+            usual.compactionSleepNanos(),
+            usual.autoDisarm(),
+            0,
+            0,
+            world.settings.managed.observerTimeoutNanos()),
+        zone);
+  }
+
+  /** Does regularly what the real transport does when it reconnects, and checks a waiting start. */
+  private void patrol(int count) {
+    if (hasMember()) {
+      for (MemberInfo other : api().cluster().members()) {
+        PeerHost host = world.network.reachable(place, world.route(this, other.id()));
+        if (host != null && host.cluster().removed().contains(memberId)) {
+          world.network.notifyRemoved(place, memberId);
+        }
+      }
+    } else if (count == SILENT_PATROLS && !joiner.outcome().isDone()) {
+      world.managed.checks.waits(this);
+    }
+    after(PATROL_NANOS, Kind.TASK, () -> patrol(count + 1));
+  }
+
+  @Override
+  void memberFailed(Throwable cause) {
+    if (!(cause instanceof MemberRemovedException)) {
+      super.memberFailed(cause);
+    } else if (afterStop != null) {
+      finishStop();
+    } else {
+      startOver();
+    }
+  }
+
+  private void startOver() {
+    super.stop();
+    world.schedule.after(delays.between(1, 50) * MILLI, this::boot);
+  }
+
+  private void stayOut() {
+    world.managed.checks.staysOut(this);
+    super.stop();
+    world.managed.takeAway(this);
+  }
+
+  /** A restart by the nemesis. A member with temporary data leaves, which may cost the quorum. */
+  @Override
+  void stop() {
+    if (world.managed.mayStop(this)) {
+      stopGracefully(this::bootLater);
+    }
+  }
+
+  /** Stops as on SIGTERM; the action runs afterwards, unless a fault ends the process first. */
+  void stopGracefully(Runnable then) {
+    if (afterStop != null) {
+      return;
+    }
+    note("gets SIGTERM");
+    afterStop = then;
+    if (ephemeral) {
+      world.managed.expectLoss(this);
+    }
+    after(0, Kind.MEMBER, this::handOver);
+  }
+
+  private void handOver() {
+    if (hasMember()) {
+      whenDone(member().retire(), () -> whenDone(member().transferLeadership(), this::finishStop));
+    } else {
+      finishStop();
+    }
+  }
+
+  private void whenDone(CompletableFuture<Void> step, Runnable next) {
+    var unused = step.thenRun(() -> after(0, Kind.MEMBER, next));
+  }
+
+  private void finishStop() {
+    Runnable then = afterStop;
+    super.stop();
+    then.run();
+  }
+
+  @Override
+  void closeProcess() {
+    super.closeProcess();
+    joiner.close();
+  }
+
+  /** The state for the report of a violation. */
+  String describe() {
+    String waiting =
+        hasMember() ? api().membership().waitingFor() : isUp() ? joiner.waitingFor() : "";
+    return "%x at %s%s".formatted(memberId, url, waiting.isEmpty() ? "" : " waits: " + waiting);
+  }
+}

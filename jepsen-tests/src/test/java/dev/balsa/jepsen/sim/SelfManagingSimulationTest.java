@@ -1,0 +1,128 @@
+package dev.balsa.jepsen.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import dev.balsa.server.cluster.join.JoinRules;
+import dev.balsa.server.member.membership.AutopilotPolicy;
+import dev.balsa.server.member.membership.Step;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** A cluster with {@code --balsa-join} keeps its guarantees, and the checkers notice if not. */
+class SelfManagingSimulationTest {
+
+  private static final int SEEDS = 30;
+  private static final int MAX_SEEDS_FOR_A_BUG = 300;
+
+  @Test
+  void aSelfManagingClusterKeepsItsGuaranteesUnderEverySeedOfThisList() {
+    Set<String> happened = new TreeSet<>();
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      SeedResult result = run(seed, new InjectionPoints());
+      assertTrue(result.isClean(), () -> SimMain.failure(result) + " --self-managing");
+      happened.addAll(result.counts().keySet());
+    }
+    for (String event :
+        List.of(
+            "fault crash-during-founding",
+            "fault wipe",
+            "fault all-at-new-addresses",
+            "fault dns",
+            "fault machine-added",
+            "fault machine-taken-away",
+            "members promoted",
+            "members removed",
+            "members relocated",
+            "majorities lost")) {
+      assertTrue(happened.contains(event), () -> "no " + event + " in " + happened);
+    }
+  }
+
+  @Test
+  void aSeedRunsTheSameWayTwice() {
+    assertEquals(
+        run(1, new InjectionPoints()).traceHash(), run(1, new InjectionPoints()).traceHash());
+  }
+
+  @Test
+  void foundingByAMajorityIsFound() {
+    assertFound(
+        "one-cluster",
+        with(
+            new JoinRules() {
+              @Override
+              public boolean allAnswered(int answered, int addresses) {
+                return answered > addresses / 2;
+              }
+            }));
+  }
+
+  @Test
+  void reusingAnOldIdIsFound() {
+    assertFound(
+        "old-id",
+        with(
+            new JoinRules() {
+              @Override
+              public long applicantId(long drawn, String name, List<MemberInfo> members) {
+                return members.stream()
+                    .filter(member -> member.name().equals(name))
+                    .map(MemberInfo::id)
+                    .findFirst()
+                    .orElse(drawn);
+              }
+            }));
+  }
+
+  @Test
+  void removingAVoterWithoutAReplacementIsFound() {
+    assertFound(
+        "voters",
+        new InjectionPoints() {
+          @Override
+          AutopilotPolicy policy(AutopilotPolicy real) {
+            return cluster ->
+                cluster.voters().stream()
+                    .filter(voter -> voter.silentNanos() >= cluster.voterTimeoutNanos())
+                    .findFirst()
+                    .<Step>map(voter -> new Step.Demote(voter.id(), "it is unreachable"))
+                    .orElseGet(() -> real.next(cluster));
+          }
+        });
+  }
+
+  private static InjectionPoints with(JoinRules rules) {
+    return new InjectionPoints() {
+      @Override
+      JoinRules joinRules() {
+        return rules;
+      }
+    };
+  }
+
+  private static void assertFound(String checker, InjectionPoints bug) {
+    for (long seed = 1; seed <= MAX_SEEDS_FOR_A_BUG; seed++) {
+      SeedResult result = run(seed, bug);
+      if (!result.isClean() && result.broken().checker.equals(checker)) {
+        System.out.println("found by seed " + seed + ": " + result.broken().getMessage());
+        return;
+      }
+    }
+    fail(checker + " has found nothing in " + MAX_SEEDS_FOR_A_BUG + " seeds");
+  }
+
+  private static SeedResult run(long seed, InjectionPoints points) {
+    SimSettings settings = SimSettings.draw(seed, SimDeployment.drawSelfManaging(seed));
+    return new SeedRun(
+            seed,
+            settings,
+            settings.has(SimFeature.ENCRYPTION) ? new EncryptedData(points) : points,
+            TraceFilter.NOTHING)
+        .run();
+  }
+}
