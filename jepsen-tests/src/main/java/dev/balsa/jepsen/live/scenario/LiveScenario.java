@@ -91,7 +91,14 @@ public enum LiveScenario {
       },
       RollingReplacement.FLAGS),
   /** Three etcds are restarted as Balsa on their data, and then as etcd again. */
-  SWAP_BINARIES(1, 1, run -> new Swap(run).thereAndBack(), RollingReplacement.FLAGS);
+  SWAP_BINARIES(1, 1, run -> new Swap(run).thereAndBack(), RollingReplacement.FLAGS),
+  /** Members with {@code --balsa-join} are added, lost, wiped, replaced and moved. */
+  SELF_MANAGING(1, 1, null) {
+    @Override
+    public ScenarioResult play(Setup setup) throws IOException, InterruptedException {
+      return SelfManagement.play(toString(), setup);
+    }
+  };
 
   private static final int MEMBERS = 3;
   private static final int OBSERVERS = 2;
@@ -130,6 +137,9 @@ public enum LiveScenario {
     Path first = first(setup);
     if (!Files.isExecutable(first)) {
       return first + " does not exist";
+    }
+    if (this == SELF_MANAGING && first.endsWith("etcd")) {
+      return "etcd has no --balsa-join";
     }
     boolean changesMembers = isAmongEtcds() || this == MEMBER_REPLACED;
     return changesMembers && OnPath.find("etcdctl").isEmpty() ? "etcdctl is not on the PATH" : null;

@@ -115,9 +115,9 @@ public final class ScenarioRun implements AutoCloseable {
     admin = new Admin(administrators);
   }
 
-  /** Runs clients on existing servers, without faults. */
+  /** Runs clients on servers that others start and stop. */
   ScenarioRun(String name, Setup setup, List<String> endpoints) {
-    this.name = name + "-" + Long.toHexString(System.nanoTime()) + "-";
+    this.name = name;
     this.setup = setup;
     random = new SplittableRandom(setup.seed());
     cluster = null;

@@ -57,7 +57,8 @@ public record Soak(
                 members,
                 flags(setup),
                 faketime)
-            : new ScenarioRun("soak", setup, endpoints)) {
+            : new ScenarioRun(
+                "soak-" + Long.toHexString(System.nanoTime()) + "-", setup, endpoints)) {
       if (setup.keys() > 0) {
         run.fill();
       }
