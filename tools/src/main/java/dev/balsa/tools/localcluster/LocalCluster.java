@@ -6,9 +6,6 @@ import dev.balsa.tools.output.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +45,8 @@ import picocli.CommandLine.Spec;
       "  etcdctl --endpoints 127.0.0.1:12379 get k still returns v. Kill a second member and",
       "  writes fail, because the quorum is two of three. Type r 1 and Enter: m1 restarts,",
       "  catches up, and the cluster accepts writes again.",
+      "  Type a: m4 joins as an observer. Type k 2: ten seconds later m4 has the vote of m2.",
+      "  Type w 3: m3 loses its disk, joins again as a new member, and receives all data.",
       "",
       "Names, ports and data:",
       "  The members are m1, m2, ...; their client ports are 2379, 12379, 22379, ..., and"
@@ -62,7 +61,8 @@ public final class LocalCluster implements Callable<Integer> {
   @Option(
       names = "--members",
       paramLabel = "N",
-      description = "Number of members (default: ${DEFAULT-VALUE}).")
+      description =
+          "Number of members at the first start; so many vote (default: ${DEFAULT-VALUE}).")
   private int members = 3;
 
   @Option(
@@ -77,6 +77,13 @@ public final class LocalCluster implements Callable<Integer> {
 
   @Option(names = "--restart", description = "Restart a member one second after it dies.")
   private boolean restart;
+
+  @Option(
+      names = "--no-join",
+      description =
+          "Start the members with --initial-cluster instead of --balsa-join, as etcd and older"
+              + " servers need it; they then cannot be added or wiped.")
+  private boolean noJoin;
 
   @Option(
       names = "--port",
@@ -119,7 +126,7 @@ public final class LocalCluster implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Layout layout = new Layout(members, port, data);
+    Layout layout = new Layout(members, members, joins(), port, data);
     if (layout.problem() != null) {
       throw new ParameterException(spec.commandLine(), layout.problem());
     }
@@ -127,7 +134,10 @@ public final class LocalCluster implements Callable<Integer> {
       return fail(
           "server launcher not found at " + server + ": run mvn -q -DskipTests package first");
     }
-    String obstacle = obstacle(layout);
+    if (!fresh && MemberDirectories.founders(data) == members) {
+      layout = layout.withMembers(Math.max(members, MemberDirectories.highest(data)));
+    }
+    String obstacle = layout.problem() == null ? obstacle(layout) : layout.problem();
     if (obstacle != null) {
       return fail(obstacle);
     }
@@ -140,24 +150,25 @@ public final class LocalCluster implements Callable<Integer> {
     return CANNOT_START;
   }
 
+  /** Whether the members can use {@code --balsa-join}, and no flag of the user contradicts it. */
+  private boolean joins() {
+    return !noJoin
+        && (server == null || !server.endsWith("etcd"))
+        && flags.stream().noneMatch(flag -> flag.matches("--?initial-cluster(=.*)?"));
+  }
+
   /** The reason why the cluster cannot start; null if there is none. */
   private String obstacle(Layout layout) throws IOException {
     for (int member : layout.numbers()) {
-      for (int requiredPort : new int[] {layout.clientPort(member), layout.peerPort(member)}) {
-        if (!isFree(requiredPort)) {
-          return "port "
-              + requiredPort
-              + ", which "
-              + layout.name(member)
-              + " needs, is in use: stop the process that listens on it, or choose other"
-              + " ports with --port";
-        }
+      String inUse = layout.portInUse(member);
+      if (inUse != null) {
+        return inUse;
       }
     }
     if (fresh) {
       MemberDirectories.delete(data);
     }
-    int before = MemberDirectories.found(data).size();
+    int before = MemberDirectories.founders(data);
     return before == 0 || before == members
         ? null
         : data
@@ -168,18 +179,9 @@ public final class LocalCluster implements Callable<Integer> {
             + " to start it, or --fresh to delete it";
   }
 
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.setReuseAddress(true); // connections in TIME_WAIT do not block the port
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   private void run(Layout layout) throws IOException, InterruptedException {
     Files.createDirectories(data);
+    MemberDirectories.recordFounders(data, members);
     PrintWriter out = spec.commandLine().getOut();
     boolean colored =
         Boolean.getBoolean("balsa.terminal.out")
@@ -189,7 +191,7 @@ public final class LocalCluster implements Callable<Integer> {
     try (RunningCluster cluster = new RunningCluster(layout, command, flags, restart, terminal)) {
       Thread ending = new Thread(() -> close(cluster, terminal), "ending");
       Runtime.getRuntime().addShutdownHook(ending);
-      listen(new TypedKeys(cluster, layout.members()), terminal);
+      listen(new TypedKeys(cluster), terminal);
       cluster.awaitQuit();
     }
   }

@@ -3,10 +3,12 @@ package dev.balsa.tools.localcluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Runs one member's process and restarts it. Thread-safe. */
 final class MemberRun {
@@ -30,22 +32,26 @@ final class MemberRun {
   }
 
   private final int member;
-  private final List<String> command;
+  private final Supplier<List<String>> command;
   private final MemberTerminal terminal;
   private final OrphanKiller orphanKiller;
   private final Listener listener;
   private Process process;
+
+  /** The process that was killed to wipe its disk, which is no unexpected end. */
+  private Process wiped;
+
   private Thread reader;
   private boolean stopRequested;
 
   MemberRun(
       int member,
-      List<String> command,
+      Supplier<List<String>> command,
       MemberTerminal terminal,
       OrphanKiller orphanKiller,
       Listener listener) {
     this.member = member;
-    this.command = List.copyOf(command);
+    this.command = command;
     this.terminal = terminal;
     this.orphanKiller = orphanKiller;
     this.listener = listener;
@@ -56,7 +62,7 @@ final class MemberRun {
     if (stopRequested || isAlive()) {
       return false;
     }
-    Process started = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process started = new ProcessBuilder(command.get()).redirectErrorStream(true).start();
     process = started;
     started.getOutputStream().close();
     orphanKiller.began(started.pid());
@@ -77,6 +83,16 @@ final class MemberRun {
     }
     process.toHandle().destroyForcibly(); // Process.destroyForcibly would also close its output
     return true;
+  }
+
+  /** Kills the process, deletes its data, and starts it again. */
+  synchronized void wipe(Path directory) throws IOException {
+    wiped = process;
+    if (kill()) {
+      process.onExit().join();
+    }
+    MemberDirectories.deleteMember(directory);
+    start();
   }
 
   /** Asks the process to stop permanently; does not wait. */
@@ -121,7 +137,7 @@ final class MemberRun {
       }
       int exit = started.waitFor();
       orphanKiller.ended(started.pid());
-      if (!isStopRequested()) {
+      if (!isExpectedToEnd(started)) {
         listener.died(member, exitReason(exit), List.copyOf(lastLines));
       }
     } catch (IOException | InterruptedException e) {
@@ -129,8 +145,8 @@ final class MemberRun {
     }
   }
 
-  private synchronized boolean isStopRequested() {
-    return stopRequested;
+  private synchronized boolean isExpectedToEnd(Process ended) {
+    return stopRequested || ended.equals(wiped);
   }
 
   private static String exitReason(int exit) {

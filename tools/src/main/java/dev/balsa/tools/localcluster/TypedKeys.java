@@ -10,14 +10,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses the user's input: a letter and a member's number. */
-record TypedKeys(Actions actions, int members) {
+record TypedKeys(Actions actions) {
   private static final Pattern COMMAND = Pattern.compile("([a-z?])\\s*m?(\\d*)");
 
   static final String HELP =
-      "type k 2 and Enter to kill m2, r 2 to restart it, s for status, q or Ctrl-C to stop";
+      "type k 2 and Enter to kill m2, r 2 to restart it, w 2 to wipe its disk, a to add a member,"
+          + " s for status, q to stop";
 
   /** Carries out the user's commands. */
   interface Actions {
+    int members();
+
+    void add() throws IOException;
+
+    void wipe(int member) throws IOException;
+
     void kill(int member);
 
     void start(int member) throws IOException;
@@ -48,10 +55,12 @@ record TypedKeys(Actions actions, int members) {
     String number = command.group(2);
     int member = number.isEmpty() || number.length() > 1 ? 0 : Integer.parseInt(number);
     String letter = command.group(1);
-    boolean missing = (member < 1 || member > members) && "kr".contains(letter);
+    boolean missing = (member < 1 || member > actions.members()) && "krw".contains(letter);
     switch (missing ? "?" : letter) {
       case "q" -> actions.quit();
       case "s" -> actions.state();
+      case "a" -> actions.add();
+      case "w" -> actions.wipe(member);
       case "k" -> actions.kill(member);
       case "r" -> actions.start(member);
       default -> actions.help();

@@ -18,12 +18,25 @@ class LayoutTest {
     List<String> flags = layout.flags(2, List.of("--snapshot-count=7"));
     assertTrue(flags.contains("--name=m2"), flags::toString);
     assertTrue(flags.contains("--data-dir=" + Path.of("d", "m2.etcd")), flags::toString);
+    assertEquals("--snapshot-count=7", flags.get(flags.size() - 1));
+  }
+
+  @Test
+  void anAddedMemberExtendsTheJoinListButNotTheNumberOfVoters() {
+    List<String> flags = new Layout(1, 2379, DATA).withMembers(2).flags(1, List.of());
+    assertTrue(flags.contains("--balsa-join=127.0.0.1:2380,127.0.0.1:12380"), flags::toString);
+    assertTrue(flags.contains("--balsa-voters=1"), flags::toString);
+  }
+
+  @Test
+  void withoutJoiningTheMembersHaveOnlyFlagsOfEtcd() {
+    List<String> flags = new Layout(3, 3, false, 2379, DATA).flags(2, List.of());
     assertTrue(
         flags.contains(
             "--initial-cluster=m1=http://127.0.0.1:2380,m2=http://127.0.0.1:12380,"
                 + "m3=http://127.0.0.1:22380"),
         flags::toString);
-    assertEquals("--snapshot-count=7", flags.get(flags.size() - 1));
+    assertTrue(flags.stream().noneMatch(flag -> flag.startsWith("--balsa")), flags::toString);
   }
 
   @Test

@@ -63,6 +63,24 @@ class LocalClusterTest {
   }
 
   @Test
+  void addsAndWipesMembersAndStartsAddedOnesAgainInTheNextRun() throws Exception {
+    try (ClusterProcess cluster = start("--members", "2")) {
+      cluster.awaitLine("all 2 members serve clients");
+      cluster.type("a");
+      cluster.awaitLine("ready to serve client requests  name=m3");
+      Path lost = Files.writeString(cluster.data().resolve("m2.etcd").resolve("lost"), "x");
+      cluster.type("w 2");
+      cluster.awaitLines("ready to serve client requests  name=m2", 2);
+      assertFalse(Files.exists(lost));
+      cluster.type("k 3");
+      cluster.awaitLine("2 of 3 members are left: while most of the 2 voters run");
+    }
+    try (ClusterProcess cluster = start("--members", "2")) {
+      cluster.awaitLine("all 3 members serve clients");
+    }
+  }
+
+  @Test
   void restartsDeadMembersWithTheRestartFlag() throws Exception {
     try (ClusterProcess cluster = start("--restart", "--members", "1")) {
       cluster.awaitLine("all 1 members serve clients");
