@@ -2,13 +2,16 @@ package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.ZoneLabel;
+import dev.balsa.raft.Members;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.member.membership.AutopilotReport;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberProfile;
+import dev.balsa.server.state.apply.MemberRegistry;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -75,15 +78,24 @@ final class ClusterStatusReporter {
         .filter(report -> report.otherClusterId() != 0)
         .findFirst()
         .ifPresent(report -> status.setOtherClusterId(report.otherClusterId()));
-    int voters = 0;
-    int reachable = 0;
     for (MemberInfo member : now.members()) {
-      ClusterStatus.Member seen = member(member, state, responses.get(member.id()));
-      status.addMembers(seen);
-      voters += member.learner() ? 0 : 1;
-      reachable += !member.learner() && seen.getReachable() ? 1 : 0;
+      status.addMembers(member(member, state, responses.get(member.id())));
     }
-    return status.setFailuresTolerated(reachable - (voters / 2 + 1)).build();
+    Members raft = MemberRegistry.of(now).configuration();
+    int spare = spare(raft.voters());
+    return status
+        .setFailuresTolerated(
+            raft.isJoint() ? Math.min(spare, spare(raft.votersOutgoing())) : spare)
+        .build();
+  }
+
+  /** How many of these voters are reachable beyond a majority. */
+  private int spare(List<Long> voters) {
+    return (int) voters.stream().filter(this::isReachable).count() - (voters.size() / 2 + 1);
+  }
+
+  private boolean isReachable(long id) {
+    return id == cluster.memberId() || peers.isConnected(id);
   }
 
   private static String waitingFor(
@@ -91,6 +103,9 @@ final class ClusterStatusReporter {
     AutopilotReport leader = reports.get(leaderId);
     if (!state.enabled() && reports.values().stream().allMatch(each -> each.voters() == 0)) {
       return "";
+    } else if (leaderId == 0 && state.isSwapping()) {
+      return "a majority of the voters both before and after the swap of %x for %x"
+          .formatted(state.swap().demoted(), state.swap().promoted());
     } else if (leaderId == 0) {
       return "a majority of the voters to elect a leader";
     } else if (!state.enabled() && (leader == null || leader.voters() == 0)) {
@@ -114,7 +129,7 @@ final class ClusterStatusReporter {
             .addAllPeerUrls(member.peerUrls())
             .setRole(!member.learner() ? "voter" : observer ? "observer" : "learner")
             .setZone(profile.zone())
-            .setReachable(self || peers.isConnected(member.id()))
+            .setReachable(isReachable(member.id()))
             .setEphemeral(profile.ephemeral())
             .setStopping(profile.isStopping());
     if (self) {

@@ -197,6 +197,7 @@ class AutopilotTest {
     cluster.sim.turnUntil(
         () -> cluster.sim.replica(4).cluster().autopilot().isSwapping(), "the swap arrives");
     assertTrue(cluster.snapshotsSent() > sent);
+    assertEquals(-1, cluster.sim.replica(4).membership().clusterStatus().getFailuresTolerated());
 
     cluster.sim.crash(4);
     cluster.sim.start().agree();

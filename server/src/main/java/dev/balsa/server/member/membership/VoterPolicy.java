@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *   an observer is absent, replaced or has left     remove it
  *   nothing more can be done for a stopping member  release it
  *   fewer voters than configured                    promote a stable observer
+ *   a zone has two voters more than another         swap one with a stable observer there
  * </pre>
  *
  * <p>[INVARIANT] No failure lowers the number of voters below the configured one: a voter that does
@@ -52,6 +53,7 @@ public enum VoterPolicy implements AutopilotPolicy {
           .or(this::removeObserver)
           .or(this::release)
           .or(this::promote)
+          .or(this::balanceZones)
           .orElseGet(() -> new Step.Wait(waitingFor()));
     }
 
@@ -163,6 +165,33 @@ public enum VoterPolicy implements AutopilotPolicy {
       return cluster.voters().size() < cluster.state().voters()
           ? candidate(Health.STABLE, 0).map(next -> new Step.Promote(next.id(), count()))
           : Optional.empty();
+    }
+
+    /** Otherwise every restart could leave another vote in the same zone. */
+    private Optional<Step> balanceZones() {
+      Optional<Observed> observer = candidate(Health.STABLE, 0).filter(this::hasZone);
+      if (observer.isEmpty()
+          || !cluster.voters().stream().allMatch(voter -> voter.health() == Health.STABLE)) {
+        return Optional.empty();
+      }
+      Observed next = observer.get();
+      return followers()
+          .filter(voter -> hasZone(voter) && profile(voter).managed())
+          .filter(voter -> profile(voter).ephemeral() || !profile(next).ephemeral())
+          .filter(voter -> votersInZoneOf(voter, voter.id()) > votersInZoneOf(next, 0))
+          .max(Comparator.comparing(voter -> votersInZoneOf(voter, 0)))
+          .map(
+              voter ->
+                  new Step.Swap(
+                      next.id(),
+                      voter.id(),
+                      "zone %s of voter %s has more voters than zone %s"
+                          .formatted(
+                              profile(voter).zone(), voter.info().label(), profile(next).zone())));
+    }
+
+    private boolean hasZone(Observed member) {
+      return !profile(member).zone().isEmpty();
     }
 
     private String waitingFor() {

@@ -55,6 +55,13 @@ class VoterPolicyTest {
           3 | A B C:down:replaced d                | swap c for d
           3 | A B C:replaced d                     | nothing
           3 | A B C:down:replaced                  | wait: a new member: voter c (c) does not respond, and a new member has its name or address
+          # zones
+          3 | A:zone1 B:zone1 C:zone2 d:zone3      | swap b for d
+          3 | A:zone1 B:zone1 C:zone2 d:zone2      | nothing
+          3 | A:zone1 B:zone1 C:zone2 d            | nothing
+          3 | A:zone1 B:zone1 C:zone2 d:zone3:current   | nothing
+          3 | A:zone1 B:zone1 C:zone2 d:zone3:ephemeral | nothing
+          3 | A:zone1 B:zone1 C:zone2:lagging d:zone3   | nothing
           # shrinking
           3 | A B C D E:down                       | demote e
           3 | A B C D:stopping E                   | demote d
