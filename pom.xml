@@ -53,6 +53,8 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- gRPC depends on two flavours of Guava, and the launchers need exactly one. -->
     <guava.version>33.6.0-jre</guava.version>
+    <!-- Nullness annotations on the public API. Not needed at run time; Guava depends on them anyway. -->
+    <jspecify.version>1.0.0</jspecify.version>
     <!-- Primitive collections without boxing. -->
     <agrona.version>2.6.0</agrona.version>
     <!-- Bounded lock-free queues for hand-offs between agents; its atomic-array family needs no JVM flag. -->
@@ -85,6 +87,9 @@
     <!-- The starter is compiled against the oldest supported Spring Boot, and tested with both versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <!-- The starter's optional LockRegistry; the versions that those of Spring Boot manage. -->
+    <spring-integration.version>6.5.10</spring-integration.version>
+    <spring-integration-7.version>7.2.0</spring-integration-7.version>
     <!-- Tests. JUnit stays on 5 because jqwik is an engine of its platform 1.x. -->
     <junit.version>5.14.4</junit.version>
     <!-- From 1.10 on, jqwik prints a line that is unrelated to the tests in every run. -->

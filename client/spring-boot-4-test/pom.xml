@@ -45,5 +45,11 @@
       <version>${spring-boot-4.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration-7.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -37,6 +37,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Optional: applications that have it get a LockRegistry. -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Spring Boot 4's health indicator API. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -79,6 +86,10 @@
         <configuration>
           <!-- An application has only one version of Spring Boot. -->
           <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
+          <systemPropertyVariables>
+            <!-- Only the test of the LockRegistry starts Spring Integration. -->
+            <spring.autoconfigure.exclude>org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration</spring.autoconfigure.exclude>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -19,4 +19,7 @@ class SpringBoot4Test extends SampleTest {
 
   @Nested
   class EmbeddedMember extends EmbeddedMemberTest {}
+
+  @Nested
+  class Locks extends LockRegistryTest {}
 }
