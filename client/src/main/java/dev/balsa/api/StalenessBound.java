@@ -32,6 +32,11 @@ public final class StalenessBound {
 
   /** Returns the bound in nanoseconds; 0 if there is none. */
   public static long nanosOf(RangeRequest request) {
+    if (request
+        .getUnknownFields()
+        .equals(UnknownFieldSet.getDefaultInstance())) { // as in most requests
+      return 0;
+    }
     List<Long> bounds = request.getUnknownFields().getField(NUMBER).getVarintList();
     return bounds.isEmpty() ? 0 : bounds.get(bounds.size() - 1);
   }

@@ -111,6 +111,30 @@ class DirectCallsTest {
   }
 
   @Test
+  void resultsAreTheSameAsThroughAPort() {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start();
+        BalsaClient remote = BalsaClient.connect(balsa.endpoints().get(0))) {
+      Kv kv = balsa.client().kv();
+      for (String value : List.of("", "x", "y".repeat(1_000))) {
+        kv.put("a", value).await();
+        kv.put("ab", value, Duration.ofHours(1)).await();
+        for (Get get :
+            List.of(
+                Get.key("a"),
+                Get.key("ab"),
+                Get.key("absent"),
+                Get.key("a").keysOnly(),
+                Get.key("a").atRevision(2),
+                Get.prefix("a"),
+                Get.prefix("a").countOnly(),
+                Get.prefix("a").descending(Get.SortBy.KEY).limit(1))) {
+          assertEquals(remote.kv().get(get).await(), kv.get(get).await());
+        }
+      }
+    }
+  }
+
+  @Test
   void permissionsAuditAndMetricsApply(@TempDir Path directory) throws Exception {
     Path audit = directory.resolve("audit.log");
     String metrics;

@@ -175,6 +175,11 @@ public final class UnaryCall {
     return loop.sourceOf(call);
   }
 
+  /** The request as a client in this JVM has built it; null if it has to be parsed. */
+  public Object parsedRequest() {
+    return call instanceof ParsedRequest direct ? direct.parsedRequest() : null;
+  }
+
   /** The client's credentials. */
   public Credentials credentials() {
     Credentials read = credentials;

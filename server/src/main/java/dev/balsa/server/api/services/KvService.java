@@ -77,7 +77,8 @@ final class KvService {
   }
 
   private void range(byte[] bytes, UnaryCall call) throws IOException {
-    RangeRequest request = RangeRequest.parseFrom(bytes);
+    RangeRequest request =
+        call.parsedRequest() instanceof RangeRequest built ? built : RangeRequest.parseFrom(bytes);
     EtcdError error = RequestChecks.range(request);
     if (!request.getSerializable() && !context.cluster().status().servesClients()) {
       error = EtcdError.NOT_SUPPORTED_FOR_LEARNER;

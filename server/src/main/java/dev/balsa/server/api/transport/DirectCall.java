@@ -2,6 +2,7 @@ package dev.balsa.server.api.transport;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import dev.balsa.server.api.calls.ParsedRequest;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Attributes;
@@ -51,6 +52,10 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
   private Listener<A> client;
   private Metadata headers;
   private byte[] request;
+
+  /** Null for writes, whose handlers use only the bytes. */
+  private Q parsed;
+
   private List<ClientStreamTracer> tracers = List.of();
 
   /** Null until the handler has the call. */
@@ -80,6 +85,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
   @Override
   public void sendMessage(Q message) {
     request = ((MessageLite) message).toByteArray();
+    parsed = method.reads() ? message : null;
   }
 
   @Override
@@ -184,7 +190,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
   @SuppressWarnings("unchecked") // the parser is that of the client's method
   private Status deliver(WireMessage response) {
     try {
-      A message = (A) method.responses().parseFrom(response.toByteArray());
+      A message = (A) calls.toMessage(method, response);
       client.onHeaders(new Metadata());
       client.onMessage(message);
       return Status.OK;
@@ -199,9 +205,14 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
   }
 
   /** The call as the handler sees it. */
-  private final class ServerSide extends ServerCall<byte[], WireMessage> {
+  private final class ServerSide extends ServerCall<byte[], WireMessage> implements ParsedRequest {
 
     private WireMessage response;
+
+    @Override
+    public Object parsedRequest() {
+      return parsed;
+    }
 
     @Override
     public void request(int messages) {

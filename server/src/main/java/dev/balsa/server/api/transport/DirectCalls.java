@@ -1,9 +1,12 @@
 package dev.balsa.server.api.transport;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.ResponseHeader;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.wire.KvResponses;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
@@ -49,6 +52,9 @@ final class DirectCalls {
   private volatile boolean draining;
   private volatile boolean aborted;
 
+  /** Shared by all gets at the same revision and term; null before the first. */
+  private volatile ResponseHeader lastHeader;
+
   DirectCalls(ApiServices api, InProcessCalls thread) {
     this.thread = thread;
     methods =
@@ -87,6 +93,21 @@ final class DirectCalls {
       }
     }
     return null;
+  }
+
+  /** Converts a response to the client's message; that of a get without encoding it. */
+  MessageLite toMessage(Method method, WireMessage response) throws InvalidProtocolBufferException {
+    if (!(response instanceof KvResponses.Range range)) {
+      return method.responses().parseFrom(response.toByteArray());
+    }
+    ResponseHeader header = lastHeader;
+    if (header == null
+        || header.getRevision() != range.header().revision()
+        || header.getRaftTerm() != range.header().term()) {
+      header = ResponseHeader.parseFrom(range.header().toByteArray());
+      lastHeader = header;
+    }
+    return range.toMessage(header);
   }
 
   /** The member's thread for in-process calls. */

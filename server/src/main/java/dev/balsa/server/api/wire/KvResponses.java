@@ -1,5 +1,8 @@
 package dev.balsa.server.api.wire;
 
+import com.google.protobuf.UnsafeByteOperations;
+import dev.balsa.api.RangeResponse;
+import dev.balsa.api.ResponseHeader;
 import dev.balsa.mvcc.EncodedRange;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.OpResult;
@@ -69,6 +72,24 @@ public final class KvResponses {
               + KvResponses.size(result.kvs())
               + WireOutput.numberSize(result.more() ? 1 : 0)
               + WireOutput.numberSize(result.count()));
+    }
+
+    /** The same response as a generated message, which shares the bytes of keys and values. */
+    public RangeResponse toMessage(ResponseHeader parsedHeader) {
+      RangeResponse.Builder response = RangeResponse.newBuilder().setHeader(parsedHeader);
+      for (int i = 0; i < result.kvs().size(); i++) {
+        KeyValue kv = result.kvs().get(i);
+        response.addKvs(
+            dev.balsa.api.KeyValue.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(kv.wire(), kv.keyOffset(), kv.keyLength()))
+                .setValue(
+                    UnsafeByteOperations.unsafeWrap(kv.wire(), kv.valueOffset(), kv.valueLength()))
+                .setCreateRevision(kv.createRevision())
+                .setModRevision(kv.modRevision())
+                .setVersion(kv.version())
+                .setLease(kv.lease()));
+      }
+      return response.setMore(result.more()).setCount(result.count()).build();
     }
 
     @Override
