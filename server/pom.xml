@@ -49,6 +49,12 @@
       <artifactId>balsa-client</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- gRPC's artifacts must have one version. As direct dependencies, they win over older ones that other libraries depend on. -->
     <dependency>
       <groupId>io.grpc</groupId>

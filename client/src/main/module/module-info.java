@@ -12,6 +12,7 @@ open module balsa.client {
   requires java.logging;
   requires java.naming;
   requires jdk.unsupported;
+  requires static org.jspecify;
 
   exports dev.balsa.api;
   exports dev.balsa.client;

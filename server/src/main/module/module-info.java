@@ -11,6 +11,7 @@ open module balsa.server {
   requires org.snakeyaml.engine.v2;
   requires static org.bouncycastle.pkix;
   requires static org.bouncycastle.provider;
+  requires static org.jspecify;
   requires static org.junit.jupiter.api;
 
   exports dev.balsa.embedded;

@@ -24,6 +24,7 @@ import dev.balsa.api.Permission;
 import dev.balsa.api.UserAddOptions;
 import io.grpc.MethodDescriptor;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages users, roles and permissions. They belong to the whole cluster: the client's namespace is
@@ -58,12 +59,12 @@ public final class Auth {
   public record Grant(Access access, KeyRange range) {}
 
   /** Enables authentication. A user {@code root} with the role {@code root} must exist. */
-  public Reply<Void> enable() {
+  public Reply<@Nullable Void> enable() {
     return change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
   }
 
   /** Disables authentication. */
-  public Reply<Void> disable() {
+  public Reply<@Nullable Void> disable() {
     return change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
   }
 
@@ -77,14 +78,14 @@ public final class Auth {
   }
 
   /** Adds a user. */
-  public Reply<Void> addUser(String name, String password) {
+  public Reply<@Nullable Void> addUser(String name, String password) {
     return change(
         AuthGrpc.getUserAddMethod(),
         AuthUserAddRequest.newBuilder().setName(name).setPassword(password).build());
   }
 
   /** Adds a user that authenticates with a client certificate and has no password. */
-  public Reply<Void> addUserWithoutPassword(String name) {
+  public Reply<@Nullable Void> addUserWithoutPassword(String name) {
     return change(
         AuthGrpc.getUserAddMethod(),
         AuthUserAddRequest.newBuilder()
@@ -94,13 +95,13 @@ public final class Auth {
   }
 
   /** Removes a user. */
-  public Reply<Void> deleteUser(String name) {
+  public Reply<@Nullable Void> deleteUser(String name) {
     return change(
         AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(name).build());
   }
 
   /** Changes the password of a user. */
-  public Reply<Void> changePassword(String name, String password) {
+  public Reply<@Nullable Void> changePassword(String name, String password) {
     return change(
         AuthGrpc.getUserChangePasswordMethod(),
         AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(password).build());
@@ -129,27 +130,27 @@ public final class Auth {
   }
 
   /** Grants a role to a user. */
-  public Reply<Void> grantRole(String user, String role) {
+  public Reply<@Nullable Void> grantRole(String user, String role) {
     return change(
         AuthGrpc.getUserGrantRoleMethod(),
         AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
   }
 
   /** Revokes a role from a user. */
-  public Reply<Void> revokeRole(String user, String role) {
+  public Reply<@Nullable Void> revokeRole(String user, String role) {
     return change(
         AuthGrpc.getUserRevokeRoleMethod(),
         AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build());
   }
 
   /** Adds a role. */
-  public Reply<Void> addRole(String name) {
+  public Reply<@Nullable Void> addRole(String name) {
     return change(
         AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
   }
 
   /** Removes a role. */
-  public Reply<Void> deleteRole(String name) {
+  public Reply<@Nullable Void> deleteRole(String name) {
     return change(
         AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(name).build());
   }
@@ -177,7 +178,7 @@ public final class Auth {
   }
 
   /** Grants a permission to a role. */
-  public Reply<Void> allow(String role, Grant grant) {
+  public Reply<@Nullable Void> allow(String role, Grant grant) {
     Permission permission =
         Permission.newBuilder()
             .setPermType(type(grant.access()))
@@ -190,7 +191,7 @@ public final class Auth {
   }
 
   /** Revokes a role's permission for exactly this range of keys. */
-  public Reply<Void> forbid(String role, KeyRange range) {
+  public Reply<@Nullable Void> forbid(String role, KeyRange range) {
     return change(
         AuthGrpc.getRoleRevokePermissionMethod(),
         AuthRoleRevokePermissionRequest.newBuilder()

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A barrier that other clients wait at until it is lifted. Its holder keeps it closed with a lease,
@@ -39,7 +40,7 @@ public final class Barrier {
   }
 
   /** Waits until the barrier is open. */
-  public Reply<Void> pass() {
+  public Reply<@Nullable Void> pass() {
     Reply<Void> open = new Reply<>();
     open.cancelHasNoEffect();
     check(open);

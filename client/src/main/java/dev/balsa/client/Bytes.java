@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable sequence of bytes, used for keys and values.
@@ -111,7 +112,7 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Bytes that && bytes.equals(that.bytes);
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An acquired lock. Thread-safe.
@@ -58,7 +59,7 @@ public final class HeldLock implements AutoCloseable {
    * Releases the lock, and revokes the lease if it was granted for the lock. If the reply fails
    * because no server answers, the client keeps trying until the lease is over.
    */
-  public Reply<Void> unlock() {
+  public Reply<@Nullable Void> unlock() {
     return ownsLease ? ticket.lease().revoke() : ticket.leave();
   }
 

@@ -1,5 +1,7 @@
 package dev.balsa.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The leadership that a client won in an election. Writes that only the leader may do should have
  * {@link #held()} as a condition. Thread-safe.
@@ -46,7 +48,7 @@ public final class Leadership {
    * Changes the proposal that observers see. The reply fails with {@link LeaseLostException} if
    * this client is no longer the leader.
    */
-  public Reply<Void> proclaim(Bytes proposal) {
+  public Reply<@Nullable Void> proclaim(Bytes proposal) {
     Txn proclaim =
         Txn.when(held()).then(Put.of(key(), proposal).withLease(ticket.lease())).idempotent();
     return (Reply<Void>)
@@ -61,12 +63,12 @@ public final class Leadership {
   }
 
   /** Changes the proposal that observers see. */
-  public Reply<Void> proclaim(String proposal) {
+  public Reply<@Nullable Void> proclaim(String proposal) {
     return proclaim(Bytes.of(proposal));
   }
 
   /** Gives up the leadership. The lease stays alive. */
-  public Reply<Void> resign() {
+  public Reply<@Nullable Void> resign() {
     return ticket.leave();
   }
 }

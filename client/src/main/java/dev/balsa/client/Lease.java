@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that the client keeps alive. {@link #lost()} reports its loss: when the server reports
@@ -180,7 +181,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Revokes the lease, which deletes its keys. Succeeds if the lease no longer exists. */
-  public Reply<Void> revoke() {
+  public Reply<@Nullable Void> revoke() {
     detach();
     Reply<Void> revoked = new Reply<>();
     var unused =

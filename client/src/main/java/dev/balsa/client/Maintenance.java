@@ -14,6 +14,7 @@ import dev.balsa.api.StatusResponse;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Status, alarms, defragmentation and snapshots. A method with an {@code endpoint} parameter sends
@@ -140,7 +141,7 @@ public final class Maintenance {
    * Defragments the store of one member, which returns the space of removed data to the file
    * system. This may take minutes.
    */
-  public Reply<Void> defragment(String endpoint) {
+  public Reply<@Nullable Void> defragment(String endpoint) {
     return calls.unaryAt(
         endpoint,
         MaintenanceGrpc.getDefragmentMethod(),
@@ -164,7 +165,7 @@ public final class Maintenance {
   }
 
   /** Transfers the leadership to another member. The endpoint must be the current leader's. */
-  public Reply<Void> moveLeader(String endpoint, long memberId) {
+  public Reply<@Nullable Void> moveLeader(String endpoint, long memberId) {
     return calls.unaryAt(
         endpoint,
         MaintenanceGrpc.getMoveLeaderMethod(),

@@ -3,6 +3,7 @@ package dev.balsa.client;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Observes the leader of an election until it is closed; see {@link Elections#observe}. */
 public final class Observation implements AutoCloseable, WatchListener {
@@ -52,7 +53,7 @@ public final class Observation implements AutoCloseable, WatchListener {
    * Completes when the observation ends: normally if it was closed, otherwise exceptionally with
    * the reason.
    */
-  public Reply<Void> ended() {
+  public Reply<@Nullable Void> ended() {
     return ended;
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The future result of a request. Chain callbacks to it, as to every {@link
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  *
  * @param <T> the type of the result
  */
-public final class Reply<T> extends CompletableFuture<T> {
+public final class Reply<T extends @Nullable Object> extends CompletableFuture<T> {
 
   private volatile Runnable onCancel;
   private volatile boolean cancelHasNoEffect;
@@ -136,7 +137,7 @@ public final class Reply<T> extends CompletableFuture<T> {
   }
 
   @Override
-  public <U> Reply<U> newIncompleteFuture() {
+  public <U extends @Nullable Object> Reply<U> newIncompleteFuture() {
     return new Reply<>();
   }
 

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running watch. It delivers every change exactly once and in order, even if connections or
@@ -93,7 +94,7 @@ public final class Watcher implements AutoCloseable {
    * Completes when the watch has ended: normally if it was closed, otherwise exceptionally with the
    * reason that {@link WatchListener#onEnd} receives, too.
    */
-  public Reply<Void> ended() {
+  public Reply<@Nullable Void> ended() {
     return ended;
   }
 

@@ -68,4 +68,7 @@
  * files of this module; {@code ContractTest} compares every definition with a table of the
  * contract.
  */
+@NullMarked
 package dev.balsa.client;
+
+import org.jspecify.annotations.NullMarked;

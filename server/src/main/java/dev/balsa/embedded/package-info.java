@@ -31,4 +31,7 @@
  * <p>A simulated crash stops the log and the store at the same moment, while no work is in
  * progress. The next start finds what had been synced by then.
  */
+@NullMarked
 package dev.balsa.embedded;
+
+import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,7 @@ import dev.balsa.client.BalsaClient;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import java.net.URI;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC name resolver for services that are registered in the store, with targets of the form
@@ -26,7 +27,7 @@ public final class BalsaNameResolverProvider extends NameResolverProvider {
   }
 
   @Override
-  public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+  public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
     if (!SCHEME.equals(target.getScheme())) {
       return null;
     }

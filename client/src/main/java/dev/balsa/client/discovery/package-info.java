@@ -20,4 +20,7 @@
  * ServiceEndpoint next = cart.next().orElseThrow();
  * }</pre>
  */
+@NullMarked
 package dev.balsa.client.discovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local cache of a range of keys, which is loaded once and then kept up to date by a watch. It
@@ -118,7 +119,7 @@ public final class KeyRangeCache implements AutoCloseable {
    * Completes when the cache is no longer updated: normally if it was closed, otherwise
    * exceptionally with the reason.
    */
-  public CompletionStage<Void> ended() {
+  public CompletionStage<@Nullable Void> ended() {
     return ended;
   }
 
@@ -156,7 +157,7 @@ public final class KeyRangeCache implements AutoCloseable {
    * the range, this may take up to the server's progress interval. Fails if the cache is no longer
    * updated.
    */
-  public CompletionStage<Void> awaitRevision(long wanted) {
+  public CompletionStage<@Nullable Void> awaitRevision(long wanted) {
     synchronized (this) {
       boolean listener = Thread.holdsLock(notifyLock); // a listener would wait for itself
       if ((listener ? revision : notifiedRevision) >= wanted) {

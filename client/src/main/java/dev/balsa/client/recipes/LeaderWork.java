@@ -7,6 +7,7 @@ import dev.balsa.client.Lease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a task on one client of the cluster at a time. It campaigns for leadership, runs the task
@@ -81,7 +82,7 @@ public final class LeaderWork implements AutoCloseable {
    * Completes when the task has returned, or when this or the client is closed. Fails if an {@link
    * Error} ended the task.
    */
-  public CompletionStage<Void> ended() {
+  public CompletionStage<@Nullable Void> ended() {
     return ended;
   }
 

@@ -6,6 +6,7 @@ import dev.balsa.client.CompactedException;
 import dev.balsa.client.TxnResult;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Software transactional memory: runs a function that reads and writes keys, and commits its writes
@@ -74,7 +75,7 @@ public final class Stm {
    * @throws ConflictException if every attempt conflicted with writes of other clients
    * @throws dev.balsa.client.OutcomeUnknownException if the commit may have taken effect
    */
-  public <T> T run(Function<Tx, T> body) {
+  public <T extends @Nullable Object> T run(Function<Tx, T> body) {
     for (int attempt = 0; attempt < maxAttempts; attempt++) {
       Attempt tx = new Attempt(client.kv(), isolation);
       try {

@@ -13,4 +13,7 @@
  * });
  * }</pre>
  */
+@NullMarked
 package dev.balsa.client.recipes;
+
+import org.jspecify.annotations.NullMarked;

@@ -97,6 +97,7 @@ class PagesTest {
             """);
     examples.addBlocks(PAGE, "Connecting");
     examples.addColumn(PAGE, "Connecting", 1);
+    examples.addColumn(PAGE, "Counters, scans and expiring keys", 1);
     examples.addColumn(PAGE, "Locks and elections", 1);
     examples.addColumn(PAGE, "From jetcd", 1);
     examples.addBlocks(PAGE, "Kotlin, Reactor, RxJava");

@@ -35,7 +35,9 @@ final class ModuleArrows implements Rule {
           "raft/node", List.of("dev.balsa.raft", "dev.balsa.wal", "org.agrona.", "org.jctools."),
           "mvcc", List.of("dev.balsa.mvcc", "org.rocksdb.", "org.agrona."),
           "watch", List.of("dev.balsa.watch", "dev.balsa.mvcc", "org.agrona."),
-          "client", List.of("dev.balsa.client", "dev.balsa.api", "io.grpc.", "com.google."),
+          "client",
+              List.of(
+                  "dev.balsa.client", "dev.balsa.api", "io.grpc.", "com.google.", "org.jspecify."),
           "client/spring-boot-starter",
               List.of(
                   "dev.balsa.spring",
@@ -93,7 +95,7 @@ final class ModuleArrows implements Rule {
   private static final Map<String, List<String>> FOR_PROGRAMS =
       Map.of(
           "dev.balsa.embedded",
-          List.of("dev.balsa.embedded", "dev.balsa.client"),
+          List.of("dev.balsa.embedded", "dev.balsa.client", "org.jspecify."),
           "dev.balsa.testkit",
           List.of(
               "dev.balsa.testkit",
