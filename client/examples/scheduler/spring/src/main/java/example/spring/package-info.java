@@ -1,0 +1,2 @@
+/** The scheduler as a Spring Boot application. */
+package example.spring;

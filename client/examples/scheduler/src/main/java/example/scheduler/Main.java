@@ -1,0 +1,42 @@
+package example.scheduler;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import java.nio.file.Path;
+
+/** One instance of the scheduler. */
+public final class Main {
+
+  private Main() {}
+
+  /** Takes the addresses of the instances, this one's port, and its directory. */
+  public static void main(String[] args) {
+    if (args.length != 3) {
+      System.err.println("usage: scheduler HOST:PORT,... PORT DIRECTORY");
+      System.exit(2);
+    }
+    Thread main = Thread.currentThread();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(main)));
+
+    try (EmbeddedBalsa balsa =
+            EmbeddedBalsa.builder()
+                .join(args[0])
+                .port(Integer.parseInt(args[1]))
+                .directory(Path.of(args[2]))
+                .start();
+        Scheduler scheduler = new Scheduler(balsa.client(), balsa.member(0).name())) {
+      balsa.onStateChange(System.out::println);
+      System.out.println("ready; clients connect to " + balsa.endpoints().get(0));
+      scheduler.submitUntilInterrupted();
+    }
+  }
+
+  /** On SIGTERM, waits until the member has handed over to the others. */
+  private static void stop(Thread main) {
+    main.interrupt();
+    try {
+      main.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.pages.Examples;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The example scheduler and the page on embedding fit this version. */
+class SchedulerSourcesTest {
+
+  private static final Path EXAMPLE = Examples.root().resolve("client/examples/scheduler");
+  private static final Path PAGE = Examples.root().resolve("server/docs/embedding.md");
+
+  @Test
+  void theExampleCompiles(@TempDir Path classes) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
+    for (String sources : List.of("src/main/java/example", "spring/src/main/java")) {
+      try (Stream<Path> files = Files.walk(EXAMPLE.resolve(sources))) {
+        files.map(Path::toString).filter(name -> name.endsWith(".java")).forEach(arguments::add);
+      }
+    }
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    int exit =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, errors, errors, arguments.toArray(String[]::new));
+    assertEquals(0, exit, errors.toString(StandardCharsets.UTF_8));
+    assertTrue(Files.exists(classes.resolve("example/spring/SchedulerApplication.class")));
+  }
+
+  @Test
+  void theCodeOnThePageCompiles() {
+    Examples examples =
+        new Examples(
+            List.of(
+                "dev.balsa.client.*",
+                "dev.balsa.client.recipes.*",
+                "dev.balsa.embedded.*",
+                "java.nio.file.*",
+                "java.time.*"),
+            "EmbeddedBalsa balsa; BalsaClient client; System.Logger log; String name; String id;"
+                + " Duration ttl; LeaderWork.Work work; KeyRange range; Txn txn;");
+    examples.addBlocks(PAGE, "Start");
+    examples.addBlocks(PAGE, "When the member fails");
+    examples.addColumn(PAGE, "If you know Curator or Hazelcast", 2);
+    assertEquals(9, examples.size());
+    assertEquals("", examples.mistakes());
+  }
+
+  @Test
+  void theBuildForOnePlatformHasTheServersVersionOfRocksDb() throws IOException {
+    Matcher version =
+        Pattern.compile("<rocksdb.version>(.*)<")
+            .matcher(Files.readString(Examples.root().resolve("pom.xml")));
+    assertTrue(version.find());
+    for (Path file : List.of(PAGE, EXAMPLE.resolve("pom.xml"))) {
+      String text = Files.readString(file).replaceAll("\\s", "");
+      assertTrue(
+          text.contains("<version>" + version.group(1) + "</version><classifier>"),
+          file.toString());
+    }
+  }
+}
