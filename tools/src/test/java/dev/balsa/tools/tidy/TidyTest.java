@@ -104,7 +104,7 @@ class TidyTest {
   static Set<String> packagesWithoutInfo(List<SourceFile> sources) {
     Set<String> packages =
         sources.stream()
-            .filter(SourceFile::isMain)
+            .filter(file -> file.isMain() && !file.className().equals("module-info"))
             .map(SourceFile::packageName)
             .collect(Collectors.toCollection(TreeSet::new));
     sources.stream()
