@@ -65,7 +65,9 @@ final class ModuleArrows implements Rule {
                   "org.jctools.",
                   "at.favre.lib.",
                   "org.bouncycastle.",
-                  "org.snakeyaml."),
+                  "org.snakeyaml.",
+                  // Optional: backups in S3.
+                  "software.amazon.awssdk."),
           "jepsen-tests",
               List.of(
                   "dev.balsa.jepsen",
