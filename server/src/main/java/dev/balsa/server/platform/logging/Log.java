@@ -97,6 +97,6 @@ public final class Log {
   }
 
   private Logger target() {
-    return Thread.currentThread() instanceof LoggedThread own ? own.target() : logger;
+    return LoggedThread.currentTarget().orElse(logger);
   }
 }
