@@ -47,7 +47,6 @@ class ReadmeTest {
     List<String> examples =
         examples(root().resolve("server/src/test/java/dev/balsa/testkit/ReadmeExampleTest.java"));
     assertEquals(2, examples.size());
-    assertPrints("README.md", examples.get(0));
     assertPrints("server/docs/testing.md", examples.get(0));
     assertPrints("server/docs/testing.md", examples.get(1));
   }

@@ -105,6 +105,13 @@ class PagesTest {
   }
 
   @Test
+  void theExampleInTheReadmeCompiles() {
+    Examples examples = new Examples(IMPORTS, "");
+    examples.addBlocks(ROOT.resolve("README.md"), "Three ways to use it");
+    assertCompile(examples, 1);
+  }
+
+  @Test
   void theReadReplicaOnTheObserversPageCompiles() {
     Examples examples = new Examples(IMPORTS, "");
     examples.addBlocks(
