@@ -27,6 +27,14 @@ class LinksTest {
   }
 
   @Test
+  void theReadmeLinksToEveryPageOfTheManual() throws IOException {
+    Page readme = Page.read(Page.ROOT.resolve("README.md"));
+    List<Path> linked = readme.links().stream().map(readme::target).toList();
+    List<Path> pages = Page.below(Page.MANUAL).stream().map(Page::file).toList();
+    assertEquals(List.of(), pages.stream().filter(page -> !linked.contains(page)).toList());
+  }
+
+  @Test
   void missingFilesAndHeadingsAreFound(@TempDir Path directory) throws IOException {
     Files.writeString(
         directory.resolve("b.md"), "# Who, `me`?\n## Twice\n## Twice\n```sh\n# comment\n```\n");
