@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 
 /**
  * Writes the additions to a client's {@link SharedCounter counters}. Thread-safe.
@@ -54,7 +55,7 @@ final class CounterBatches {
 
   private void read(Bytes prefix) {
     var unused =
-        kv.get(Get.prefix(prefix))
+        send(() -> kv.get(Get.prefix(prefix)))
             .whenComplete(
                 (cells, failure) -> {
                   if (failure == null) {
@@ -63,6 +64,15 @@ final class CounterBatches {
                     fail(prefix, take(prefix), failure);
                   }
                 });
+  }
+
+  /** Turns an exception into a failed reply, because the counter would otherwise stay busy. */
+  private static <T> Reply<T> send(Supplier<Reply<T>> request) {
+    try {
+      return request.get();
+    } catch (RuntimeException e) {
+      return Reply.failed(e);
+    }
   }
 
   private static int anyCell(int count) {
@@ -80,12 +90,8 @@ final class CounterBatches {
       restartIfWaiting(prefix);
       return;
     }
-    Reply<TxnResult> written;
-    try {
-      written = kv.commit(transaction(prefix, cells, cell, total(batch)));
-    } catch (RuntimeException e) {
-      written = Reply.failed(e);
-    }
+    Reply<TxnResult> written =
+        send(() -> kv.commit(transaction(prefix, cells, cell, total(batch))));
     var unused =
         written.whenComplete(
             (result, failure) -> {

@@ -115,7 +115,11 @@ public final class Kv {
     return ExpiringPut.send(calls, this, put, ttl);
   }
 
-  /** Returns the counter with this name. It needs no setup and no closing. */
+  /**
+   * Returns the counter with this name. It needs no setup and no closing.
+   *
+   * @throws IllegalArgumentException if the name contains {@code #/}
+   */
   public SharedCounter counter(String name) {
     return new SharedCounter(counters, name);
   }

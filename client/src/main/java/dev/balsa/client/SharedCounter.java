@@ -9,20 +9,27 @@ package dev.balsa.client;
  * long number = client.kv().counter("invoices").incrementAndGet().await();
  * }</pre>
  *
- * <p>An addition never counts twice. If it fails with {@link OutcomeUnknownException}, it has
- * counted once or not at all; after any other failure it has not counted.
+ * <p>An addition never counts twice. If it fails with {@link OutcomeUnknownException} or {@link
+ * ClientClosedException}, it has counted once or not at all; after any other failure it has not
+ * counted.
  *
- * <p>The value is the sum of up to 64 keys with the prefix {@code <name>/#}, so that clients do not
+ * <p>The value is the sum of up to 64 keys with the prefix {@code <name>#/}, so that clients do not
  * compete for one key. Deleting that prefix resets the counter.
  */
 public final class SharedCounter {
+
+  /** Keeps the keys out of the queue of a lock with the same name, which is {@code <name>/}. */
+  private static final String SUFFIX = "#/";
 
   private final CounterBatches batches;
   private final Bytes prefix;
 
   SharedCounter(CounterBatches batches, String name) {
+    if (name.contains(SUFFIX)) {
+      throw new IllegalArgumentException("the name of a counter cannot contain #/: " + name);
+    }
     this.batches = batches;
-    this.prefix = Bytes.of(name + "/#");
+    this.prefix = Bytes.of(name + SUFFIX);
   }
 
   /** Returns the current value. */

@@ -133,13 +133,22 @@ class KvRecipesTest extends OnEachServer {
 
   @Test
   void aCounterWithAForeignValueSaysSoAndDoesNotCount() {
-    client.kv().put("hits/#7", "seven").await();
+    client.kv().put("hits#/7", "seven").await();
     SharedCounter counter = client.kv().counter("hits");
     var refused = assertThrows(InvalidRequestException.class, counter.incrementAndGet()::await);
-    assertTrue(refused.getMessage().contains("hits/#7"), refused.getMessage());
-    client.kv().delete("hits/#7").await();
+    assertTrue(refused.getMessage().contains("hits#/7"), refused.getMessage());
+    client.kv().delete("hits#/7").await();
     assertEquals(0, counter.get().await());
     assertEquals(1, counter.incrementAndGet().await());
+  }
+
+  @Test
+  void countersAndLocksWithRelatedNamesAreIndependent() {
+    assertEquals(1, client.kv().counter("orders/7").incrementAndGet().await());
+    assertEquals(1, client.kv().counter("orders").incrementAndGet().await());
+    assertTrue(client.locks().reentrant("orders", Duration.ofMinutes(1)).tryLock());
+    assertEquals(1, client.kv().counter("orders").get().await());
+    assertThrows(IllegalArgumentException.class, () -> client.kv().counter("orders#/7"));
   }
 
   private static List<String> keys(RangeScan scan) {
