@@ -38,6 +38,10 @@ final class RequestQueue {
   private long heldBytes;
   private long lastResponseNanos = System.nanoTime();
   private boolean sending;
+
+  /** Whether the sending thread has taken a queued request, which new ones must not overtake. */
+  private boolean taken;
+
   private boolean closed;
 
   interface QueuedRequest {
@@ -88,7 +92,7 @@ final class RequestQueue {
         awaitCapacity();
       }
       now = System.nanoTime();
-      if (!closed && (!held.isEmpty() || !fits(request))) {
+      if (!closed && (!held.isEmpty() || taken || !fits(request))) {
         held.add(new Held(request, now));
         heldBytes += request.bytes();
         return true;
@@ -179,7 +183,8 @@ final class RequestQueue {
     lock.lock();
     try {
       Held next = held.peek();
-      if (next == null || !(closed || fits(next.request()))) {
+      taken = next != null && (closed || fits(next.request()));
+      if (!taken) {
         sending = false;
         return null;
       }

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -247,6 +248,9 @@ class DirectCallsTest {
         assertEquals("1", value(client.kv(), Get.key("a").maxStaleness(Duration.ofHours(1))));
         balsa.member(1).stopWithCluster();
         balsa.member(2).stopWithCluster();
+        while (member.memberApi().cluster().status().hasLeader()) { // would fail pending writes
+          LockSupport.parkNanos(1_000_000);
+        }
         assertAnsweredAtOnce(client.kv(), Get.key("a").serializable());
         assertAnsweredAtOnce(client.kv(), Get.key("a").maxStaleness(Duration.ofHours(1)));
 
