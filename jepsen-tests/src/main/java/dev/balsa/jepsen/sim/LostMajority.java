@@ -12,8 +12,13 @@ record LostMajority(SeedRun run, SimWorld world) {
   /** Longer than a survey that times out, and than the delay before a wait is logged. */
   private static final long WAIT_NANOS = 5_000_000_000L;
 
+  /** A member may apply an entry before its own log has it; after this time all logs do. */
+  private static final long SYNC_NANOS = 200_000_000L;
+
   void play(long timeoutNanos) {
     ManagedCluster cluster = world.managed;
+    long revision = cluster.machines().get(0).store().view().revision();
+    run.pass(SYNC_NANOS);
     run.await(cluster::hasConverged, timeoutNanos, "the configured number of members vote");
     List<Long> voters = MembershipChecks.voters(cluster.checks.newest());
     if (voters.size() == 1) {
@@ -24,7 +29,6 @@ record LostMajority(SeedRun run, SimWorld world) {
     ManagedMachine survivor =
         all.stream().filter(machine -> machine.id() == voters.get(0)).findFirst().orElseThrow();
     List<ManagedMachine> wiped = all.stream().filter(each -> !each.equals(survivor)).toList();
-    long revision = survivor.store().view().revision();
     all.forEach(Machine::kill);
     survivor.keepDown(true);
     wiped.forEach(cluster::wipe);

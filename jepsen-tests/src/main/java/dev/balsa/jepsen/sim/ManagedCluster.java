@@ -141,17 +141,20 @@ final class ManagedCluster {
     lowestNumber = Math.min(lowestNumber, voters);
   }
 
-  /** Whether every majority of voters, present or to come, keeps a majority with data. */
+  /** Whether a machine may lose its data now. */
   boolean mayLose(ManagedMachine machine) {
+    ClusterSnapshot cluster = checks.newest();
+    MemberInfo entry = cluster == null ? null : MembershipChecks.find(cluster, machine.id());
+    return (entry != null && !mayVote(entry, cluster.autopilot())) || mayLoseLater(machine);
+  }
+
+  /** Whether a majority of the voters keeps its data, even if that machine gets a vote first. */
+  boolean mayLoseLater(ManagedMachine machine) {
     ClusterSnapshot cluster = checks.newest();
     if (cluster == null) {
       Set<String> lost = new TreeSet<>(lostDisks);
       lost.add(machine.name());
       return lost.size() <= (lowestNumber - 1) / 2;
-    }
-    MemberInfo entry = MembershipChecks.find(cluster, machine.id());
-    if (entry != null && !mayVote(entry, cluster.autopilot())) {
-      return true;
     }
     int voters = Math.min(lowestNumber, MembershipChecks.voters(cluster).size());
     return lost().size() < (voters - 1) / 2;
@@ -159,20 +162,26 @@ final class ManagedCluster {
 
   /** Whether a graceful stop is harmless, even if the member leaves the cluster with it. */
   boolean mayStop(ManagedMachine machine) {
-    return !machine.ephemeral || (checks.newest() != null && lost().isEmpty()) || mayLose(machine);
+    return !machine.ephemeral
+        || (checks.newest() != null && lost().isEmpty())
+        || mayLoseLater(machine);
   }
 
   /** The listed members that vote or could be promoted, and whose data are gone or will be. */
   List<MemberInfo> lost() {
     ClusterSnapshot cluster = checks.newest();
     return cluster.members().stream()
-        .filter(member -> mayVote(member, cluster.autopilot()))
+        .filter(member -> mayVote(member, cluster.autopilot()) || isDoomed(member.id()))
         .filter(
             member ->
                 checks.hasRun(member.id())
-                    ? holder(member.id()) == null || doomed.contains(member.id())
+                    ? holder(member.id()) == null || isDoomed(member.id())
                     : !member.learner() && lostDisks.contains(member.name()))
         .toList();
+  }
+
+  private boolean isDoomed(long memberId) {
+    return doomed.contains(memberId) && holder(memberId) != null;
   }
 
   private static boolean mayVote(MemberInfo member, AutopilotState state) {

@@ -206,7 +206,7 @@ final class MembershipFaults {
   /** An operator removes a member, and repeats the command until it is no longer listed. */
   void removeByOperator(ManagedMachine machine) {
     long id = machine.id();
-    if (cluster.checks.isListed(id) && cluster.mayLose(machine)) {
+    if (cluster.checks.isListed(id) && cluster.mayLoseLater(machine)) {
       count("member removed by an operator");
       cluster.expectLoss(machine);
       cluster.checks.allowLeaving(id);
@@ -228,7 +228,7 @@ final class MembershipFaults {
 
   /** Flips a bit in a member's log; its disk is replaced soon, whether it starts or not. */
   void damageLog(ManagedMachine machine) {
-    if (cluster.checks.isListed(machine.id()) && cluster.mayLose(machine)) {
+    if (cluster.checks.isListed(machine.id()) && cluster.mayLoseLater(machine)) {
       cluster.expectLoss(machine);
       powerOff(machine);
       machine.corruptLog(random);
