@@ -28,10 +28,12 @@ record ManagedSettings(
   static ManagedSettings draw(long seed, long electionNanos) {
     SimRandom random = SimRandom.of(seed, "self-managing");
     int voters = random.oneIn(10) ? 1 : random.oneIn(5) ? 5 : 3;
+    int machines = voters + random.nextInt(voters == 3 ? 3 : 2);
+    int zones = (int) random.between(1, 3);
     return new ManagedSettings(
         voters,
-        voters + random.nextInt(voters == 3 ? 3 : 2),
-        (int) random.between(1, 3),
+        machines,
+        hasOnlyDnsFaults(seed) ? 1 : zones, // spreading voters over zones demotes healthy ones
         random.oneIn(4) ? (int) random.between(1, 2) : 0,
         random.oneIn(8),
         random.between(electionNanos / 2, 2 * electionNanos),
