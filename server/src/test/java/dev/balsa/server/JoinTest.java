@@ -48,7 +48,7 @@ class JoinTest extends JoiningServers {
     start("c", 2);
     awaitReason("b", "has no leader to admit this member");
     kill("b");
-    assertTrue(failureOf("b").getMessage().contains("has no leader"));
+    assertTrue(failureOf("b").getMessage().startsWith("the start was cancelled: "));
   }
 
   @Test
