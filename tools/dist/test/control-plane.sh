@@ -124,12 +124,12 @@ END
 
 # Imports layers, the lowest first, in the format of `docker save`.
 import_image() { # tag config layer...
-  tag=$1 config=$2
+  reference=$1 config=$2
   shift 2
   digests=$(cd "$room/layers" && sha256sum "$@" | sed 's/\([0-9a-f]*\).*/"sha256:\1"/' | paste -s -d ,)
   echo "{\"architecture\": \"$architecture\", \"os\": \"linux\", \"config\": $config,
     \"rootfs\": {\"type\": \"layers\", \"diff_ids\": [$digests]}}" >"$room/layers/config.json"
-  echo "[{\"Config\": \"config.json\", \"RepoTags\": [\"$tag\"], \"Layers\": [$(printf '"%s"\n' "$@" | paste -s -d ,)]}]" \
+  echo "[{\"Config\": \"config.json\", \"RepoTags\": [\"$reference\"], \"Layers\": [$(printf '"%s"\n' "$@" | paste -s -d ,)]}]" \
     >"$room/layers/manifest.json"
   tar -C "$room/layers" -cf - manifest.json config.json "$@" | ctr images import - >/dev/null
 }
