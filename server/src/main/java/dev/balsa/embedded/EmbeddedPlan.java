@@ -207,7 +207,7 @@ record EmbeddedPlan(
       long share = Runtime.getRuntime().maxMemory() / HEAP_PER_STORED_BYTE / size;
       asked.put(QUOTA, String.valueOf(Math.min(share, BalsaConfig.defaults().quotaBytes())));
     }
-    if (log instanceof FilteredLog) {
+    if (joins() || log instanceof FilteredLog) {
       // After each pause of the host, every request in progress would be reported.
       asked.put("warning-unary-request-duration", joins() ? "2s" : "1h");
       asked.put("warning-apply-duration", "2s");

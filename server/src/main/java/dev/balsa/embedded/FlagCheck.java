@@ -18,7 +18,12 @@ final class FlagCheck {
       List.of("listen-metrics-urls", "listen-client-http-urls");
 
   private static final List<String> JOIN_FLAGS =
-      List.of("balsa-voters", "balsa-voter-timeout", "balsa-join-secret-file", "balsa-bootstrap");
+      List.of(
+          "balsa-voters",
+          "balsa-voter-timeout",
+          "balsa-join-secret-file",
+          "balsa-bootstrap",
+          "balsa-founders");
 
   /** Flags that only a server process acts on, and that are harmless to ignore. */
   private static final List<String> PROCESS_ONLY_FLAGS =

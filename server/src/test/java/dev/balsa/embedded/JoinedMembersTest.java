@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Instances of an application, each with a member, form a cluster with {@code join()}. */
 @Timeout(180)
 class JoinedMembersTest {
+
+  private static final long POLL_NANOS = 100_000_000;
 
   @TempDir Path directory;
 
@@ -169,6 +173,41 @@ class JoinedMembersTest {
         List.of("last"),
         last.client().cluster().members().await().stream().map(MemberInfo::name).toList());
     assertEquals("1", get(last, "a"));
+  }
+
+  @Test
+  @Tag("extended")
+  void instancesThatStartTogetherOnOneHostShareOutTheListedPorts() {
+    List<CompletableFuture<EmbeddedBalsa>> starts = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      EmbeddedBalsa.Builder builder =
+          EmbeddedBalsa.builder()
+              .directory(directory.resolve("app-" + i))
+              .join(addresses)
+              .log(new Said())
+              .startTimeout(Duration.ofMinutes(1));
+      starts.add(CompletableFuture.supplyAsync(builder::start, task -> new Thread(task).start()));
+    }
+    starts.forEach(start -> instances.add(start.join()));
+    assertEquals(3, instances.stream().map(each -> each.member(0).name()).distinct().count());
+  }
+
+  @Test
+  @Tag("extended")
+  void aMemberThatWasRemovedForItsAbsenceJoinsAgain() {
+    startThree(builder -> builder.flag("balsa-observer-timeout", "1s"));
+    EmbeddedBalsa fourth =
+        started(withDirectory(0).port(Ports.free()).directory(directory.resolve("app-3")));
+    put(fourth.ready().join().client(), "a", "1");
+    long formerId = fourth.member(0).id();
+    fourth.member(0).stop();
+    while (fourth.client().cluster().members().await().size() > 3) {
+      LockSupport.parkNanos(POLL_NANOS); // limited by the timeout of the test
+      assertFalse(Thread.currentThread().isInterrupted());
+    }
+    fourth.member(0).start();
+    assertNotEquals(formerId, fourth.member(0).id());
+    assertEquals("1", get(fourth, "a"));
   }
 
   @Test

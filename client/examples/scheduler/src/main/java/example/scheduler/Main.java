@@ -26,7 +26,7 @@ public final class Main {
         Scheduler scheduler = new Scheduler(balsa.client(), balsa.member(0).name())) {
       balsa.onStateChange(System.out::println);
       System.out.println("ready; clients connect to " + balsa.endpoints().get(0));
-      scheduler.submitUntilInterrupted();
+      scheduler.submitJobs();
     }
   }
 

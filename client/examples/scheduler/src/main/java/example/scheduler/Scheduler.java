@@ -27,6 +27,7 @@ public final class Scheduler implements AutoCloseable {
   private final String instance;
   private final KeyRangeCache settings;
   private final LeaderWork leader;
+  private volatile boolean closed;
 
   /** Starts to follow the settings and to campaign for leadership. */
   public Scheduler(BalsaClient client, String instance) {
@@ -47,10 +48,10 @@ public final class Scheduler implements AutoCloseable {
         .orElse(DEFAULT_INTERVAL_MILLIS);
   }
 
-  /** Submits a job in each interval. */
-  public void submitUntilInterrupted() {
+  /** Submits a job in each interval, until this is closed or the thread is interrupted. */
+  public void submitJobs() {
     try {
-      while (true) {
+      while (!closed) {
         submit(UUID.randomUUID().toString());
         Thread.sleep(interval());
       }
@@ -88,6 +89,7 @@ public final class Scheduler implements AutoCloseable {
   /** Resigns, so that another instance leads at once. */
   @Override
   public void close() {
+    closed = true;
     leader.close();
     settings.close();
   }

@@ -9,6 +9,11 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedState;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,6 +103,39 @@ public class EmbeddedMemberTest {
       app.getBean(EmbeddedBalsa.class).member(0).stop();
       assertEquals("OUT_OF_SERVICE {name=app-0, state=STOPPED}", health(app));
       assertEquals(0, meters.get("balsa.member.running").gauge().value());
+    }
+  }
+
+  @Test
+  void aMemberThatWaitsForAnImportSaysSoBeforeLoggingIsConfigured() throws Exception {
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    PrintStream errors = System.err;
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
+    try {
+      for (int millis = 3_000;
+          !written.toString(StandardCharsets.UTF_8).contains("no cluster found");
+          millis *= 2) {
+        assertTrue(millis < 30_000, written.toString(StandardCharsets.UTF_8));
+        String timeout = "--balsa.embedded.start-timeout=" + millis + "ms";
+        RuntimeException late =
+            assertThrows(
+                RuntimeException.class,
+                () ->
+                    run(
+                            "--balsa.embedded.join=127.0.0.1:" + port,
+                            "--balsa.embedded.client-port=-1",
+                            timeout,
+                            "--spring.config.import=balsa:config/")
+                        .close());
+        assertTrue(
+            late.getMessage().contains("not ready within the start timeout"), late.getMessage());
+      }
+    } finally {
+      System.setErr(errors);
     }
   }
 

@@ -28,7 +28,7 @@ public class SchedulerApplication {
   ApplicationRunner submitJobs(Scheduler scheduler, EmbeddedBalsa balsa) {
     return arguments -> {
       System.out.println("ready; clients connect to " + balsa.endpoints().get(0));
-      new Thread(scheduler::submitUntilInterrupted, "submit").start();
+      new Thread(scheduler::submitJobs, "submit").start();
     };
   }
 }

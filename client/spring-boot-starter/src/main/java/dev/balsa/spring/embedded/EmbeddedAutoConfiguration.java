@@ -51,7 +51,7 @@ public class EmbeddedAutoConfiguration {
   @Lazy(false)
   @ConditionalOnMissingBean
   EmbeddedBalsa embeddedBalsa(MemberLifetime.HolderBean early, Environment environment) {
-    return early.holder().member(Binder.get(environment));
+    return early.holder().member(Binder.get(environment), false);
   }
 
   @Bean

@@ -11,10 +11,11 @@ final class MemberFactory {
 
   private MemberFactory() {}
 
-  static EmbeddedBalsa start(EmbeddedProperties properties, String zone) {
+  static EmbeddedBalsa start(EmbeddedProperties properties, String zone, Optional<EarlyLog> log) {
     EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
     if (properties.joins()) {
       builder.join(properties.join().toArray(String[]::new));
+      log.ifPresent(builder::log); // only such a member waits for others
     }
     text(properties.directory()).map(Path::of).ifPresent(builder::directory);
     Optional.ofNullable(properties.port()).ifPresent(builder::port);

@@ -17,6 +17,8 @@ public final class MemberHolder implements AutoCloseable {
 
   private EmbeddedProperties startedWith;
   private EmbeddedBalsa balsa;
+  private Optional<EarlyLog> earlyLog = Optional.empty();
+  private boolean loggingReady;
 
   MemberHolder() {}
 
@@ -36,7 +38,7 @@ public final class MemberHolder implements AutoCloseable {
                 () ->
                     new IllegalStateException(
                         "an import from the member of balsa.embedded requires a SpringApplication"));
-    EmbeddedBalsa member = holder.member(binder);
+    EmbeddedBalsa member = holder.member(binder, true);
     return Optional.of(() -> (required ? member.ready().join() : member).clientBuilder());
   }
 
@@ -48,12 +50,23 @@ public final class MemberHolder implements AutoCloseable {
     }
   }
 
+  /** Called when Spring Boot has configured logging. */
+  synchronized void loggingIsReady() {
+    loggingReady = true;
+    earlyLog.ifPresent(EarlyLog::loggingIsReady);
+  }
+
   /** Returns the member, and starts it at the first call. */
-  synchronized EmbeddedBalsa member(Binder binder) {
+  synchronized EmbeddedBalsa member(Binder binder, boolean forImport) {
     EmbeddedProperties properties = EmbeddedProperties.from(binder);
     if (balsa == null) {
       requireServer();
-      balsa = MemberFactory.start(properties, binder.bind("balsa.zone", String.class).orElse(""));
+      if (forImport && !loggingReady) {
+        earlyLog = Optional.of(new EarlyLog());
+      }
+      balsa =
+          MemberFactory.start(
+              properties, binder.bind("balsa.zone", String.class).orElse(""), earlyLog);
       startedWith = properties;
     } else if (!properties.describesSameMemberAs(startedWith)) {
       throw new IllegalStateException(

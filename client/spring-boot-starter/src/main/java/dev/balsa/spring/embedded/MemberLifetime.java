@@ -2,6 +2,7 @@ package dev.balsa.spring.embedded;
 
 import java.util.Map;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
@@ -28,6 +29,8 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
           .addLast(
               new MapPropertySource(
                   MemberHolder.PROPERTY, Map.<String, Object>of(MemberHolder.PROPERTY, holder)));
+    } else if (event instanceof ApplicationContextInitializedEvent && holder != null) {
+      holder.loggingIsReady();
     } else if (event instanceof ApplicationPreparedEvent prepared
         && prepared.getApplicationContext().getBeanFactory()
             instanceof DefaultSingletonBeanRegistry beans
