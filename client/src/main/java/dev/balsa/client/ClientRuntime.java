@@ -25,6 +25,7 @@ final class ClientRuntime {
   private final EndpointPool endpoints;
   private final TokenCache tokens;
   private final RestoreDetector restores = new RestoreDetector(this);
+  private final ImmediateReplies immediateReplies = new ImmediateReplies(this);
   private final RequestQueue requestQueue;
   private final Set<Pause> pauses = ConcurrentHashMap.newKeySet();
   private final Executor executor;
@@ -139,6 +140,10 @@ final class ClientRuntime {
 
   RestoreDetector restores() {
     return restores;
+  }
+
+  ImmediateReplies immediateReplies() {
+    return immediateReplies;
   }
 
   TokenCache tokens() {

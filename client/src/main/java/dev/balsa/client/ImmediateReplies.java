@@ -11,13 +11,18 @@ final class ImmediateReplies {
   private static final long GRACE_NANOS = 1_000_000;
 
   /** An array, so that the application's threads refer to no class of the client. */
-  private static final ThreadLocal<int[]> IN_A_ROW = ThreadLocal.withInitial(() -> new int[1]);
+  @SuppressWarnings("ThreadLocalUsage") // one for each client
+  private final ThreadLocal<int[]> inARow = ThreadLocal.withInitial(() -> new int[1]);
 
-  private ImmediateReplies() {}
+  private final ClientRuntime calls;
+
+  ImmediateReplies(ClientRuntime calls) {
+    this.calls = calls;
+  }
 
   /** Counts a reply; false if it has to be {@linkplain #defer deferred} instead. */
-  static boolean tryAdd() {
-    int[] count = IN_A_ROW.get();
+  boolean tryAdd() {
+    int[] count = inARow.get();
     count[0] = count[0] == MAX_IN_A_ROW ? 0 : count[0] + 1;
     return count[0] > 0;
   }
@@ -26,7 +31,7 @@ final class ImmediateReplies {
    * Completes a reply on the callback executor. That may get to run before the caller has added its
    * callback, and then gives it a moment.
    */
-  static void defer(ClientRuntime calls, int depth, Reply<?> reply, Runnable completion) {
+  void defer(int depth, Reply<?> reply, Runnable completion) {
     calls.execute(
         depth,
         reply,
@@ -40,7 +45,7 @@ final class ImmediateReplies {
   }
 
   /** Called when the thread waits for a reply, which a loop of callbacks does not do. */
-  static void awaited() {
-    IN_A_ROW.get()[0] = 0;
+  void awaited() {
+    inARow.get()[0] = 0;
   }
 }

@@ -27,7 +27,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   // Set before the reply is handed out.
   private boolean readsOnly;
-  private boolean allowsHandOver;
+
+  /** Null unless the request may go to an embedded member. */
+  private ImmediateReplies immediateReplies;
 
   /** Takes the task that completes this reply to a waiting thread; null if none has waited. */
   private volatile CompletableFuture<Runnable> waiter;
@@ -73,9 +75,9 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     return awaited;
   }
 
-  /** Enables {@link #handOver}. */
-  void allowHandOver() {
-    allowsHandOver = true;
+  /** Declares that the request may go to an embedded member, which enables {@link #handOver}. */
+  void direct(ImmediateReplies limit) {
+    immediateReplies = limit;
   }
 
   /**
@@ -90,12 +92,13 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    if (allowsHandOver) {
-      ImmediateReplies.awaited();
+    boolean direct = immediateReplies != null;
+    if (direct) {
+      immediateReplies.awaited();
     }
     if (!isDone()) {
       awaited = true;
-      if (allowsHandOver && getNumberOfDependents() == 0) { // callbacks need the executor
+      if (direct && getNumberOfDependents() == 0) { // callbacks need the executor
         awaitHandOver();
       }
     }

@@ -78,7 +78,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
     timeoutNanos = timeout.toNanos();
     direct = calls.settings().channels().isPresent();
     if (direct) {
-      reply.allowHandOver();
+      reply.direct(calls.immediateReplies());
     }
     if (safety == RetrySafety.READ) {
       reply.readsOnly();
@@ -275,7 +275,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
 
   private void succeed(A response) {
     boolean immediate = caller == Thread.currentThread();
-    if (immediate && ImmediateReplies.tryAdd()) {
+    if (immediate && calls.immediateReplies().tryAdd()) {
       complete(response);
       return;
     }
@@ -287,7 +287,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
           forgetRequest();
         };
     if (immediate) {
-      ImmediateReplies.defer(calls, depth, reply, completion);
+      calls.immediateReplies().defer(depth, reply, completion);
     } else if (!reply.handOver(completion)) {
       calls.execute(depth, reply, completion);
     }

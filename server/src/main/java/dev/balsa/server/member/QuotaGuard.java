@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class QuotaGuard {
 
-  private static final Log LOG = Log.of(QuotaGuard.class);
+  private final Log log = Log.of(QuotaGuard.class).boundToThisThread();
 
   /** The size is never asked for more often than this. */
   private static final long MIN_AGE_NANOS = 100_000_000L;
@@ -88,7 +88,7 @@ final class QuotaGuard {
     long now = clock.nanoTime();
     if (now - warnedNanos >= WARNING_INTERVAL_NANOS && !cluster.alarms().contains(alarm)) {
       warnedNanos = now;
-      LOG.warn(
+      log.warn(
           "the store has reached its quota: the cluster refuses writes until you compact the"
               + " history or raise the quota, and then disarm the alarm",
           "size-bytes",

@@ -98,7 +98,7 @@ final class DirectCall<Q, A> extends ClientCall<Q, A> {
     }
     traceSending();
     if (!Thread.currentThread().isInterrupted() && (method.reads() || calls.thread().isIdle())) {
-      calls.runHere(this::serve);
+      serve();
     } else {
       try {
         calls.thread().execute(this::serve);

@@ -9,7 +9,6 @@ import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.wire.KvResponses;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.platform.logging.LoggedThread;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -48,10 +47,6 @@ final class DirectCalls {
 
   private final Method[] methods;
   private final InProcessCalls thread;
-
-  /** The member's logger, which is that of the thread that starts it; null for the JVM's log. */
-  private final System.Logger log = LoggedThread.currentTarget().orElse(null);
-
   private final Set<DirectCall<?, ?>> pending = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean draining;
@@ -113,11 +108,6 @@ final class DirectCalls {
       lastHeader = header;
     }
     return range.toMessage(header);
-  }
-
-  /** Runs a handler on the caller's thread. */
-  void runHere(Runnable handler) {
-    LoggedThread.runWith(log, handler);
   }
 
   /** The member's thread for in-process calls. */

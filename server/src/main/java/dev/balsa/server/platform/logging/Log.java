@@ -97,6 +97,14 @@ public final class Log {
   }
 
   private Logger target() {
-    return LoggedThread.currentTarget().orElse(logger);
+    return Thread.currentThread() instanceof LoggedThread own ? own.target() : logger;
+  }
+
+  /**
+   * Returns a log that uses the current thread's logger also on threads that have none, such as
+   * those of an application that calls its embedded member.
+   */
+  public Log boundToThisThread() {
+    return new Log(target());
   }
 }

@@ -10,9 +10,6 @@ import java.util.Optional;
  */
 public final class LoggedThread extends Thread {
 
-  /** The logger of another thread while it works for a member. */
-  private static final ThreadLocal<System.Logger> BORROWED = new ThreadLocal<>();
-
   private final System.Logger target;
 
   /**
@@ -23,25 +20,14 @@ public final class LoggedThread extends Thread {
     this.target = target;
   }
 
-  /** Returns the logger of the current thread; empty if it has none. */
+  /** Returns the logger of the current thread; empty if it is not a thread of this class. */
   public static Optional<System.Logger> currentTarget() {
     return Thread.currentThread() instanceof LoggedThread logged
         ? Optional.of(logged.target)
-        : Optional.ofNullable(BORROWED.get());
+        : Optional.empty();
   }
 
-  /**
-   * Runs a task on an application's thread, with its log messages going to a member's logger.
-   *
-   * @param target null for the JVM's log
-   */
-  public static void runWith(System.Logger target, Runnable task) {
-    System.Logger before = BORROWED.get();
-    BORROWED.set(target);
-    try {
-      task.run();
-    } finally {
-      BORROWED.set(before);
-    }
+  System.Logger target() {
+    return target;
   }
 }
