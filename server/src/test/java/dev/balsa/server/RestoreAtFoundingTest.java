@@ -162,6 +162,18 @@ class RestoreAtFoundingTest extends JoiningServers {
   }
 
   @Test
+  void aMemberNamesItsEarlierBackupsAtItsStartAndNotOnlyWithTheNextBackup() throws Exception {
+    flags.addAll(List.of(joinList(0), ALONE));
+    start("a", 0);
+    putAndArchive("a", "archived");
+    kill("a");
+    Files.delete(backups.resolve(files(".*\\.cluster").get(0))); // as without --balsa-join
+    start("a", 0);
+    await("the label", () -> !files(".*\\.cluster").isEmpty());
+    assertEquals("etcd-cluster", Files.readString(backups.resolve(files(".*\\.cluster").get(0))));
+  }
+
+  @Test
   void itWaitsUntilTheBackupsCanBeRead() throws Exception {
     flags.addAll(List.of(joinList(0), ALONE));
     Files.createFile(backups);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.bootstrap.EtcdStartupLog;
+import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
@@ -141,6 +142,13 @@ class RootPasswordTest {
               assertTrue(error.contains(expected), error);
             });
     assertFalse(Files.exists(directory.resolve("one")));
+  }
+
+  @Test
+  void aConfigFileWhichOverridesAllOtherVariablesDoesNotDiscardThePassword() throws IOException {
+    Path file = Files.writeString(directory.resolve("balsa.yaml"), "name: m1\n");
+    BalsaConfig config = CommandLine.parse(List.of("--config-file=" + file), PASSWORD).config();
+    assertEquals(" s3 cret", config.get(AuthSettings.ROOT_PASSWORD));
   }
 
   @Test

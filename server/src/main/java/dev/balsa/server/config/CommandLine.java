@@ -66,6 +66,10 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
 
     private final SettingsReader reader = new SettingsReader();
     private final Set<Setting<?>> flagged = new HashSet<>();
+
+    /** The one exception to the rule that a config file overrides all else: no open server. */
+    private final Map<String, String> rootPassword = new TreeMap<>();
+
     private boolean help;
     private boolean version;
     private String file = "";
@@ -109,8 +113,9 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
     }
 
     /** As in etcd, all settings come from the file, and flags and variables are ignored. */
-    private static SettingsReader fromFile(Path path) {
+    private SettingsReader fromFile(Path path) {
       SettingsReader reader = new SettingsReader();
+      rootPassword.forEach((name, value) -> reader.give(name, value, name));
       reader.warn(
           "loaded server configuration, other configuration command line flags and environment"
               + " variables will be ignored if provided: "
@@ -169,6 +174,9 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
     private void give(String name, String value, String source) {
       if (name.equals(FILE_FLAG)) {
         file = value;
+      } else if (name.equals(AuthSettings.ROOT_PASSWORD.name())
+          || name.equals(AuthSettings.ROOT_PASSWORD_FILE.name())) {
+        rootPassword.put(name, value);
       }
       reader.give(name, value, source);
     }

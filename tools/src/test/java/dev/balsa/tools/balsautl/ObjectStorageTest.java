@@ -15,6 +15,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
+import dev.balsa.server.storage.archive.LogSegmentName;
 import dev.balsa.server.storage.backup.BackupLocation;
 import dev.balsa.server.storage.s3.S3Location;
 import dev.balsa.tools.balsautl.FaultyProxy.Fault;
@@ -111,7 +112,11 @@ class ObjectStorageTest extends OwnDirectory {
         BackupStore store = open(url)) {
       client.kv().put("greeting", "only in the log").await();
       long index = server.memberApi().cluster().status().appliedIndex();
-      await(() -> store.list().stream().anyMatch(name -> name.endsWith("-" + index + ".seg")));
+      await(
+          () ->
+              store.list().stream()
+                  .flatMap(name -> LogSegmentName.parse(name).stream())
+                  .anyMatch(segment -> segment.lastIndex() >= index));
     }
     assertTrue(UtlRun.ok("snapshot list --backup-dir", url).contains(".db"));
     assertTrue(UtlRun.ok("snapshot verify --backup-dir", url).contains(" revisions"));

@@ -134,6 +134,7 @@ public final class BackupAgent implements Agent {
         notBeforeNanos = nowNanos;
         dueNanos = nowNanos + Math.max(untilFirst(), coordination.isExpected() ? ARCHIVE_NANOS : 0);
         scheduled = true;
+        directory.label(plan.mount());
       }
       if (nowNanos - deadlineNanos() < 0) {
         return 0;
@@ -179,6 +180,7 @@ public final class BackupAgent implements Agent {
 
   private void begin() throws IOException {
     plan.mount().check();
+    directory.label(plan.mount());
     backupLineage = coordination.id();
     BackendSnapshot snapshot = pin.get();
     backupIndex = number(snapshot, "consistent_index");
@@ -224,7 +226,7 @@ public final class BackupAgent implements Agent {
     LOG.info(
         "backup completed",
         "file",
-        directory.store().path(name.text()),
+        directory.locate(name),
         "size-bytes",
         size,
         "removed",

@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.backup;
 
 import dev.balsa.server.storage.archive.ArchiveDirectory;
+import dev.balsa.server.storage.archive.BackupMount;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
@@ -46,13 +47,24 @@ public record BackupDirectory(BackupStore store, long memberId, String clusterNa
     return name;
   }
 
+  /** Records the cluster's name, if there is one. It applies to earlier backups, too. */
+  void label(BackupMount mount) throws IOException {
+    if (!clusterName.isEmpty()) {
+      mount.check();
+      ClusterLabel.write(store, memberId, clusterName);
+    }
+  }
+
+  /** The place of a backup, for the operator. */
+  String locate(BackupName name) {
+    return store.isLocal() ? store.path(name.text()).toString() : store + "/" + name.text();
+  }
+
   /** Starts a backup file, and removes what an earlier attempt has left. */
   BackupWriter begin(BackupName name, StateFile state, Recipients recipients) throws IOException {
     store.deleteUnfinished(
         found -> BackupName.parse(found).filter(each -> each.memberId() == memberId).isPresent());
-    if (!clusterName.isEmpty()) {
-      ClusterLabel.write(store, memberId, clusterName);
-    }
+
     return new BackupWriter(store, name.text(), state, recipients);
   }
 }
