@@ -42,6 +42,9 @@ final class ArchiveVerify {
   }
 
   List<OutputFlags.Row> run() throws IOException {
+    if (directory.backups().isEmpty()) {
+      throw new UtlException(directory.store() + " contains no backups (balsa-….db)");
+    }
     Map<String, String> sealed = new TreeMap<>();
     for (LogSegmentName name : directory.segments()) {
       note(name.text(), () -> check(name, sealed));

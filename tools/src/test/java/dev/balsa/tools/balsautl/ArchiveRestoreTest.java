@@ -245,6 +245,13 @@ class ArchiveRestoreTest extends OwnDirectory {
   }
 
   @Test
+  void aDirectoryWithoutBackupsDoesNotPassVerification() throws IOException {
+    Files.createDirectories(backups);
+    String error = UtlRun.refused("snapshot verify --backup-dir", backups);
+    assertTrue(error.contains("contains no backups"), error);
+  }
+
+  @Test
   void encryptedBackupsRequireTheMatchingKey() throws Exception {
     Path key = directory.resolve("key.txt");
     Files.createDirectories(directory);
