@@ -71,6 +71,14 @@ final class Machine implements AutoCloseable {
     settings.put(key, value);
   }
 
+  boolean has(String key) {
+    return settings.containsKey(key);
+  }
+
+  void unset(String key) {
+    settings.remove(key);
+  }
+
   /** Starts the service {@code balsa} or {@code etcd}; both use the same names and addresses. */
   void startService(String service) throws IOException {
     Map<String, String> own = new LinkedHashMap<>(settings);

@@ -145,6 +145,21 @@ class RunbooksTest {
   }
 
   @Test
+  @Tag("extended")
+  void aSelfManagingClusterIsRestored() throws Exception {
+    for (int machine = 1; machine <= 3; machine++) {
+      site.machine(machine).set("balsa-join", "10.0.0.1:2380,10.0.0.2:2380,10.0.0.3:2380");
+    }
+    startWithGreeting("balsa", 1, 2, 3);
+    site.follow("backup.md", "Take a backup");
+    site.ctl(M1, "del greeting");
+    site.follow("backup.md", "Restore a self-managing cluster");
+    assertEquals("hello", value(M3, "greeting"));
+    site.awaitOutput(M3, "member list", "(.*, false\\n?){3}");
+    assertVoters(M3, "m1", "m2", "m3");
+  }
+
+  @Test
   void etcdIsReplacedInPlaceAndTheMoveIsFinished() throws Exception {
     startWithGreeting("etcd", 1, 2, 3);
     String members = site.ctl(M1, "member list");
@@ -201,6 +216,7 @@ class RunbooksTest {
   }
 
   @Test
+  @Tag("extended")
   void aLostMemberIsReplaced() throws Exception {
     startWithGreeting("balsa", 1, 2, 3);
     site.machine(3).close();

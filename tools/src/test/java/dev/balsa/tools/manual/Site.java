@@ -65,7 +65,11 @@ final class Site implements AutoCloseable {
       machine.set("advertise-client-urls", url + ":2379");
       machine.set("listen-peer-urls", url + ":2380");
       machine.set("initial-advertise-peer-urls", url + ":2380");
-      machine.set("initial-cluster", cluster);
+      if (machine.has("balsa-join")) {
+        machine.unset("initial-cluster");
+      } else {
+        machine.set("initial-cluster", cluster);
+      }
       machine.startService(service);
     }
     for (int number : numbers) {
@@ -115,6 +119,15 @@ final class Site implements AutoCloseable {
   String ctl(String address, String command) throws IOException, InterruptedException {
     String line = "balsactl --endpoints " + address + ":2379 " + command;
     return eventually(Runbook.WORKSTATION, line).strip();
+  }
+
+  /** Repeats a command of balsactl until its whole output matches a regular expression. */
+  void awaitOutput(String address, String command, String expected)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
+    for (String out = ctl(address, command); !out.matches(expected); out = ctl(address, command)) {
+      assertTrue(pause(deadline), out);
+    }
   }
 
   /** Runs a command that must succeed, and returns what it prints. */
