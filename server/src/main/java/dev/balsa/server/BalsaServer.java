@@ -47,7 +47,7 @@ public final class BalsaServer implements AutoCloseable {
   private static final long LEADER_TRANSFER_MILLIS = 3_000;
 
   /** A little more than {@link Member#retire} takes at most, unless the member hangs. */
-  private static final long RETIRE_MILLIS = 5_500;
+  private static final long RETIRE_MILLIS = 15_500;
 
   /** How often a stopping member extends the grace period of calls while writes are pending. */
   private static final int MAX_DRAIN_EXTENSIONS = 10;

@@ -173,7 +173,8 @@ public final class ServerMain {
     }
     ServiceManager manager = ServiceManager.of(System.getenv());
     AtomicReference<BalsaServer> running = new AtomicReference<>(server);
-    Shutdown shutdown = Shutdown.install(() -> running.get().close(), logging, manager);
+    Shutdown shutdown =
+        Shutdown.install(() -> running.get().close(), JoinSettings.isOn(config), logging, manager);
     manager.report(ServiceManager.READY);
     banner.ifPresent(text -> logging.print(text.ready(server.endpoints())));
     checkClassArchive();

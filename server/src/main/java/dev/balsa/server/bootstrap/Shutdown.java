@@ -15,27 +15,38 @@ public final class Shutdown {
   /** How long a server may take to close before the process ends without it. */
   private static final long CLOSE_TIMEOUT_MILLIS = 10_000;
 
+  /** The additional time of a member that hands over its vote. */
+  private static final long HANDOVER_MILLIS = 15_000;
+
   private static final int EXIT_HUNG = 1;
   private static final int EXIT_SECOND_SIGNAL = 130;
 
   private static final Log LOG = Log.of(Shutdown.class);
 
   private final Runnable closeServer;
+  private final long timeoutMillis;
   private final ServerLogging logging;
   private final ServiceManager manager;
   private final Thread hook = new Thread(this::run, "balsa-shutdown");
   private volatile boolean requested;
 
-  private Shutdown(Runnable closeServer, ServerLogging logging, ServiceManager manager) {
+  private Shutdown(
+      Runnable closeServer, long timeoutMillis, ServerLogging logging, ServiceManager manager) {
     this.closeServer = closeServer;
+    this.timeoutMillis = timeoutMillis;
     this.logging = logging;
     this.manager = manager;
   }
 
-  /** Installs a shutdown hook that notifies the service manager and closes the server. */
+  /**
+   * Installs a shutdown hook that notifies the service manager and closes the server.
+   *
+   * @param handsOver whether the member is part of a cluster that manages its own membership
+   */
   public static Shutdown install(
-      Runnable closeServer, ServerLogging logging, ServiceManager manager) {
-    Shutdown shutdown = new Shutdown(closeServer, logging, manager);
+      Runnable closeServer, boolean handsOver, ServerLogging logging, ServiceManager manager) {
+    long timeoutMillis = CLOSE_TIMEOUT_MILLIS + (handsOver ? HANDOVER_MILLIS : 0);
+    Shutdown shutdown = new Shutdown(closeServer, timeoutMillis, logging, manager);
     try {
       Runtime.getRuntime().addShutdownHook(shutdown.hook);
     } catch (IllegalStateException ending) {
@@ -68,12 +79,12 @@ public final class Shutdown {
     closer.setDaemon(true);
     closer.start();
     try {
-      closer.join(CLOSE_TIMEOUT_MILLIS);
+      closer.join(timeoutMillis);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     if (closer.isAlive()) {
-      logging.fatal("the server did not close in time", "milliseconds", CLOSE_TIMEOUT_MILLIS);
+      logging.fatal("the server did not close in time", "milliseconds", timeoutMillis);
       Runtime.getRuntime().halt(EXIT_HUNG);
     }
     LOG.info("closed the server");

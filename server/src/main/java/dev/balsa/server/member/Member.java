@@ -356,8 +356,8 @@ public final class Member implements AutoCloseable {
    * leadership and its vote to others, and removes it if its data are temporary. In that case it
    * may fail with a {@link MemberRemovedException}, and should have no clients any more.
    *
-   * @return completes when that is done or cannot be done, after five seconds at the latest; at
-   *     once in any other cluster
+   * @return completes when that is done or cannot be done, after 15 seconds at the latest; at once
+   *     in any other cluster
    */
   public CompletableFuture<Void> retire() {
     CompletableFuture<Void> retired = profile.retire();

@@ -23,8 +23,11 @@ final class ProfilePublisher implements PeriodicTask {
 
   private static final Log LOG = Log.of(ProfilePublisher.class);
 
-  /** The longest that a stopping member waits for the leader. */
-  private static final long RETIRE_NANOS = 5_000_000_000L;
+  /**
+   * The longest that a stopping member waits for the leader: enough for a few elections under
+   * overload, and half of the time after which Kubernetes kills it.
+   */
+  private static final long RETIRE_NANOS = 15_000_000_000L;
 
   private final LocalClusterView cluster;
   private final LocalWrites writes;

@@ -138,6 +138,20 @@ class AutopilotTest {
   }
 
   @Test
+  void aStoppingVoterWaitsForOthersThatStallForSomeSeconds() throws Exception {
+    ManagedCluster cluster = ManagedCluster.ofThree(11, 1);
+    int stopping = (cluster.sim.leader() + 1) % 3;
+    List<Integer> others = List.of((stopping + 1) % 3, (stopping + 2) % 3);
+    others.forEach(cluster.sim::pause);
+    var retired = cluster.sim.machine(stopping).member.retire();
+    long since = cluster.nowNanos(3);
+    cluster.sim.turnUntil(() -> cluster.nowNanos(3) - since > 7 * SECOND, "the stall ends");
+    others.forEach(cluster.sim::goOn);
+    cluster.sim.turnUntil(retired::isDone, "the handover");
+    assertEquals(swapped(stopping, 3), cluster.voters());
+  }
+
+  @Test
   void theOnlyVoterHandsTheClusterToAnObserver() throws Exception {
     ManagedCluster cluster = new ManagedCluster(7, 1, 1, false).start();
     int next = cluster.admit("next");
