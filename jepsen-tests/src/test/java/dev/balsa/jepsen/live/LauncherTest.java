@@ -28,7 +28,9 @@ class LauncherTest {
           .toAbsolutePath()
           .normalize();
 
-  private static final String YOUNG_SPACE = "-XX:MaxNewSize=64m";
+  private static final String YOUNG_SPACE = "-Xmn64m";
+
+  private static final String LARGE_PAGES = "-XX:+UseTransparentHugePages";
 
   @TempDir Path javaHome;
 
@@ -110,11 +112,11 @@ class LauncherTest {
   }
 
   @Test
-  void limitsTheYoungGenerationOnlyWithG1() throws Exception {
+  void fixesTheYoungGenerationSizeOnlyWithTheParallelCollector() throws Exception {
     List<String> options = optionsWith("-Dany=thing");
     assertEquals(1, collectors(options), options::toString);
     assertEquals(
-        options.contains("-XX:+UseG1GC"), options.contains(YOUNG_SPACE), options::toString);
+        options.contains("-XX:+UseParallelGC"), options.contains(YOUNG_SPACE), options::toString);
   }
 
   @Test
@@ -131,6 +133,19 @@ class LauncherTest {
     return file.endsWith("libjemalloc.so.2");
   }
 
+  /** Without system support, the JVM would start with a warning. */
+  @Test
+  void requestsLargePagesOnlyIfTheSystemSupportsThem() throws Exception {
+    Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+    boolean given = Files.isReadable(modes) && !Files.readString(modes).contains("[never]");
+    List<String> options = optionsWith("");
+    assertEquals(
+        given && options.contains("-XX:+UseParallelGC"),
+        options.contains(LARGE_PAGES),
+        options::toString);
+    assertFalse(optionsWith("-Xmx128m").contains(LARGE_PAGES));
+  }
+
   @Test
   void optionsThatOnlyResembleAHeapSizeOrACollectorChangeNothing() throws Exception {
     List<String> usual = collectorsOf(optionsWith(""));
@@ -144,37 +159,10 @@ class LauncherTest {
     }
   }
 
+  /** A fixed young generation would leave no space for anything else in a small heap. */
   @Test
-  void aLargeHeapKeepsTheCollectorAndOptionsOfTheUserAreNotRepeated() throws Exception {
-    assertEquals(collectorsOf(optionsWith("")), collectorsOf(optionsWith("-Xmx8g")));
-    List<String> options =
-        optionsWith("JAVA_TOOL_OPTIONS", "-Xms1g -Xmn200m -XX:MaxGCPauseMillis=5");
-    for (String own : List.of("-Xms", "-XX:MaxNewSize", "-XX:MaxGCPauseMillis")) {
-      assertFalse(options.stream().anyMatch(option -> option.startsWith(own)), options::toString);
-    }
-  }
-
-  /** A JVM does not start with an option that it does not know. */
-  @Test
-  void onlyReleasesThatCanTrimTheNativeHeapAreAskedTo() throws Exception {
-    for (String build : List.of("17+35", "17.0.8.1+1", "20.0.2+9", "21+35-LTS")) {
-      assertFalse(trimsOn(build), build);
-    }
-    for (String build : List.of("17.0.15+6", "21.0.1+12", "25+36")) {
-      assertTrue(trimsOn(build), build);
-    }
-  }
-
-  private boolean trimsOn(String build) throws Exception {
-    Files.writeString(
-        javaHome.resolve("release"),
-        "JAVA_VERSION=\"" + build + "\"\nJAVA_RUNTIME_VERSION=\"" + build + "\"\n");
-    return optionsWith("").stream().anyMatch(option -> option.contains("TrimNativeHeap"));
-  }
-
-  @Test
-  void aSmallHeapOrAnExplicitCollectorDisablesTheYoungGenerationSize() throws Exception {
-    for (String own : List.of("-Xmx64m", "-Xmx256M")) {
+  void anExplicitHeapOrCollectorDisablesTheYoungGenerationSize() throws Exception {
+    for (String own : List.of("-Xmx128m", "-XX:MaxRAM=512m", "-XX:MaxHeapSize=128m")) {
       List<String> options = optionsWith(own);
       assertTrue(options.contains("-XX:+UseSerialGC"), options::toString);
       assertFalse(options.contains(YOUNG_SPACE), options::toString);
@@ -195,9 +183,39 @@ class LauncherTest {
       List<String> options = optionsWith(variable, "-XX:+UseG1GC -XX:MaxRAMPercentage=70");
       assertEquals(0, collectors(options), options::toString);
       assertFalse(options.contains(YOUNG_SPACE), options::toString);
-      options = optionsWith(variable, "-Xmx200m");
+      options = optionsWith(variable, "-Xmx300m");
       assertEquals(List.of("-XX:+UseSerialGC"), collectorsOf(options), options::toString);
     }
+  }
+
+  @Test
+  void aUserWhoChoosesG1GetsShortPausesButKeepsOwnSizes() throws Exception {
+    assertTrue(optionsWith("-XX:+UseG1GC").contains("-XX:MaxNewSize=64m"));
+    List<String> options =
+        optionsWith("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -Xms1g -Xmn200m -XX:MaxGCPauseMillis=5");
+    for (String own : List.of("-Xms", "-XX:MaxNewSize", "-XX:MaxGCPauseMillis")) {
+      assertFalse(options.stream().anyMatch(option -> option.startsWith(own)), options::toString);
+    }
+    String flags = flagsWith("-XX:+UseG1GC");
+    assertTrue(flags.contains("MaxGCPauseMillis=40"), flags);
+  }
+
+  /** A JVM does not start with an option that it does not know. */
+  @Test
+  void onlyReleasesThatCanTrimTheNativeHeapAreAskedTo() throws Exception {
+    for (String build : List.of("17+35", "17.0.8.1+1", "20.0.2+9", "21+35-LTS")) {
+      assertFalse(trimsOn(build), build);
+    }
+    for (String build : List.of("17.0.15+6", "21.0.1+12", "25+36")) {
+      assertTrue(trimsOn(build), build);
+    }
+  }
+
+  private boolean trimsOn(String build) throws Exception {
+    Files.writeString(
+        javaHome.resolve("release"),
+        "JAVA_VERSION=\"" + build + "\"\nJAVA_RUNTIME_VERSION=\"" + build + "\"\n");
+    return optionsWith("").stream().anyMatch(option -> option.contains("TrimNativeHeap"));
   }
 
   /** Flags in a file have the lowest priority; the JVM itself applies it. */
