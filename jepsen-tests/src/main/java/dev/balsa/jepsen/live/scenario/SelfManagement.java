@@ -84,8 +84,12 @@ final class SelfManagement {
   private void found() throws IOException, InterruptedException {
     List<Integer> founders = IntStream.range(0, VOTERS).boxed().toList();
     cluster.assignAddresses(founders);
-    launch(founders);
+    // The others have finished starting, so that they do not compete with the last for processors.
+    List<Integer> first = founders.subList(0, VOTERS - 1);
+    launch(first);
+    awaitWaitingFor(VOTERS - 1, first);
     long started = System.nanoTime();
+    launch(List.of(VOTERS - 1));
     for (int member : founders) {
       cluster.process(member).awaitReady();
     }
@@ -176,14 +180,7 @@ final class SelfManagement {
     run.members.forEach(member -> cluster.process(member).kill());
     wiped.forEach(cluster::wipe);
     launch(wiped);
-    String missing = cluster.peerUrl(survivor).substring("http://".length());
-    for (int member : wiped) {
-      ServerProcess process = cluster.process(member);
-      if (!process.awaitSaid(missing, MAX_WAIT_SECONDS)) {
-        throw new AssertionError(
-            "no line says that it waits for " + missing + ": " + process.log());
-      }
-    }
+    awaitWaitingFor(survivor, wiped);
     for (int member : wiped) {
       if (cluster.process(member).awaitSaid("ready to serve client requests", 2)) {
         throw new AssertionError("member " + member + " serves an empty store");
@@ -196,6 +193,17 @@ final class SelfManagement {
     for (int member : run.members) {
       if (!run.admin.contents(member, revision).equals(contents)) {
         throw new AssertionError("member " + member + " lacks the data of revision " + revision);
+      }
+    }
+  }
+
+  /** Waits until empty members have logged that they need an answer from an absent one. */
+  private void awaitWaitingFor(int absent, List<Integer> members) throws InterruptedException {
+    String url = cluster.peerUrl(absent);
+    for (int member : members) {
+      ServerProcess process = cluster.process(member);
+      if (!process.awaitSaid(url, MAX_WAIT_SECONDS)) {
+        throw new AssertionError("no line says that it waits for " + url + ": " + process.log());
       }
     }
   }
