@@ -82,6 +82,10 @@ final class SeedRun {
       users.enable();
       await(users::isEnabled, timeoutNanos(), "authentication is enabled");
     }
+    if (world.managed != null && world.settings.managed.onlyDnsFaults()) {
+      // A founder that DNS keeps from starting is absent, and rightly loses its vote.
+      await(world.managed::hasConverged, timeoutNanos(), "the cluster is founded");
+    }
     MistakenOperator mistakes = new MistakenOperator(world);
     mistakes.start();
     world.clients.forEach(Client::start);
