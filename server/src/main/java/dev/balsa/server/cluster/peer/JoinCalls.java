@@ -32,6 +32,7 @@ import java.util.function.Consumer;
 public final class JoinCalls implements JoinNetwork, AutoCloseable {
 
   private static final int CONNECT_MILLIS = 1_000;
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final PeerTransport transport;
   private final List<HostPort> joinList;
@@ -141,18 +142,31 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     if (closed) {
       return null;
     }
-    channels.removeIf(ManagedChannel::isShutdown);
+    channels.removeIf(ManagedChannel::isTerminated);
     PeerEventLoops loops = transport.loops();
     ManagedChannel channel = loops.open(url, loops.copies(), CONNECT_MILLIS, serverName);
     channels.add(channel);
     return channel;
   }
 
-  /** Ends the calls in progress. */
+  /** Ends the calls in progress, and waits because they need the event loops to end cleanly. */
   @Override
-  public synchronized void close() {
-    closed = true;
-    channels.forEach(ManagedChannel::shutdownNow);
+  public void close() {
+    List<ManagedChannel> open;
+    synchronized (this) {
+      closed = true;
+      open = List.copyOf(channels);
+    }
+    open.forEach(ManagedChannel::shutdownNow);
+    long deadline = transport.environment().clock().nanoTime() + CLOSE_NANOS;
+    try {
+      for (ManagedChannel channel : open) {
+        long left = deadline - transport.environment().clock().nanoTime();
+        channel.awaitTermination(Math.max(0, left), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** One call, which tries each server name while the handshake fails. */
