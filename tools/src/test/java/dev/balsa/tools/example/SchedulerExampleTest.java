@@ -52,7 +52,8 @@ class SchedulerExampleTest {
       }
     }
     assertSmallerThan(45, libraries);
-    run("-cp", outside.resolve("target/scheduler-1.jar") + ":" + libraries + "/*", MAIN);
+    fleet("-cp", outside.resolve("target/scheduler-1.jar") + ":" + libraries + "/*", MAIN)
+        .runAndCheck();
   }
 
   private static List<Path> filesIn(Path directory, String prefix) throws IOException {
@@ -71,7 +72,7 @@ class SchedulerExampleTest {
   void asANamedModule() throws Exception {
     build();
     String modules = outside + "/target/scheduler-1.jar:" + outside + "/target/dependency";
-    run("-p", modules, "-m", "example.scheduler/" + MAIN);
+    fleet("-p", modules, "-m", "example.scheduler/" + MAIN).startAndCheck();
   }
 
   @Test
@@ -84,12 +85,11 @@ class SchedulerExampleTest {
     runWithSpringBoot("spring-boot-4.version");
   }
 
-  private void run(String... start) throws Exception {
-    new SchedulerFleet(
-            (join, port, directory) ->
-                java(List.of(start), join, String.valueOf(port), directory.toString()),
-            outside)
-        .runAndCheck();
+  private SchedulerFleet fleet(String... start) {
+    return new SchedulerFleet(
+        (join, port, directory) ->
+            java(List.of(start), join, String.valueOf(port), directory.toString()),
+        outside);
   }
 
   private void runWithSpringBoot(String property) throws Exception {

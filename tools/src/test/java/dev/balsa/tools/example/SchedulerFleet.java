@@ -52,9 +52,22 @@ final class SchedulerFleet {
       deployUnderNewNames();
       checkJobs();
     } finally {
-      for (SchedulerInstance each : all) {
-        each.kill();
-      }
+      killAll();
+    }
+  }
+
+  /** Starts three instances, waits until a job has started, and ends all processes. */
+  void startAndCheck() throws Exception {
+    try {
+      found();
+    } finally {
+      killAll();
+    }
+  }
+
+  private void killAll() throws InterruptedException {
+    for (SchedulerInstance each : all) {
+      each.kill();
     }
   }
 
