@@ -110,12 +110,20 @@ final class JoinSetup implements AutoCloseable {
             peerPort.transport(),
             JoinSettings.addresses(config),
             config.initialAdvertisePeerUrls().get(0));
-    joiner = Joiner.start(joinConfig, platform.environment(), network, backups(), JoinRules.SAFE);
+    CompletableFuture<Void> hasPort = new CompletableFuture<>();
+    joiner =
+        Joiner.start(
+            joinConfig,
+            platform.environment(),
+            new DeferredJoinNetwork(network, hasPort),
+            backups(),
+            JoinRules.SAFE);
     waitingFor = () -> joiner.outcome().isDone() ? "the member is starting" : joiner.waitingFor();
     peerPort.transport().serve(joiner, joinConfig.peerUrls());
     if (!hasLog) { // otherwise the log says which protocol the port has to speak
       peerPort.open();
     }
+    hasPort.complete(null);
     return await(cancelled);
   }
 
