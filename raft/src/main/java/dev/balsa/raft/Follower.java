@@ -200,6 +200,11 @@ final class Follower implements MemberRole {
   private void handleSnapshot(Message message) {
     RaftLog log = member.log;
     SnapshotMetadata mark = message.snapshot();
+    if (mark.term() > message.term()) {
+      // The snapshot was made after its leader was deposed. Taking it would put the log into a
+      // later term than this member, and acknowledge entries that the sender does not have.
+      return;
+    }
     Membership restored = new Membership(member.id, mark.members());
     if (mark.index() <= log.commit()) {
       accept(message.from(), log.commit());

@@ -308,6 +308,14 @@ class PaperLogTest {
     assertEquals(3, core.commitIndex());
   }
 
+  // A leader's snapshot is made later than its message, perhaps by an observer in a later term.
+  @Test
+  void aSnapshotOfALaterTermThanItsMessageIsIgnored() {
+    RaftCore core = member(1, disk(3, 2, 2, 3, 3));
+    core.step(Message.snapshot(2, 1, 3, new SnapshotMetadata(9, 4, Members.ofVoters(1L, 2L, 3L))));
+    assertEquals(5, core.lastIndex());
+  }
+
   // 7: a snapshot that is older than what is committed here brings nothing.
   @Test
   void anOldSnapshotIsAnsweredWithTheCommitIndex() {
