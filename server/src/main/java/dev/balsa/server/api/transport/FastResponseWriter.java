@@ -194,7 +194,11 @@ final class FastResponseWriter {
       FastUnaryCall<?, ?> call, List<ByteBuf> message, Status status, Metadata trailers) {
     Http2Stream stream = call.stream();
     answered = true;
-    if (isOpen(stream) && !newSettings && isPlain(status, trailers) && hasRoom(stream, message)) {
+    if (isOpen(stream)
+        && !newSettings
+        && !isClosing()
+        && isPlain(status, trailers)
+        && hasRoom(stream, message)) {
       writeAll(stream, message.get(0));
       call.sent();
       flushSoon();
@@ -219,6 +223,14 @@ final class FastResponseWriter {
     }
     flushSoon();
     return encoder.writeData(ctx, stream.id(), chunk, 0, false, ctx.newPromise());
+  }
+
+  /**
+   * Whether Netty closes the connection with its last stream. It waits only for responses that went
+   * through its encoder, so {@link #writeAll} would lose the last one.
+   */
+  private boolean isClosing() {
+    return connection.connection().goAwaySent();
   }
 
   private static boolean isPlain(Status status, Metadata trailers) {

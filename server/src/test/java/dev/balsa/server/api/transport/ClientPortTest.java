@@ -278,6 +278,32 @@ class ClientPortTest {
   }
 
   @Test
+  void theLastResponseOfAConnectionArrivesAtShutdown() throws Exception {
+    BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+    DirectReplica slow =
+        new DirectReplica() {
+          @Override
+          public void propose(CommandKind kind, byte[] body, CommandReply reply) {
+            waiting.add(() -> super.propose(kind, body, reply));
+          }
+        };
+    try (ServerFixture fixture = new ServerFixture(slow, ApiSettings.DEFAULT)) {
+      KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(fixture.channel);
+      long revision = 0;
+      for (int i = 0; i < 5; i++) { // the first responses of a connection take another path
+        var earlier = kv.put(putOf("a", "").build());
+        waiting.take().run();
+        revision = earlier.get().getHeader().getRevision();
+      }
+      var last = kv.put(putOf("a", "").build());
+      Runnable apply = waiting.take();
+      assertFalse(fixture.port.drain(), "a call is under way");
+      apply.run();
+      assertEquals(revision + 1, last.get().getHeader().getRevision());
+    }
+  }
+
+  @Test
   void pendingCallsFailWithEtcdsErrorAtShutdown() throws InterruptedException {
     BlockingQueue<CommandReply> waiting = new LinkedBlockingQueue<>();
     DirectReplica slow =
