@@ -145,11 +145,7 @@ record Bootstrap(
     if (membership.forceNewCluster() && !fresh) {
       NewCluster alone =
           NewCluster.of(
-              metadata.nodeId(),
-              membership.peerUrls(),
-              store.appliedIndex(),
-              MemberRegistry.of(facts),
-              recovered);
+              metadata.nodeId(), membership.peerUrls(), store.appliedIndex(), facts, recovered);
       if (!alone.isNothing()) {
         recovered.wal().append(alone.hardState(), alone.appended(), true);
       }

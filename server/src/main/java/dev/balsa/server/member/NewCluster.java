@@ -7,6 +7,7 @@ import dev.balsa.raft.HardState;
 import dev.balsa.raft.node.Proposal;
 import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.AutopilotRules;
+import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
@@ -23,14 +24,14 @@ import java.util.List;
  *
  * <pre>
  *   ... | committed | not known to be committed | becomes a voter | 2 is removed | 3 is removed |
- *                     kept, up to the first       if it is none     all committed, in a term that
- *                     change of members                             no other member ever led
+ *                     kept, up to this member's   if it is none     all committed, in a term that
+ *                     own removal                                   no other member ever led
  * </pre>
  *
  * <p>etcd drops everything that is not known to be committed. Here the commit index in the log is a
  * hint that may lag behind what was acknowledged, so entries that may have been acknowledged are
- * kept: only a membership change that is not known to be committed is dropped, with everything
- * after it.
+ * kept: only this member's own removal is dropped, with everything after it, if it is not known to
+ * be committed.
  *
  * @param hardState to be written with {@code appended}
  * @param appended the entries to write; the first may replace older ones
@@ -46,19 +47,20 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
   /**
    * @param peerUrls the member's peer URLs, in case the log does not know the member
    * @param applied the store's applied index
-   * @param roster the members at that index; changed to those at the end of the log
+   * @param facts the cluster's state at that index
    * @throws IOException if an entry that changes members cannot be read
    */
   static NewCluster of(
       long memberId,
       List<String> peerUrls,
       long applied,
-      MemberRegistry roster,
+      ClusterSnapshot facts,
       Recovered recovered)
       throws IOException {
     HardState state = recovered.hardState();
-    List<Entry> kept = kept(recovered.entries(), Math.max(state.commit(), applied));
+    List<Entry> kept = kept(memberId, applied, facts, recovered);
     boolean cut = kept.size() < recovered.entries().size();
+    MemberRegistry roster = MemberRegistry.of(facts);
     advance(roster, applied, kept);
     List<Proposal> changes = changes(memberId, peerUrls, roster);
     long lastIndex = recovered.snapshot().index() + kept.size();
@@ -85,17 +87,22 @@ record NewCluster(HardState hardState, List<Entry> appended, List<Entry> entries
     return "--force-new-cluster: "
         + (isNothing()
             ? "this member is already the only one"
-            : "removed all other members with  "
+            : "removed all other members with "
                 + appended.size()
                 + " entries from index "
                 + appended.get(0).index()
-                + " ; omit the flag at the next start");
+                + "; omit the flag at the next start");
   }
 
-  private static List<Entry> kept(List<Entry> all, long committed) {
+  private static List<Entry> kept(
+      long memberId, long applied, ClusterSnapshot facts, Recovered recovered) throws IOException {
+    List<Entry> all = recovered.entries();
+    MemberRegistry roster = MemberRegistry.of(facts);
     for (int i = 0; i < all.size(); i++) {
-      boolean unclear = all.get(i).index() > committed;
-      if (unclear && all.get(i).type() != EntryType.NORMAL) {
+      boolean wasMember = roster.contains(memberId);
+      advance(roster, applied, all.subList(i, i + 1));
+      boolean unclear = all.get(i).index() > recovered.hardState().commit();
+      if (unclear && wasMember && !roster.contains(memberId)) {
         return all.subList(0, i);
       }
     }
