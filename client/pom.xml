@@ -13,6 +13,8 @@
 
   <properties>
     <module-info.phase>package</module-info.phase>
+    <!-- The module descriptor is not among the sources, so Javadoc has to use the class path. -->
+    <legacyMode>true</legacyMode>
     <module-info.name>balsa.client</module-info.name>
   </properties>
 

@@ -13,6 +13,8 @@
 
   <properties>
     <module-info.phase>package</module-info.phase>
+    <!-- The module descriptor is not among the sources, so Javadoc has to use the class path. -->
+    <legacyMode>true</legacyMode>
     <module-info.name>balsa.server</module-info.name>
     <!-- All other modules wait for this one, so its tests may use the whole machine. -->
     <test.jvms>3</test.jvms>
