@@ -77,7 +77,7 @@ has_option() { # patterns...
   return 1
 }
 has_collector() {
-  has_option -XX:+UseSerialGC -XX:+UseParallelGC -XX:+UseG1GC -XX:+UseZGC -XX:+UseShenandoahGC -XX:+UseEpsilonGC
+  has_option -XX:+UseSerialGC -XX:+UseParallelGC -XX:+UseG1GC -XX:+UseZGC -XX:+UseShenandoahGC -XX:+UseEpsilonGC -XX:+AggressiveHeap
 }
 
 # Containers may have no writable /tmp. The first usable of these directories then replaces it.

@@ -28,7 +28,7 @@ class LauncherTest {
           .toAbsolutePath()
           .normalize();
 
-  private static final String YOUNG_SPACE = "-Xmn64m";
+  private static final String YOUNG_SPACE = "-XX:MaxNewSize=64m";
 
   private static final String LARGE_PAGES = "-XX:+UseTransparentHugePages";
 
@@ -112,11 +112,22 @@ class LauncherTest {
   }
 
   @Test
-  void fixesTheYoungGenerationSizeOnlyWithTheParallelCollector() throws Exception {
-    List<String> options = optionsWith("-Dany=thing");
-    assertEquals(1, collectors(options), options::toString);
-    assertEquals(
-        options.contains("-XX:+UseParallelGC"), options.contains(YOUNG_SPACE), options::toString);
+  void aLargeHeapGetsShortPausesHoweverItsSizeIsWritten() throws Exception {
+    for (String own :
+        List.of(
+            "-Xmx384m", "-Xmx8G", "-Xmx1t", "-XX:MaxHeapSize=500000000", "-XX:MaxRAM=1048576k")) {
+      List<String> options = optionsWith(own);
+      assertEquals(List.of("-XX:+UseG1GC"), collectorsOf(options), own);
+      assertTrue(options.contains(YOUNG_SPACE), options::toString);
+    }
+  }
+
+  /** G1 silently replaces some values with its defaults, and then never stops growing the heap. */
+  @Test
+  void theJvmAcceptsTheSettingThatKeepsTheHeapSmall() throws Exception {
+    assumeTrue(Runtime.version().feature() <= 25, "later releases do not need it");
+    String flags = flagsWith("-Xmx1g");
+    assertTrue(flags.contains(" GCTimeRatio=1 "), flags);
   }
 
   @Test
@@ -138,11 +149,10 @@ class LauncherTest {
   void requestsLargePagesOnlyIfTheSystemSupportsThem() throws Exception {
     Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
     boolean given = Files.isReadable(modes) && !Files.readString(modes).contains("[never]");
-    List<String> options = optionsWith("");
-    assertEquals(
-        given && options.contains("-XX:+UseParallelGC"),
-        options.contains(LARGE_PAGES),
-        options::toString);
+    assertEquals(given, optionsWith("-Xmx1g").contains(LARGE_PAGES));
+    assertFalse(
+        optionsWith("JAVA_TOOL_OPTIONS", "-Xmx1g -XX:-UseTransparentHugePages")
+            .contains(LARGE_PAGES));
     assertFalse(optionsWith("-Xmx128m").contains(LARGE_PAGES));
   }
 
@@ -161,14 +171,15 @@ class LauncherTest {
 
   /** A fixed young generation would leave no space for anything else in a small heap. */
   @Test
-  void anExplicitHeapOrCollectorDisablesTheYoungGenerationSize() throws Exception {
-    for (String own : List.of("-Xmx128m", "-XX:MaxRAM=512m", "-XX:MaxHeapSize=128m")) {
+  void aSmallHeapOrAnotherCollectorDisablesTheYoungGenerationSize() throws Exception {
+    for (String own :
+        List.of("-Xmx128M", "-Xmx90000000", "-XX:MaxRAM=512m", "-XX:MaxHeapSize=128m")) {
       List<String> options = optionsWith(own);
       assertTrue(options.contains("-XX:+UseSerialGC"), options::toString);
       assertFalse(options.contains(YOUNG_SPACE), options::toString);
       assertTrue(options.contains(own), options::toString);
     }
-    List<String> options = optionsWith("-XX:+UseG1GC");
+    List<String> options = optionsWith("-XX:+UseParallelGC");
     assertEquals(1, collectors(options), options::toString);
     assertFalse(options.contains(YOUNG_SPACE), options::toString);
   }
@@ -180,7 +191,7 @@ class LauncherTest {
   @Test
   void doesNotOverrideOptionsFromJvmEnvironmentVariables() throws Exception {
     for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
-      List<String> options = optionsWith(variable, "-XX:+UseG1GC -XX:MaxRAMPercentage=70");
+      List<String> options = optionsWith(variable, "-XX:+UseParallelGC -XX:MaxRAMPercentage=70");
       assertEquals(0, collectors(options), options::toString);
       assertFalse(options.contains(YOUNG_SPACE), options::toString);
       options = optionsWith(variable, "-Xmx300m");
@@ -190,7 +201,7 @@ class LauncherTest {
 
   @Test
   void aUserWhoChoosesG1GetsShortPausesButKeepsOwnSizes() throws Exception {
-    assertTrue(optionsWith("-XX:+UseG1GC").contains("-XX:MaxNewSize=64m"));
+    assertTrue(optionsWith("-XX:+UseG1GC").contains(YOUNG_SPACE));
     List<String> options =
         optionsWith("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -Xms1g -Xmn200m -XX:MaxGCPauseMillis=5");
     for (String own : List.of("-Xms", "-XX:MaxNewSize", "-XX:MaxGCPauseMillis")) {
