@@ -112,6 +112,17 @@ public final class LeaseRows {
     part[at + 1 + column] = number;
   }
 
+  /** Sets a number in all rows. */
+  public void fill(int column, long number) {
+    for (long[] each : parts) {
+      for (int row = 0; row < each.length; row += width) {
+        if (each[row] != 0) {
+          each[row + 1 + column] = number;
+        }
+      }
+    }
+  }
+
   /** Removes a lease; false if it does not exist. */
   public boolean remove(long id) {
     if (!find(id)) {

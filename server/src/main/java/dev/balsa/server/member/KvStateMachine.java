@@ -266,7 +266,7 @@ final class KvStateMachine implements StateMachine<CommandOutcome, View> {
   @Override
   public void onLeadershipChange(long term, long nowNanos) {
     if (term != 0) {
-      leases.promote(store.leases().all(), nowNanos, leaseGraceNanos, term);
+      leases.promote(id -> store.leases().get(id), nowNanos, leaseGraceNanos, term);
     } else {
       leases.demote();
     }
@@ -274,7 +274,7 @@ final class KvStateMachine implements StateMachine<CommandOutcome, View> {
 
   @Override
   public int doWork(long nowNanos, boolean idle) {
-    int work = watchers.doWork() + expireLeases(nowNanos);
+    int work = watchers.doWork() + leases.queueInherited() + expireLeases(nowNanos);
     if (nowNanos - nextTickNanos >= 0) {
       nextTickNanos = nowNanos + TICK_NANOS;
       watchers.tick(nowNanos / NANOS_PER_MILLI); // progress notifications for idle watchers

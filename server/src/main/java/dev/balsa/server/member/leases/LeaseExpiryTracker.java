@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongFunction;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
@@ -41,14 +42,14 @@ public final class LeaseExpiryTracker {
   /** The interval between scans for expired leases. */
   static final long SCAN_INTERVAL_NANOS = 500_000_000L;
 
-  /**
-   * The most leases that may expire in one second after a change of leader; the rest are spread
-   * over the following seconds.
-   */
-  static final int MAX_EXPIRIES_PER_SECOND = 750;
+  /** The most inherited leases that one turn of the apply thread queues. */
+  static final int MAX_QUEUED_PER_TURN = 1_000;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final long FOREVER = Long.MAX_VALUE;
+
+  /** The deadline of an inherited lease until it is queued, renewed or asked for. */
+  private static final long UNDECIDED = Long.MAX_VALUE;
 
   /** Attempts to get the lock before {@link #renewNow} gives up; the lock is held only briefly. */
   private static final int MAX_LOCK_ATTEMPTS = 64;
@@ -72,6 +73,9 @@ public final class LeaseExpiryTracker {
   private final Long2ObjectHashMap<List<Waiting>> late = new Long2ObjectHashMap<>();
   private long nextScanNanos;
 
+  /** Null unless this member has just become the leader. */
+  private InheritedLeases inherited;
+
   // ---- Guarded by the lock; replies are never called under it.
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -89,47 +93,54 @@ public final class LeaseExpiryTracker {
   /**
    * Starts expiry, because this member now leads: every lease gets its full time, plus {@code
    * graceNanos} for clients to find the new leader.
+   *
+   * @param stored finds each lease of this tracker in the store
    */
-  public void promote(Iterable<Lease> leases, long nowNanos, long graceNanos, long newTerm) {
+  public void promote(LongFunction<Lease> stored, long nowNanos, long graceNanos, long newTerm) {
     term = newTerm;
     nextScanNanos = nowNanos + SCAN_INTERVAL_NANOS;
-    LeaseQueue wanted = new LeaseQueue();
+    queue.clear();
     lock.lock();
     try {
       primary = true;
-      rows.clear();
-      for (Lease lease : leases) {
-        long seconds =
-            lease.remainingTtlSeconds() > 0 ? lease.remainingTtlSeconds() : lease.ttlSeconds();
-        rows.add(lease.id());
-        rows.set(TTL, lease.ttlSeconds());
-        wanted.add(nowNanos + seconds * NANOS_PER_SECOND + graceNanos, lease.id());
-      }
-      queue.clear();
-      spread(wanted, nowNanos);
+      rows.fill(DEADLINE, UNDECIDED);
+      inherited =
+          rows.size() == 0 ? null : new InheritedLeases(rows.ids(), stored, nowNanos + graceNanos);
     } finally {
       lock.unlock();
     }
   }
 
-  /** Limits how many leases expire in the same second. */
-  private void spread(LeaseQueue wanted, long nowNanos) {
-    long second = Long.MIN_VALUE;
-    int inSecond = 0;
-    for (; !wanted.isEmpty(); wanted.removeFirst()) {
-      long next = Math.max(second, (wanted.firstNanos() - nowNanos) / NANOS_PER_SECOND);
-      if (next > second) {
-        second = next;
-        inSecond = 0;
-      } else if (inSecond >= MAX_EXPIRIES_PER_SECOND) {
-        second++;
-        inSecond = 0;
-      }
-      inSecond++;
-      rows.add(wanted.firstId());
-      rows.set(DEADLINE, Math.max(wanted.firstNanos(), nowNanos + second * NANOS_PER_SECOND));
-      enqueue(wanted.firstId(), rows.get(DEADLINE));
+  /**
+   * Queues some of the leases that this leader has taken over.
+   *
+   * @return how many; 0 when all are queued
+   */
+  public int queueInherited() {
+    if (inherited == null) {
+      return 0;
     }
+    int count = 0;
+    lock.lock();
+    try {
+      for (; count < MAX_QUEUED_PER_TURN && inherited.hasNext(); count++) {
+        long id = inherited.nextId();
+        if (rows.find(id)) {
+          enqueue(id, deadlineOfFound(id));
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    inherited = inherited.hasNext() ? inherited : null;
+    return count;
+  }
+
+  private long deadlineOfFound(long id) {
+    if (rows.get(DEADLINE) == UNDECIDED) {
+      rows.set(DEADLINE, inherited.chooseDeadlineNanos(id));
+    }
+    return rows.get(DEADLINE);
   }
 
   /**
@@ -144,6 +155,7 @@ public final class LeaseExpiryTracker {
       lock.unlock();
     }
     queue.clear();
+    inherited = null;
     List<List<Waiting>> all = new ArrayList<>(late.values());
     late.clear();
     all.forEach(LeaseExpiryTracker::replyGone);
@@ -280,7 +292,7 @@ public final class LeaseExpiryTracker {
 
   /** Returns the renewed time in seconds; 0 if the lease has expired. */
   private long renewFound(long nowNanos) {
-    if (rows.get(DEADLINE) - nowNanos <= 0) {
+    if (rows.get(DEADLINE) != UNDECIDED && rows.get(DEADLINE) - nowNanos <= 0) {
       return 0;
     }
     rows.set(DEADLINE, nowNanos + rows.get(TTL) * NANOS_PER_SECOND);
@@ -295,7 +307,7 @@ public final class LeaseExpiryTracker {
         return -1;
       }
       return primary
-          ? Math.max(0, Math.floorDiv(rows.get(DEADLINE) - nowNanos, NANOS_PER_SECOND))
+          ? Math.max(0, Math.floorDiv(deadlineOfFound(id) - nowNanos, NANOS_PER_SECOND))
           : rows.get(TTL);
     } finally {
       lock.unlock();
@@ -304,6 +316,9 @@ public final class LeaseExpiryTracker {
 
   /** A copy of all leases, for another thread to sort. */
   LeaseListing listing() {
+    while (inherited != null) {
+      queueInherited();
+    }
     lock.lock();
     try {
       long[] deadlinesNanos = rows.numbers(DEADLINE);
@@ -338,7 +353,9 @@ public final class LeaseExpiryTracker {
     for (int i = 0; i < deadlinesNanos.length; i++) {
       long leftNanos = Math.max(0, deadlinesNanos[i] - nowNanos);
       long second = leftNanos / NANOS_PER_SECOND;
-      if (second < FORECAST_SECONDS && leftNanos < seconds[i] * NANOS_PER_SECOND / 2) {
+      if (deadlinesNanos[i] != UNDECIDED
+          && second < FORECAST_SECONDS
+          && leftNanos < seconds[i] * NANOS_PER_SECOND / 2) {
         expiring[(int) second]++;
       }
     }

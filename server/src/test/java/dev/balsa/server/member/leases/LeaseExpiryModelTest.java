@@ -52,6 +52,8 @@ class LeaseExpiryModelTest {
   private final LeaseExpiryTracker keeper = new LeaseExpiryTracker(RETRY);
   private boolean primary;
   private long now = -5 * SECOND;
+  private boolean inheriting;
+  private long leadingSince;
   private long calls;
 
   @ParameterizedTest(name = "seed {0}")
@@ -60,6 +62,7 @@ class LeaseExpiryModelTest {
     Random random = new Random(seed);
     for (int step = 0; step < 3_000; step++) {
       now += random.nextInt(4) == 0 ? random.nextLong(SECOND) : 0;
+      queueInheritedIfDue();
       long id = 1L + random.nextInt(IDS);
       switch (random.nextInt(14)) {
         case 0, 1, 2, 3 -> grant(id, 1L + random.nextInt(20));
@@ -88,6 +91,14 @@ class LeaseExpiryModelTest {
     }
   }
 
+  /** As late as possible: just before the first of them can expire. */
+  private void queueInheritedIfDue() {
+    if (now - leadingSince >= SECOND) {
+      keeper.queueInherited();
+      inheriting = false;
+    }
+  }
+
   private void grant(long id, long ttlSeconds) {
     if (!naive.containsKey(id)) {
       naive.put(id, new Naive(ttlSeconds, now + ttlSeconds * SECOND));
@@ -111,6 +122,7 @@ class LeaseExpiryModelTest {
     boolean alive = primary && lease != null && lease.deadline > now;
     if (alive) {
       lease.deadline = now + lease.ttlSeconds * SECOND;
+      lease.proposal = inheriting ? lease.deadline : lease.proposal;
     }
     if (atOnce) {
       assertEquals(alive ? lease.ttlSeconds : 0, keeper.renewNow(id, clock()));
@@ -127,6 +139,7 @@ class LeaseExpiryModelTest {
 
   private void expire() {
     now += LeaseExpiryTracker.SCAN_INTERVAL_NANOS; // the interval between scans
+    queueInheritedIfDue();
     List<Map.Entry<Long, Naive>> due = new ArrayList<>();
     if (primary) {
       for (Map.Entry<Long, Naive> each : naive.entrySet()) {
@@ -150,6 +163,7 @@ class LeaseExpiryModelTest {
   }
 
   private List<Long> listing() {
+    inheriting = false;
     Comparator<Long> byId = Comparator.naturalOrder();
     return naive.keySet().stream()
         .sorted(
@@ -161,18 +175,20 @@ class LeaseExpiryModelTest {
 
   private void lead(Random random) {
     long grace = random.nextLong(SECOND);
-    List<Lease> leases = new ArrayList<>();
+    Map<Long, Lease> leases = new TreeMap<>();
     naive.replaceAll(
         (id, old) -> {
           long left = random.nextBoolean() ? 0L : 1L + random.nextInt(5);
-          leases.add(new Lease(id, old.ttlSeconds, left));
+          leases.put(id, new Lease(id, old.ttlSeconds, left));
           long seconds = left == 0 ? old.ttlSeconds : left;
           Naive lease = new Naive(old.ttlSeconds, now + seconds * SECOND + grace);
           lease.waiting.addAll(old.waiting);
           return lease;
         });
     primary = true;
-    keeper.promote(leases, now, grace, 2);
+    inheriting = true;
+    leadingSince = now;
+    keeper.promote(leases::get, now, grace, 2);
   }
 
   private void follow() {

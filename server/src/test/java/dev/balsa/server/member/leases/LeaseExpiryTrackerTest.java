@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.Lease;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LeaseExpiryTrackerTest {
@@ -14,6 +15,7 @@ class LeaseExpiryTrackerTest {
   private static final long RETRY = 7 * SECOND;
 
   private final LeaseExpiryTracker keeper = new LeaseExpiryTracker(RETRY);
+  private int lookups;
 
   @Test
   void nothingRunsOutOnAMemberThatDoesNotLead() {
@@ -34,24 +36,52 @@ class LeaseExpiryTrackerTest {
 
   @Test
   void aNewLeaderSpreadsAStormOfExpiries() {
-    List<Lease> leases = new ArrayList<>();
-    for (int id = 1; id <= 3 * LeaseExpiryTracker.MAX_EXPIRIES_PER_SECOND; id++) {
-      leases.add(new Lease(id, 10, 0));
-    }
-    keeper.promote(leases, 0, 0, 2);
+    int count = 3 * InheritedLeases.MAX_EXPIRIES_PER_SECOND;
+    inherit(count);
     long inFirstSecond = 0;
     long last = 0;
-    for (int id = 1; id <= leases.size(); id++) {
+    for (int id = 1; id <= count; id++) {
       long seconds = keeper.remainingSeconds(id, 0);
       assertTrue(seconds >= 10, "no lease may get less than its time");
       inFirstSecond += seconds == 10 ? 1 : 0;
       last = Math.max(last, seconds);
     }
-    assertEquals(LeaseExpiryTracker.MAX_EXPIRIES_PER_SECOND, inFirstSecond);
+    assertEquals(InheritedLeases.MAX_EXPIRIES_PER_SECOND, inFirstSecond);
     assertEquals(12, last);
   }
 
+  @Test
+  void aNewLeaderTakesOverItsLeasesInBoundedStepsAndAllOfThemExpire() {
+    int count = 2 * LeaseExpiryTracker.MAX_QUEUED_PER_TURN + 1;
+    inherit(count);
+    assertEquals(0, lookups);
+    assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, keeper.queueInherited());
+    assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, lookups);
+    assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, keeper.queueInherited());
+    assertEquals(1, keeper.queueInherited());
+    assertEquals(0, keeper.queueInherited());
+    Set<Long> expired = new HashSet<>();
+    for (int second = 20; second < 25; second++) {
+      expired.addAll(keeper.expired(second * SECOND));
+    }
+    assertEquals(count, expired.size());
+  }
+
+  private void inherit(int count) {
+    for (int id = 1; id <= count; id++) {
+      keeper.granted(id, 10, 0);
+    }
+    lead();
+  }
+
   private void lead() {
-    keeper.promote(List.of(), 0, 0, 2);
+    keeper.promote(
+        id -> {
+          lookups++;
+          return new Lease(id, 10, 0);
+        },
+        0,
+        0,
+        2);
   }
 }
