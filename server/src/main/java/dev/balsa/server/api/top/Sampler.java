@@ -59,7 +59,7 @@ final class Sampler {
     return weight;
   }
 
-  /** Counts the last sample as so many more, because it took that much longer to measure. */
+  /** Counts the last sample as so many more, which lowers the rate of samples. */
   void charge(int samples) {
     taken += samples;
   }

@@ -14,6 +14,7 @@ import java.net.SocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
@@ -34,6 +35,12 @@ public final class UsageMeter {
 
   private static final int STRIPES = 256;
 
+  /**
+   * Threads share one budget: each is charged the samples that others took since its last one. This
+   * limit keeps a quiet thread from paying for all of a busy one's.
+   */
+  private static final int MAX_SAMPLES_OF_OTHERS = 31;
+
   private final Authority authority;
   private final LongSupplier nanoTime;
 
@@ -42,6 +49,8 @@ public final class UsageMeter {
    * run on the application's threads, which may be countless and outlive the member.
    */
   private final AtomicReferenceArray<Stripe> stripes = new AtomicReferenceArray<>(STRIPES);
+
+  private final AtomicLong samples = new AtomicLong();
 
   // Guarded by this.
   private Window before;
@@ -104,6 +113,7 @@ public final class UsageMeter {
   /** Samples the requests of some threads, usually of one. Guarded by its monitor. */
   private static final class Stripe implements KeyVisitor {
     final Sampler sampler;
+    long lastSample;
 
     /** Describes the requests, too; only their keys are used. */
     private final JsonLine line = new JsonLine();
@@ -151,6 +161,9 @@ public final class UsageMeter {
       if (weight == 0) {
         return null;
       }
+      long number = samples.incrementAndGet();
+      stripe.sampler.charge((int) Math.min(MAX_SAMPLES_OF_OTHERS, number - stripe.lastSample - 1));
+      stripe.lastSample = number;
       UsageSample sample = new UsageSample(this, method, weight);
       sample.addBytes(request.length);
       stripe.readKeys(method, request, sample.keys());

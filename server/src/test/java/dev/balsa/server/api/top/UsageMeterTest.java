@@ -20,6 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +89,25 @@ class UsageMeterTest {
     var prefixes = report.topPrefixes(UsageReport.Order.REQUESTS, 9);
     assertEquals("app/", prefixes.get(0).name().toStringUtf8());
     assertEquals(2, report.clients().size());
+  }
+
+  /** The requests to an embedded member run on the threads of the application. */
+  @Test
+  void manyThreadsTakeNoMoreSamplesThanOne() throws Exception {
+    List<ExecutorService> threads =
+        Stream.generate(Executors::newSingleThreadExecutor).limit(8).toList();
+    byte[] put = put("app/a").toByteArray();
+    int sampled = 0;
+    try {
+      for (int i = 0; i < 8_000; i++) {
+        nanos += 500_000; // 2,000 requests per second, 250 on each thread
+        sampled += threads.get(i % 8).submit(() -> ask("Put", put, "10.0.0.1", 0)).get() ? 1 : 0;
+      }
+    } finally {
+      threads.forEach(ExecutorService::shutdown);
+    }
+    assertTrue(sampled < 4_000, "sampled " + sampled);
+    assertEquals(2_000, meter.report().total().requests(), 100);
   }
 
   @Test
