@@ -20,7 +20,7 @@ for %%j in ("%JAVA%") do set "RELEASE=%%~dpj..\release"
 if exist "%RELEASE%" for /f "usebackq tokens=1,2 delims==." %%a in ("%RELEASE%") do if %%a==JAVA_VERSION set VERSION=%%b
 set VERSION=%VERSION:"=%
 if %VERSION% GEQ 24 set "NEWER=--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-if %VERSION% LEQ 25 if defined BALSA_COLLECTOR set "BALSA_COLLECTOR=%BALSA_COLLECTOR% -XX:GCTimeRatio=0 -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
+if %VERSION% LEQ 25 if defined BALSA_COLLECTOR set "BALSA_COLLECTOR=%BALSA_COLLECTOR% -XX:GCTimeRatio=1 -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
 
 rem java.exe replaces characters outside the system's code page in its arguments, and expands wildcards. Variables arrive unchanged.
 rem With jdk.console=java.base, versions 22 to 24 also have a console only at a terminal.
