@@ -6,6 +6,7 @@ import dev.balsa.server.bootstrap.AuditLogFactory;
 import dev.balsa.server.bootstrap.ClassArchive;
 import dev.balsa.server.bootstrap.EtcdStartupLog;
 import dev.balsa.server.bootstrap.JoinDefaults;
+import dev.balsa.server.bootstrap.PeriodicCollection;
 import dev.balsa.server.bootstrap.ServiceManager;
 import dev.balsa.server.bootstrap.Shutdown;
 import dev.balsa.server.bootstrap.StartupBanner;
@@ -115,8 +116,9 @@ public final class ServerMain {
     }
   }
 
+  @SuppressWarnings("try") // the collections only have to run meanwhile
   private static int serve(CommandLine commandLine) {
-    try {
+    try (PeriodicCollection collections = new PeriodicCollection()) {
       return serveWith(commandLine);
     } catch (InvalidPathException e) {
       ServerLogging.install("info", StartupBanner.formatWithoutSettings(), stderr())

@@ -122,6 +122,17 @@ class LauncherTest {
     }
   }
 
+  @Test
+  void periodicCollectionsAreOnlyRequestedWhereTheyAreConcurrent() throws Exception {
+    String periodic = "-Dbalsa.gc.interval.seconds=120";
+    assertTrue(
+        optionsWith("-Xmx1g").containsAll(List.of(periodic, "-XX:+ExplicitGCInvokesConcurrent")));
+    for (String own :
+        List.of("-Xmx128m", "-XX:+UseParallelGC", "-Xmx1g -XX:-ExplicitGCInvokesConcurrent")) {
+      assertFalse(optionsWith(own).contains(periodic), own);
+    }
+  }
+
   /** G1 silently replaces some values with its defaults, and then never stops growing the heap. */
   @Test
   void theJvmAcceptsTheSettingThatKeepsTheHeapSmall() throws Exception {
