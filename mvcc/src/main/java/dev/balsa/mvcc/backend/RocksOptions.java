@@ -39,6 +39,10 @@ import org.rocksdb.WriteOptions;
  *   <li>One background thread flushes and one compacts, because machines may have only two cores. A
  *       second thread compacts only if flushed files pile up during a long compaction, so that
  *       writes do not stall until it ends.
+ *   <li>Many flushed files may wait for a compaction before writes slow down. Every checkpoint
+ *       flushes, so under load there are several small files a second, and while old versions are
+ *       removed they overlap with all others. RocksDB's limit of 36 files would stop writes during
+ *       one long compaction, and the leader would give up its role.
  *   <li>Every read verifies checksums; paranoid checks reject inconsistent files.
  * </ul>
  */
@@ -47,6 +51,8 @@ final class RocksOptions implements AutoCloseable {
   private static final long SMALL_WRITE_BUFFER_BYTES = 8L << 20;
   private static final long SMALL_LEVEL_BYTES = 2L << 20;
   private static final int SMALL_FILES_MERGED = 8;
+  private static final int FILES_THAT_SLOW_WRITES = 160;
+  private static final int FILES_THAT_STOP_WRITES = 320;
   private static final long BLOCK_BYTES = 4L << 10;
   private static final long SCAN_READAHEAD_BYTES = 1L << 20;
   private static final long MAX_LOG_BYTES = 1L << 20;
@@ -115,6 +121,11 @@ final class RocksOptions implements AutoCloseable {
             .setMaxBytesForLevelBase(SMALL_LEVEL_BYTES)
             .setTargetFileSizeBase(SMALL_LEVEL_BYTES / 4)
             .setTableFormatConfig(table);
+    for (ColumnFamilyOptions family : List.of(history, small)) {
+      family
+          .setLevel0SlowdownWritesTrigger(FILES_THAT_SLOW_WRITES)
+          .setLevel0StopWritesTrigger(FILES_THAT_STOP_WRITES);
+    }
     write = own(new WriteOptions()).setDisableWAL(true);
     read = own(new ReadOptions()).setVerifyChecksums(true);
     fullScan =
