@@ -65,9 +65,19 @@ final class IndexSnapshot {
     visit(range, false, node -> true, visitor);
   }
 
-  /** Visits the keys of a range in descending order, including deleted ones. */
-  void descend(KeyRange range, Visitor visitor) {
-    visit(range, true, node -> true, visitor);
+  /** As {@link #ascend}, but may skip subtrees in which no key exists at a revision. */
+  void ascend(KeyRange range, long revision, Visitor visitor) {
+    visit(range, false, mayHaveKeysAt(revision), visitor);
+  }
+
+  /** The same in descending order. */
+  void descend(KeyRange range, long revision, Visitor visitor) {
+    visit(range, true, mayHaveKeysAt(revision), visitor);
+  }
+
+  /** A queue leaves millions of deleted keys before its head, until they are compacted. */
+  private static Predicate<IndexNode> mayHaveKeysAt(long revision) {
+    return node -> node.liveAt(revision) != 0;
   }
 
   /**
@@ -94,10 +104,10 @@ final class IndexSnapshot {
         entry -> entry.history().main(entry.history().last()) < since || visitor.visit(entry));
   }
 
-  /** Visits the leaves that may contain keys of an interval, in ascending order. */
-  void ascendLeaves(KeyRange range, LeafVisitor visitor) {
+  /** Visits the leaves that may contain keys of an interval at a revision, in ascending order. */
+  void ascendLeaves(KeyRange range, long revision, LeafVisitor visitor) {
     if (!range.isEmpty()) {
-      walk(root, range.key(), boundOf(range), false, node -> true, visitor);
+      walk(root, range.key(), boundOf(range), false, mayHaveKeysAt(revision), visitor);
     }
   }
 

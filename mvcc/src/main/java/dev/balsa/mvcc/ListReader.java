@@ -39,7 +39,7 @@ final class ListReader {
   }
 
   EncodedRange read(long revision) {
-    index.ascendLeaves(op.range(), this::visit);
+    index.ascendLeaves(op.range(), at, this::visit);
     // A complete list is its own count.
     long count = next != null ? index.count(op.range(), at) : keys;
     return parts.end(keys, next, count, revision);

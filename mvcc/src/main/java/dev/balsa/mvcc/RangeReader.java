@@ -134,9 +134,9 @@ final class RangeReader {
           return hits.size() < stopAt;
         };
     if (byKey && op.order() == SortOrder.DESCEND) {
-      index.descend(op.range(), collect);
+      index.descend(op.range(), at, collect);
     } else {
-      index.ascend(op.range(), collect);
+      index.ascend(op.range(), at, collect);
     }
     if (!byKey) {
       Comparator<Hit> order = comparator(op.target());

@@ -196,7 +196,10 @@ final class Writer implements ValueSource {
     List<byte[]> keys = new ArrayList<>();
     index
         .snapshot()
-        .ascend(op.range(), entry -> !entry.history().isLive() || keys.add(entry.key()));
+        .ascend(
+            op.range(),
+            visibleRevision(),
+            entry -> !entry.history().isLive() || keys.add(entry.key()));
     for (int i = 0; i < keys.size(); i++) {
       delete(keys.get(i), op.prevKv() ? prevs.get(i) : null);
     }

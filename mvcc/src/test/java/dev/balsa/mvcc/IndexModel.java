@@ -218,12 +218,16 @@ final class IndexModel {
       List<Row> seen = new ArrayList<>();
       snapshot.ascend(range, into(seen));
       assertEquals(expected, seen);
-      seen.clear();
-      snapshot.descend(range, into(seen));
-      Collections.reverse(seen);
-      assertEquals(expected, seen);
 
       long earlier = Math.max(oldest, at - from.nextInt(300));
+      for (long revision : new long[] {at, earlier}) {
+        List<Row> existing = expected.stream().filter(row -> existsAt(row, revision)).toList();
+        seen.clear();
+        snapshot.descend(range, revision, into(seen));
+        Collections.reverse(seen);
+        seen.removeIf(row -> !existsAt(row, revision));
+        assertEquals(existing, seen);
+      }
       assertEquals(count(expected, row -> existsAt(row, at)), snapshot.count(range, at));
       assertEquals(count(expected, row -> existsAt(row, earlier)), snapshot.count(range, earlier));
       seen.clear();

@@ -89,7 +89,7 @@ class KeyIndexTest {
 
   private static List<IndexLeaf> leaves(KeyIndex index, KeyRange range) {
     List<IndexLeaf> leaves = new ArrayList<>();
-    index.snapshot().ascendLeaves(range, (leaf, from, to) -> leaves.add(leaf));
+    index.snapshot().ascendLeaves(range, Long.MAX_VALUE, (leaf, from, to) -> leaves.add(leaf));
     return leaves;
   }
 
@@ -117,6 +117,19 @@ class KeyIndexTest {
       newBytes += after == before ? 0 : after.sizeBytes();
     }
     assertTrue(newBytes < 40L * puts, newBytes / puts + " bytes for each put");
+  }
+
+  @Test
+  void aListSkipsLeavesWhoseKeysAreAllDeleted() {
+    int deleted = 10_000;
+    KeyIndex index = new KeyIndex();
+    for (int i = 0; i <= deleted; i++) {
+      index.put(key(i), 2, i);
+    }
+    for (int i = 0; i < deleted; i++) {
+      index.tombstone(key(i), 3, i);
+    }
+    assertEquals(1, leaves(index, KeyRange.from(new byte[0])).size());
   }
 
   @Test

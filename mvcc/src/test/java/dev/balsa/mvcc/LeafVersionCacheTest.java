@@ -34,7 +34,9 @@ class LeafVersionCacheTest {
 
   private List<IndexLeaf> leaves() {
     List<IndexLeaf> leaves = new ArrayList<>();
-    index.snapshot().ascendLeaves(KeyRange.from(new byte[0]), (leaf, from, to) -> leaves.add(leaf));
+    index
+        .snapshot()
+        .ascendLeaves(KeyRange.from(new byte[0]), revision, (leaf, from, to) -> leaves.add(leaf));
     return leaves;
   }
 

@@ -33,6 +33,7 @@ public record ReadPath(ApiContext context, LongReads longReads) {
     boolean page =
         range.limit() > 0
             && range.limit() <= SHORT_PAGE_KEYS
+            && range.revision() <= 0 // counting the keys of an earlier revision can take long
             && range.order() == SortOrder.NONE
             && !hasFilters(range);
     return range.range().isSingle() || (page && !range.countOnly());
