@@ -274,7 +274,7 @@ final class KvStateMachine implements StateMachine<CommandOutcome, View> {
 
   @Override
   public int doWork(long nowNanos, boolean idle) {
-    int work = watchers.doWork() + leases.queueInherited() + expireLeases(nowNanos);
+    int work = watchers.doWork() + leases.queueInherited(nowNanos) + expireLeases(nowNanos);
     if (nowNanos - nextTickNanos >= 0) {
       nextTickNanos = nowNanos + TICK_NANOS;
       watchers.tick(nowNanos / NANOS_PER_MILLI); // progress notifications for idle watchers

@@ -7,8 +7,8 @@ import org.agrona.collections.Long2LongHashMap;
 
 /**
  * The leases that a new leader has taken over and not yet queued for expiry. It queues a few in
- * each turn, because it sends no heartbeats meanwhile, and a million leases take longer than an
- * election timeout. Not thread-safe.
+ * each turn, because writes and linearizable reads wait meanwhile, and a million leases take more
+ * than a second. Not thread-safe.
  */
 final class InheritedLeases {
 

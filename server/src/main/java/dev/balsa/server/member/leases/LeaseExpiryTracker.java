@@ -42,7 +42,7 @@ public final class LeaseExpiryTracker {
   /** The interval between scans for expired leases. */
   static final long SCAN_INTERVAL_NANOS = 500_000_000L;
 
-  /** The most inherited leases that one turn of the apply thread queues. */
+  /** The most leases that one turn of the apply thread queues, or takes from the queue. */
   static final int MAX_QUEUED_PER_TURN = 1_000;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -72,6 +72,7 @@ public final class LeaseExpiryTracker {
   private final LeaseQueue queue = new LeaseQueue();
   private final Long2ObjectHashMap<List<Waiting>> late = new Long2ObjectHashMap<>();
   private long nextScanNanos;
+  private int expiredInScan;
 
   /** Null unless this member has just become the leader. */
   private InheritedLeases inherited;
@@ -116,7 +117,7 @@ public final class LeaseExpiryTracker {
    *
    * @return how many; 0 when all are queued
    */
-  public int queueInherited() {
+  public int queueInherited(long nowNanos) {
     if (inherited == null) {
       return 0;
     }
@@ -126,7 +127,7 @@ public final class LeaseExpiryTracker {
       for (; count < MAX_QUEUED_PER_TURN && inherited.hasNext(); count++) {
         long id = inherited.nextId();
         if (rows.find(id)) {
-          enqueue(id, deadlineOfFound(id));
+          enqueueFound(id, nowNanos);
         }
       }
     } finally {
@@ -316,9 +317,6 @@ public final class LeaseExpiryTracker {
 
   /** A copy of all leases, for another thread to sort. */
   LeaseListing listing() {
-    while (inherited != null) {
-      queueInherited();
-    }
     lock.lock();
     try {
       long[] deadlinesNanos = rows.numbers(DEADLINE);
@@ -375,13 +373,15 @@ public final class LeaseExpiryTracker {
     if (queue.isEmpty() || nowNanos - nextScanNanos < 0) {
       return List.of();
     }
-    nextScanNanos = nowNanos + SCAN_INTERVAL_NANOS;
     List<Long> expired = new ArrayList<>();
+    int taken = 0;
     lock.lock();
     try {
-      while (expired.size() < MAX_EXPIRED_PER_SCAN
+      while (taken < MAX_QUEUED_PER_TURN
+          && expiredInScan + expired.size() < MAX_EXPIRED_PER_SCAN
           && !queue.isEmpty()
           && queue.firstNanos() - nowNanos <= 0) {
+        taken++;
         long id = queue.firstId();
         long dueNanos = queue.firstNanos();
         queue.removeFirst();
@@ -389,7 +389,7 @@ public final class LeaseExpiryTracker {
           continue; // revoked in the meantime, and perhaps granted again
         }
         if (rows.get(DEADLINE) - nowNanos > 0) {
-          enqueue(id, rows.get(DEADLINE)); // renewed in the meantime
+          enqueueFound(id, nowNanos); // renewed in the meantime
         } else {
           enqueue(id, nowNanos + revokeRetryNanos);
           expired.add(id);
@@ -398,7 +398,19 @@ public final class LeaseExpiryTracker {
     } finally {
       lock.unlock();
     }
+    boolean continuesInNextTurn = taken == MAX_QUEUED_PER_TURN;
+    expiredInScan = continuesInNextTurn ? expiredInScan + expired.size() : 0;
+    nextScanNanos = continuesInNextTurn ? nowNanos : nowNanos + SCAN_INTERVAL_NANOS;
     return expired;
+  }
+
+  /**
+   * Queues the lease of the current row at most its own time ahead: a renewal moves the deadline of
+   * an inherited lease forward if it had been put off.
+   */
+  private void enqueueFound(long id, long nowNanos) {
+    long leftNanos = deadlineOfFound(id) - nowNanos;
+    enqueue(id, nowNanos + Math.min(leftNanos, rows.get(TTL) * NANOS_PER_SECOND));
   }
 
   /**

@@ -35,14 +35,13 @@ class LeaseExpiryModelTest {
     private long deadline;
 
     /** The earliest time at which its revocation is proposed again. */
-    private long proposal;
+    private long proposal = Long.MIN_VALUE;
 
     private final List<Long> waiting = new ArrayList<>();
 
     Naive(long ttlSeconds, long deadline) {
       this.ttlSeconds = ttlSeconds;
       this.deadline = deadline;
-      this.proposal = deadline;
     }
   }
 
@@ -52,7 +51,6 @@ class LeaseExpiryModelTest {
   private final LeaseExpiryTracker keeper = new LeaseExpiryTracker(RETRY);
   private boolean primary;
   private long now = -5 * SECOND;
-  private boolean inheriting;
   private long leadingSince;
   private long calls;
 
@@ -94,8 +92,7 @@ class LeaseExpiryModelTest {
   /** As late as possible: just before the first of them can expire. */
   private void queueInheritedIfDue() {
     if (now - leadingSince >= SECOND) {
-      keeper.queueInherited();
-      inheriting = false;
+      keeper.queueInherited(now);
     }
   }
 
@@ -122,7 +119,6 @@ class LeaseExpiryModelTest {
     boolean alive = primary && lease != null && lease.deadline > now;
     if (alive) {
       lease.deadline = now + lease.ttlSeconds * SECOND;
-      lease.proposal = inheriting ? lease.deadline : lease.proposal;
     }
     if (atOnce) {
       assertEquals(alive ? lease.ttlSeconds : 0, keeper.renewNow(id, clock()));
@@ -163,7 +159,7 @@ class LeaseExpiryModelTest {
   }
 
   private List<Long> listing() {
-    inheriting = false;
+    keeper.queueInherited(now); // until then, inherited leases are listed last
     Comparator<Long> byId = Comparator.naturalOrder();
     return naive.keySet().stream()
         .sorted(
@@ -186,7 +182,6 @@ class LeaseExpiryModelTest {
           return lease;
         });
     primary = true;
-    inheriting = true;
     leadingSince = now;
     keeper.promote(leases::get, now, grace, 2);
   }

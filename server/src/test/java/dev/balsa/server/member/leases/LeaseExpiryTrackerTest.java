@@ -55,16 +55,30 @@ class LeaseExpiryTrackerTest {
     int count = 2 * LeaseExpiryTracker.MAX_QUEUED_PER_TURN + 1;
     inherit(count);
     assertEquals(0, lookups);
-    assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, keeper.queueInherited());
+    assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, keeper.queueInherited(0));
     assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, lookups);
-    assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, keeper.queueInherited());
-    assertEquals(1, keeper.queueInherited());
-    assertEquals(0, keeper.queueInherited());
+    assertEquals(LeaseExpiryTracker.MAX_QUEUED_PER_TURN, keeper.queueInherited(0));
+    assertEquals(1, keeper.queueInherited(0));
+    assertEquals(0, keeper.queueInherited(0));
     Set<Long> expired = new HashSet<>();
-    for (int second = 20; second < 25; second++) {
+    for (int second = 20; second < 26; second++) {
       expired.addAll(keeper.expired(second * SECOND));
     }
     assertEquals(count, expired.size());
+  }
+
+  @Test
+  void aScanOfManyLeasesThatHaveNotExpiredContinuesInTheNextTurn() {
+    lead();
+    int revoked = LeaseExpiryTracker.MAX_QUEUED_PER_TURN;
+    for (int id = 1; id <= revoked; id++) {
+      keeper.granted(id, 2, 0);
+      keeper.removeRevoked(id);
+    }
+    keeper.granted(revoked + 1, 2, 0);
+    assertEquals(List.of(), keeper.expired(3 * SECOND));
+    assertEquals(3 * SECOND, keeper.deadlineNanos());
+    assertEquals(List.of(revoked + 1L), keeper.expired(3 * SECOND));
   }
 
   private void inherit(int count) {
