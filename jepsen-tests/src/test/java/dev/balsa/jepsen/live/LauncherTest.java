@@ -115,7 +115,12 @@ class LauncherTest {
   void aLargeHeapGetsShortPausesHoweverItsSizeIsWritten() throws Exception {
     for (String own :
         List.of(
-            "-Xmx384m", "-Xmx8G", "-Xmx1t", "-XX:MaxHeapSize=500000000", "-XX:MaxRAM=1048576k")) {
+            "-Xmx384m",
+            "-Xmx8G",
+            "-Xmx1t",
+            "-XX:MaxHeapSize=500000000",
+            "-XX:MaxRAM=1048576k",
+            "-XX:MaxRAM=700m -XX:MaxRAMPercentage=75.0")) {
       List<String> options = optionsWith(own);
       assertEquals(List.of("-XX:+UseG1GC"), collectorsOf(options), own);
       assertTrue(options.contains(YOUNG_SPACE), options::toString);
@@ -127,6 +132,7 @@ class LauncherTest {
     String periodic = "-Dbalsa.gc.interval.seconds=120";
     assertTrue(
         optionsWith("-Xmx1g").containsAll(List.of(periodic, "-XX:+ExplicitGCInvokesConcurrent")));
+    assertTrue(optionsWith("-Xmx1g -XX:+ExplicitGCInvokesConcurrent").contains(periodic));
     for (String own :
         List.of("-Xmx128m", "-XX:+UseParallelGC", "-Xmx1g -XX:-ExplicitGCInvokesConcurrent")) {
       assertFalse(optionsWith(own).contains(periodic), own);
