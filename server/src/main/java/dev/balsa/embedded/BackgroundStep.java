@@ -59,6 +59,21 @@ final class BackgroundStep implements Runnable {
     }
   }
 
+  /**
+   * Runs an action as if the thread had not been interrupted before. Applications stop their member
+   * because of an interrupt, which must not cancel its handover of leadership.
+   */
+  static void despiteEarlierInterrupt(Runnable action) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      action.run();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
   /** Returns the failure of a step as an exception that the calling thread can throw. */
   static RuntimeException rethrown(Throwable failure) {
     if (failure instanceof RuntimeException wrong) {

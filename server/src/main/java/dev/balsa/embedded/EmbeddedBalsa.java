@@ -203,7 +203,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
     if (last != null) {
       last.close();
     }
-    group.close();
+    BackgroundStep.despiteEarlierInterrupt(group::close);
   }
 
   /**
@@ -441,7 +441,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * Starts in the background, so that the application can open its own ports while the member
      * waits for others. Requests wait for the member until their timeout. Invalid settings are
      * thrown as by {@link #start}; for all other outcomes, see {@link EmbeddedBalsa#ready}. The
-     * caller closes the result in any case.
+     * caller closes the result in any case. Instances that start together on one host each need a
+     * {@link #port}: only {@link #start} tries another if the one that it chose has been taken.
      */
     public EmbeddedBalsa startAsync() {
       EmbeddedBalsa balsa = new EmbeddedBalsa(draft.assemble());

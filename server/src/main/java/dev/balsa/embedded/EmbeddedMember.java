@@ -52,6 +52,9 @@ public final class EmbeddedMember {
   /** Whether the application has begun to stop {@link #server}. */
   private volatile boolean ending;
 
+  /** Whether the member was removed, and is finding out if it may join again. */
+  private volatile boolean rejoining;
+
   private volatile long id;
   private volatile List<String> fallback = List.of();
 
@@ -171,7 +174,8 @@ public final class EmbeddedMember {
    * Stops the member gracefully: it hands over leadership and answers pending calls. Idempotent.
    */
   public void stop() {
-    plan.run("stop " + name(), () -> stopHere(BalsaServer::close));
+    BackgroundStep.despiteEarlierInterrupt(
+        () -> plan.run("stop " + name(), () -> stopHere(BalsaServer::close)));
   }
 
   /**
@@ -253,8 +257,9 @@ public final class EmbeddedMember {
       return; // a member without a directory leaves its cluster when it stops
     }
     rememberOthers(ended);
+    rejoining = plan.joins() && cause instanceof MemberRemovedException;
     failed(cause);
-    if (plan.joins() && cause instanceof MemberRemovedException) {
+    if (rejoining) {
       plan.spawn("rejoin", this::rejoin);
     }
   }
@@ -262,17 +267,24 @@ public final class EmbeddedMember {
   /** Does what a service manager does for a process: only an operator's removal is final. */
   private synchronized void rejoin() {
     CompletableFuture<Void> stopped = lifecycleLock.startBegins();
-    if (server == null || state() != EmbeddedState.REMOVED || states.isClosed()) {
-      return;
-    }
     try {
-      end(BalsaServer::close);
-      run(stopped);
-    } catch (IOException | RuntimeException e) {
-      if (!stopped.isDone() && !(e instanceof MemberRemovedException)) {
-        plan.log().log(System.Logger.Level.WARNING, name() + " cannot join its cluster again", e);
+      if (server != null && state() == EmbeddedState.REMOVED && !states.isClosed()) {
+        end(BalsaServer::close);
+        run(stopped);
       }
+    } catch (IOException | RuntimeException | Error e) {
+      if (!stopped.isDone() && !(e instanceof MemberRemovedException)) {
+        plan.log().log(System.Logger.Level.ERROR, name() + " cannot join its cluster again", e);
+        failed(e);
+      }
+    } finally {
+      rejoining = false;
+      states.updateClients();
     }
+  }
+
+  boolean isRejoining() {
+    return rejoining;
   }
 
   /** Records why the member is not running. */

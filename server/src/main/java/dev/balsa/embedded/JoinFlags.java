@@ -3,6 +3,7 @@ package dev.balsa.embedded;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.server.bootstrap.JoinDefaults;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,11 +53,12 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
           derived.listenClientUrls().stream()
               .map(url -> url.getScheme() + "://" + url.getHost() + ":" + chosen)
               .collect(Collectors.joining(",")));
-      // Without users, any web page that a developer visits could write through the gateway.
-      all.put("enable-grpc-gateway", String.valueOf(has("balsa-console")));
     } else if (!has(EmbeddedPlan.LISTEN_CLIENT_URLS)) {
       all.put(EmbeddedPlan.ADVERTISE_CLIENT_URLS, "");
     }
+    // Without users, any web page that a developer visits could write through the gateway.
+    boolean console = has("balsa-console") && !derived.get(HttpSettings.CONSOLE).equals("off");
+    all.put("enable-grpc-gateway", String.valueOf(console));
     all.put(JoinSettings.EPHEMERAL.name(), String.valueOf(temporary));
     // The host's garbage collector also pauses the member.
     all.put("election-timeout", "3000");

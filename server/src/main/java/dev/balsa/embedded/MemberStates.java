@@ -58,7 +58,8 @@ final class MemberStates {
     return latest.values().iterator().next();
   }
 
-  private void updateClients() {
+  /** Tells the clients whether a member serves them, or will again. */
+  synchronized void updateClients() {
     StateChange now = overall();
     if (now.state() == EmbeddedState.RUNNING) {
       outage = Optional.empty();
@@ -66,7 +67,8 @@ final class MemberStates {
       outage = Optional.of(new Outage("the EmbeddedBalsa is closed", now.cause(), true, List.of()));
     } else {
       // A test repairs the members that it has broken, and expects its clients to continue.
-      boolean permanent = now.cause().isPresent() && !plan.breakable();
+      boolean permanent =
+          now.cause().isPresent() && !plan.breakable() && !now.member().isRejoining();
       outage =
           Optional.of(
               new Outage("the embedded " + now, now.cause(), permanent, now.member().fallback()));

@@ -122,6 +122,10 @@ class EmbeddedStateTest {
           assertThrows(UnavailableException.class, put::await).getMessage());
       assertThrows(CompletionException.class, second.ready()::join);
       assertEquals(EmbeddedState.RUNNING, owner.state());
+      try (KeyRangeCache neverLoaded = KeyRangeCache.follow(client, KeyRange.prefix("a"))) {
+        assertThrows(CompletionException.class, neverLoaded.ready().toCompletableFuture()::join);
+        assertThrows(UnavailableException.class, () -> neverLoaded.get("a"));
+      }
     }
   }
 

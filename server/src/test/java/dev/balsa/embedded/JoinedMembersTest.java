@@ -10,6 +10,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.MemberInfo;
 import dev.balsa.client.Put;
+import dev.balsa.client.UnavailableException;
 import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.config.AutoCompaction;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances of an application, each with a member, form a cluster with {@code join()}. */
 @Timeout(180)
@@ -112,14 +116,19 @@ class JoinedMembersTest {
             .noneMatch(each -> each.clientUrls().isEmpty()));
   }
 
-  @Test
+  @ParameterizedTest(name = "on an interrupted thread: {0}")
+  @ValueSource(booleans = {false, true})
   @Tag("extended")
-  void closingTheLeaderHandsOverSoThatNoWriteFails() {
+  void closingTheLeaderHandsOverSoThatNoWriteFails(boolean interrupted) {
     // No election after a timeout could help within the requests' timeout.
     startThree(builder -> builder.flag("election-timeout", "12000"));
     EmbeddedBalsa leader =
         instances.stream().filter(each -> each.leader().isPresent()).findAny().orElseThrow();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
     leader.close();
+    assertEquals(interrupted, Thread.interrupted());
     for (EmbeddedBalsa each : instances) {
       if (each != leader) {
         assertTrue(each.client().kv().put("a", "1").await().revision() > 1);
@@ -129,7 +138,7 @@ class JoinedMembersTest {
 
   @Test
   @Tag("extended")
-  void withTlsUsersAndEncryptionARemovedInstanceIsToldAndUsesTheOthers() throws Exception {
+  void withTlsUsersAndEncryptionARemovedInstanceIsNotifiedAndUsesTheOthers() throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "authority");
     var own = authority.issue("app", TestAuthority.Wish.of("app", "127.0.0.1"));
     Path key = directory.resolve("key");
@@ -201,13 +210,53 @@ class JoinedMembersTest {
     put(fourth.ready().join().client(), "a", "1");
     long formerId = fourth.member(0).id();
     fourth.member(0).stop();
-    while (fourth.client().cluster().members().await().size() > 3) {
-      LockSupport.parkNanos(POLL_NANOS); // limited by the timeout of the test
-      assertFalse(Thread.currentThread().isInterrupted());
-    }
+    awaitThreeMembers(fourth.client());
     fourth.member(0).start();
     assertNotEquals(formerId, fourth.member(0).id());
     assertEquals("1", get(fourth, "a"));
+  }
+
+  /** With a secret there is no client port, so the client has no other member to use meanwhile. */
+  @Test
+  @Tag("extended")
+  void aCacheOutlastsAnAutomaticRemovalButNotAnOperators() throws Exception {
+    Path secret = Files.writeString(directory.resolve("secret"), "a secret of the members");
+    UnaryOperator<EmbeddedBalsa.Builder> settings =
+        builder -> builder.joinSecret(secret).flag("balsa-observer-timeout", "1s");
+    startThree(settings);
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    EmbeddedBalsa fourth =
+        started(
+            settings.apply(instance(0)).port(Ports.free()).directory(directory.resolve("app-3")));
+    BalsaClient other = instances.get(0).client();
+    try (KeyRangeCache cache =
+        KeyRangeCache.follow(fourth.ready().join().client(), KeyRange.prefix("a"))) {
+      cache.ready().toCompletableFuture().join();
+      StateLog states = new StateLog(fourth);
+      // The reply comes on the thread that also answers heartbeats.
+      fourth.member(0).memberApi().membership().moveLeader(1, refusal -> resumed.join());
+      try {
+        awaitThreeMembers(other);
+      } finally {
+        resumed.complete(null);
+      }
+      var removed = states.await(EmbeddedState.REMOVED);
+      assertTrue(removed.cause().isPresent());
+      assertTrue(states.await(EmbeddedState.RUNNING).cause().isEmpty());
+      cache.awaitRevision(put(other, "a", "1")).toCompletableFuture().join();
+      assertEquals("1", cache.get("a").orElseThrow().valueText());
+
+      var unused = other.cluster().remove(fourth.member(0).id()).await();
+      assertThrows(CompletionException.class, cache.ended().toCompletableFuture()::join);
+      assertThrows(UnavailableException.class, () -> cache.get("a"));
+    }
+  }
+
+  private static void awaitThreeMembers(BalsaClient client) {
+    while (client.cluster().members().await().size() > 3) {
+      LockSupport.parkNanos(POLL_NANOS); // limited by the timeout of the test
+      assertFalse(Thread.currentThread().isInterrupted());
+    }
   }
 
   @Test
@@ -240,6 +289,17 @@ class JoinedMembersTest {
     assertEquals("127.0.0.1", joined.listenPeerUrls().get(0).getHost());
     assertEquals(
         new AutoCompaction.Off(), configOf(started(EmbeddedBalsa.builder())).autoCompaction());
+  }
+
+  @Test
+  void theGatewayIsOnlyOnIfTheConsoleIsAskedFor() {
+    assertFalse(hasGateway(instance(0).flag("balsa-console", "off")));
+    assertFalse(hasGateway(instance(1).listen()));
+    assertTrue(hasGateway(instance(2).flag("balsa-console", "read-only")));
+  }
+
+  private boolean hasGateway(EmbeddedBalsa.Builder builder) {
+    return configOf(started(builder)).get(HttpSettings.ENABLE_GRPC_GATEWAY);
   }
 
   @Test

@@ -342,11 +342,6 @@ public final class KeyRangeCache implements AutoCloseable {
             if (reason instanceof CompactedException) {
               load();
             } else {
-              if (reason instanceof UnavailableException unavailable) {
-                synchronized (KeyRangeCache.this) {
-                  outage = unavailable;
-                }
-              }
               end(reason);
             }
           }
@@ -380,6 +375,7 @@ public final class KeyRangeCache implements AutoCloseable {
     synchronized (this) {
       if (endReason == null) {
         endReason = reason;
+        outage = reason instanceof UnavailableException unavailable ? unavailable : null;
       }
       left = List.copyOf(waiters);
       waiters.clear();
