@@ -105,7 +105,9 @@ class RestoreAtFoundingTest extends JoiningServers {
     Path identity = Files.writeString(directory.resolve("identity"), PRIVATE_KEY);
     Path key =
         Files.writeString(directory.resolve("key"), Base64.getEncoder().encodeToString(keyBytes()));
-    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    if (key.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    }
     flags.addAll(
         List.of(
             RESTORE,
