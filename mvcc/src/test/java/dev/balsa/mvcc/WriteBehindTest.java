@@ -135,7 +135,7 @@ class WriteBehindTest {
   }
 
   @Test
-  void whatIsFlushedIsWrittenFirst() {
+  void aFlushWritesThePendingBatchFirst() {
     Store store = withPublishedPut(observed);
     store.flush();
     assertEquals(1, store.flushedAppliedIndex());

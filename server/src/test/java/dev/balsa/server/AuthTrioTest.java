@@ -56,7 +56,7 @@ class AuthTrioTest extends ServerTrio {
     people.enable();
     people.add("alice", Permission.Type.READWRITE, "a", ByteString.EMPTY);
     aTokenIsGoodEverywhereAtOnce(people);
-    whatIsTakenAwayIsTakenAwayEverywhere(people);
+    aRevocationAppliesOnEveryMember(people);
     passwordsAreOnNoDisk(people);
     membersHoldTheSame();
     restarted(people);
@@ -74,7 +74,7 @@ class AuthTrioTest extends ServerTrio {
     }
   }
 
-  private void whatIsTakenAwayIsTakenAwayEverywhere(TestUsers people) {
+  private void aRevocationAppliesOnEveryMember(TestUsers people) {
     String token = people.logIn("alice");
     for (int round = 0; round < 10; round++) {
       KVGrpc.KVBlockingStub hers =

@@ -57,7 +57,7 @@ class GoldenTest {
   }
 
   @Test
-  void whatEtcdWroteIsWrittenByteForByte() throws IOException {
+  void theOutputEqualsEtcdsByteForByte() throws IOException {
     SimulatedDisk disk = etcdsLog();
     RecordWriter writer = new RecordWriter(new RollingCrc());
     Path copy = LogImage.DIR.resolve("copy");

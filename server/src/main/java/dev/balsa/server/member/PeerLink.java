@@ -153,7 +153,7 @@ public interface PeerLink extends Transport, LeaseForwarder, AutoCloseable {
       @Override
       public void setMembers(Members members) {
         if (members.voters().size() + members.learners().size() > 1) {
-          throw new IllegalStateException("this member knows no way to others: " + members);
+          throw new IllegalStateException("no peer transport is configured for members " + members);
         }
       }
 

@@ -24,7 +24,7 @@ class ClassArchiveTest {
   }
 
   @Test
-  void aStartWithoutAnArchiveIsToldOnceWithTheCommandThatMakesOne() {
+  void aStartWithoutAnArchiveLogsTheCommandThatMakesOneOnce() {
     List<String> said = saidOf(OF_THE_JDK);
     assertEquals(1, said.size(), said::toString);
     assertTrue(said.get(0).contains("balsa archive-classes"), said::toString);

@@ -20,7 +20,7 @@ class StartupBannerTest {
   private static final Optional<String> TERMINAL = Optional.of("bin/balsactl");
 
   @Test
-  void aPersonAtATerminalIsToldWhereItRunsAndWhatToTypeNext() {
+  void aTerminalShowsTheAddressAndTheNextCommand() {
     StartupBanner welcome =
         StartupBanner.of(config("--data-dir=/srv/data"), TERMINAL).orElseThrow();
     assertTrue(welcome.beginning().endsWith("member \"default\", with its data in /srv/data\n"));
@@ -43,7 +43,7 @@ class StartupBannerTest {
   }
 
   @Test
-  void whoHasAPipeOrAsksForAFormatGetsTheLogAlone() {
+  void aPipeOrAnExplicitFormatGetsOnlyTheLog() {
     assertEquals(Optional.empty(), StartupBanner.of(config(), Optional.empty()));
     for (String asked :
         List.of("--log-format=json", "--log-format=console", "--log-outputs=/var/log/balsa")) {

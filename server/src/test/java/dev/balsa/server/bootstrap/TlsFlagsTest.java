@@ -129,7 +129,7 @@ class TlsFlagsTest {
   }
 
   @Test
-  void whoShowsAGoodCertificateIsServedWhereverItComesTo() throws Exception {
+  void aValidCertificateIsAcceptedOnEveryPort() throws Exception {
     put(secured().get(0), alice);
     for (InetSocketAddress each : secured().subList(1, 3)) {
       assertEquals(HEALTHY, health(TestKeys.context(authority, alice), each));
@@ -138,7 +138,7 @@ class TlsFlagsTest {
 
   /** GHSA-3wh4-j44w-pg92: the revocation list was ignored for gRPC if HTTP had its own ports. */
   @Test
-  void whoseCertificateWasRevokedOrIsAStrangersOrWhoShowsNoneIsServedNowhere() throws Exception {
+  void aRevokedUntrustedOrMissingCertificateIsRejectedOnEveryPort() throws Exception {
     List<TlsPlan.KeyFiles> unwelcome = new ArrayList<>(List.of(revoked, stranger));
     unwelcome.add(null);
     for (TlsPlan.KeyFiles shown : unwelcome) {

@@ -38,7 +38,7 @@ class KvTest extends OnEachServer {
   }
 
   @Test
-  void whatWasPutIsRead() {
+  void aGetReturnsWhatWasPut() {
     assertEquals(Optional.empty(), client.kv().get("a").await());
     long revision = client.kv().put("a", "1").await().revision();
     KeyValue found = client.kv().get("a").await().orElseThrow();

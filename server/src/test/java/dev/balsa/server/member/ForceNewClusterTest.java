@@ -30,7 +30,7 @@ class ForceNewClusterTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void oneMemberOfThreeGoesOnAloneWithEverythingThatItHad(long seed) throws Exception {
+  void oneMemberOfThreeContinuesAloneWithAllItsData(long seed) throws Exception {
     SimulatedCluster cluster = new SimulatedCluster(seed, 3).start();
     cluster.turnUntil(cluster::isUnited, "one leader");
     int survivor = cluster.random.nextInt(3);

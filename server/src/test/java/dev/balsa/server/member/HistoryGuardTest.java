@@ -24,7 +24,7 @@ class HistoryGuardTest {
 
   @ParameterizedTest(name = "seed {0}: {1} old writes, {2} restarts, {3} new writes")
   @CsvSource({"1, 5, 0, 0", "2, 5, 0, 8", "3, 5, 0, 90", "4, 60, 3, 5", "5, 60, 0, 90"})
-  void theLastCopyStopsWithItsDataAndTheNewClusterGoesOn(
+  void theLastCopyStopsWithItsDataAndTheNewClusterContinues(
       long seed, int oldWrites, int restarts, int newWrites) throws Exception {
     form(seed);
     for (int i = 0; i < restarts; i++) { // the last copy gets the higher term

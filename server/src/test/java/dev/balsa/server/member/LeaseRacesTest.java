@@ -52,7 +52,7 @@ class LeaseRacesTest {
   /** Clients renew a lease one last time and revoke it right afterwards, without waiting. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void whatCameFirstIsJudgedFirst(long seed) throws Exception {
+  void requestsAreDecidedInTheOrderOfTheirArrival(long seed) throws Exception {
     SimulatedMember alone = new SimulatedMember(seed).start();
     SimulatedCluster cluster = united(seed);
     for (int round = 0; round < 10; round++) {

@@ -280,7 +280,7 @@ class MemberTest {
   }
 
   @Test
-  void afterTheEndEverybodyIsToldThatTheServerStopped() throws Exception {
+  void afterAStopEveryRequestFailsWithServerStopped() throws Exception {
     machine.start();
     List<CommandOutcome> outcomes = new ArrayList<>();
     MemberApi replica = machine.member.api();

@@ -94,7 +94,7 @@ class QuotaGuardTest {
   }
 
   @Test
-  void whatCameBackIsSeenSoonAndAnAlarmThatFailedIsRaisedAgain() {
+  void freedSpaceIsNoticedSoonAndAnAlarmThatFailedIsRaisedAgain() {
     QuotaGuard guard = guard(100 * GIB);
     sizeBytes = 100 * GIB;
     assertFalse(guard.admits(1, cluster, writes));

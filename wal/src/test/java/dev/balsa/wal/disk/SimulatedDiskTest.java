@@ -21,7 +21,7 @@ class SimulatedDiskTest {
   private static final Path FILE = DIR.resolve("f");
 
   @Test
-  void whatIsSyncedSurvivesAndTheRestIsTornInAllWays() throws IOException {
+  void syncedDataSurviveAndTheRestIsTornInAllWays() throws IOException {
     TreeSet<String> outcomes = new TreeSet<>();
     for (int seed = 0; seed < 200; seed++) {
       SimulatedDisk disk = withFile(seed);
@@ -77,7 +77,7 @@ class SimulatedDiskTest {
   }
 
   @Test
-  void whatIsWrittenAgainAfterAFailedSyncAndSyncedIsThereAfterACrash() throws IOException {
+  void dataRewrittenAndSyncedAfterAFailedSyncSurviveACrash() throws IOException {
     for (int seed = 0; seed < 50; seed++) {
       assertEquals('b', writtenAgainAfterAFailedSync(seed, true), "seed " + seed);
     }

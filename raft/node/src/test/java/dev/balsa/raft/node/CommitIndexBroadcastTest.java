@@ -41,7 +41,7 @@ class CommitIndexBroadcastTest {
   }
 
   @Test
-  void whereRequestsAreRareEveryoneHearsOfACommitAtOnce() {
+  void atLowLoadACommitIsBroadcastAtOnce() {
     for (int i = 0; i < 3; i++) {
       put(leader, LATE_NANOS);
       assertTrue(followerKnows());
@@ -81,14 +81,14 @@ class CommitIndexBroadcastTest {
   }
 
   @Test
-  void aMemberThatPassedOnARequestHearsAtOnceThatItIsCommitted() {
+  void aMemberThatForwardedARequestGetsItsCommitAtOnce() {
     putSteadily();
     put(follower, SOON_NANOS);
     assertTrue(followerKnows());
   }
 
   @Test
-  void aMemberThatAsksForAReadHearsAtOnceWhatIsCommitted() {
+  void aMemberThatRequestsAReadGetsTheCommitIndexAtOnce() {
     putSteadily();
     assertFalse(followerKnows());
     follower.readIndex(7);

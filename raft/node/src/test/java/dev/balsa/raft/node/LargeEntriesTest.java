@@ -73,7 +73,7 @@ class LargeEntriesTest {
   }
 
   @Test
-  void whatHasNoMarkBehindItIsKeptHoweverLargeItIs() {
+  void entriesAfterTheLastSnapshotAreKeptHoweverLargeTheyAre() {
     RaftCore core = leaderWithEntries(100);
     LogRetention retention = new LogRetention(core, null, null, 5_000, KEPT_BYTES);
     retention.marked(50);

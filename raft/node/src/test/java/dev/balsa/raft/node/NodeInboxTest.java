@@ -31,7 +31,7 @@ class NodeInboxTest {
   }
 
   @Test
-  void aReadThatComesAfterTheEndIsToldSo() {
+  void aReadAfterTheStopFails() {
     NodeInbox<Void> inbox = new NodeInbox<>(16, () -> {});
     inbox.closeReads();
     List<Failure> errors = new ArrayList<>();

@@ -45,7 +45,7 @@ class PendingRequestsTest {
   }
 
   @Test
-  void whatWaitedTooLongIsGivenUpWithAnUnknownOutcome() {
+  void aRequestThatTimesOutHasAnUnknownOutcome() {
     PendingRequests<Integer> pending = new PendingRequests<>(10, 1_000);
     assertTrue(pending.register(1, reply, 100, 10));
     assertTrue(pending.register(2, reply, 200, 10));
@@ -57,7 +57,7 @@ class PendingRequestsTest {
   }
 
   @Test
-  void whatHasTakenEffectIsNeitherTooLateNorLostWhileItsAnswerIsHeldBack() {
+  void anAppliedRequestNeitherTimesOutNorIsLostWhileItsResponseIsDelayed() {
     PendingRequests<Integer> pending = new PendingRequests<>(10, 1_000);
     assertTrue(pending.register(1, reply, 100, 10));
     assertTrue(

@@ -71,7 +71,7 @@ class WaitingReadsTest {
   }
 
   @Test
-  void aReadThatIsConfirmedWhenTheEndHasBegunIsToldSo() {
+  void aReadThatIsConfirmedDuringShutdownFails() {
     waiting.close();
     waiting.add(new WaitingReads.Round<>(7, List.of(read("a"))));
     assertEquals(List.of("a STOPPED"), told);

@@ -21,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * </pre>
  *
  * <p>A change of users or roles invalidates all tokens, so none has to be revoked.
+ *
+ * <p>The JDK does the cryptography. A JOSE library would be a dependency of every application that
+ * embeds a member, and would still need {@link PublicKeyDerivation} for etcd's flags.
  */
 final class JwtTokens implements TokenProvider {
 

@@ -143,7 +143,7 @@ class AutoCompactionTest {
   }
 
   @Test
-  void onlyALeaderAsksAndANewOneGoesOnWhereTheOldOneStopped() {
+  void onlyALeaderCompactsAndANewOneContinuesWhereTheOldOneStopped() {
     List<Long> asked = new ArrayList<>();
     long[] revision = {0};
     ReadApi reads = StandIn.of(ReadApi.class, (method, arguments) -> viewAt(revision[0]));

@@ -42,7 +42,7 @@ final class CompactHashCheckTest {
   }
 
   @Test
-  void whoHasCompactedUpToAnotherRevisionSaysNothing() {
+  void aMemberThatCompactedAtAnotherRevisionIsNotCompared() {
     assertEquals(
         Map.of(5, List.of(1L, 2L)),
         CompactHashCheck.byHash(

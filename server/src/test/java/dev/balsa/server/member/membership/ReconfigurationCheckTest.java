@@ -48,7 +48,7 @@ class ReconfigurationCheckTest {
   }
 
   @Test
-  void whoeverComesTheQuorumOfOneMoreMustHaveBeenConnectedForAWhile() {
+  void addingAMemberNeedsTheNewQuorumToHaveBeenConnectedForAWhile() {
     assertEquals(EtcdError.UNHEALTHY, fault("VV", Set.of(), LEARNER));
     assertNull(fault("VVV", Set.of(2L, 3L), VOTER));
     assertEquals(EtcdError.UNHEALTHY, fault("VVV", Set.of(2L), VOTER));

@@ -104,7 +104,7 @@ class BackupUploaderTest {
 
   /** Two members that were started with the same flags have the same ID. */
   @Test
-  void whatAnotherClusterHasUploadedDoesNotCountAsUploadedHere() throws IOException {
+  void uploadsOfAnotherClusterDoNotCountAsOwn() throws IOException {
     Path backup = backup("20300101T000000Z", 1);
     assertEquals(List.of(backup), deliver("theirs"));
     assertEquals(List.of(backup), deliver("ours"));
