@@ -18,7 +18,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   private final LocalNetwork network;
   private final ShiftedClock clock;
   private MemoryDisk kept = MemoryDisk.crashable();
-  private MemoryStoreLocation home = new MemoryStoreLocation();
+  private MemoryStoreLocation location = new MemoryStoreLocation();
   private boolean full;
 
   /** The disk of the last start; null before the first, as are the next two fields. */
@@ -29,7 +29,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
 
   FaultInjectingStorage(EmbeddedPlan plan, String name, LocalNetwork network, ShiftedClock clock) {
     this.plan = plan;
-    home = plan.newHeapStore();
+    location = plan.newHeapStore();
     this.name = name;
     this.network = network;
     this.clock = clock;
@@ -45,7 +45,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
     environment = delegate;
     return new ServerPlatform(
         delegate,
-        home,
+        location,
         HeapStorage.LOG,
         Optional.of(network.port(delegate)),
         Optional.ofNullable(inProcessAddress),
@@ -61,19 +61,19 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   @Override
   public synchronized void discard() {
     kept = MemoryDisk.crashable();
-    home = new MemoryStoreLocation();
+    location = new MemoryStoreLocation();
   }
 
   @Override
   public synchronized void release() {
-    home = home.crashed(); // the store was flushed on close, so nothing is lost
+    location = location.crashed(); // the store was flushed on close, so nothing is lost
   }
 
   @Override
   public synchronized void crash() {
     gate.close(); // log and store must be from the same moment
     kept = kept.crashed();
-    home = home.crashed();
+    location = location.crashed();
     gate.kill();
   }
 

@@ -24,11 +24,11 @@ final class HeapStorage implements MemberStorage {
   private final LocalNetwork network;
 
   private MemoryDisk disk = new MemoryDisk();
-  private HeapStoreLocation home;
+  private HeapStoreLocation location;
 
   HeapStorage(EmbeddedPlan plan, String name, LocalNetwork network) {
     this.plan = plan;
-    home = plan.newHeapStore();
+    location = plan.newHeapStore();
     this.name = name;
     this.network = network;
   }
@@ -39,7 +39,7 @@ final class HeapStorage implements MemberStorage {
         new SystemEnvironment(name, SystemEnvironment.SYSTEM_CLOCK, disk, plan::thread);
     return new ServerPlatform(
         environment,
-        home,
+        location,
         LOG,
         Optional.ofNullable(network).map(meeting -> meeting.port(environment)),
         Optional.ofNullable(inProcessAddress),
@@ -55,12 +55,12 @@ final class HeapStorage implements MemberStorage {
   @Override
   public synchronized void discard() {
     disk = new MemoryDisk();
-    home = plan.newHeapStore();
+    location = plan.newHeapStore();
   }
 
   @Override
   public synchronized void release() {
-    home = home.crashed(); // the store was flushed on close, so nothing is lost
+    location = location.crashed(); // the store was flushed on close, so nothing is lost
   }
 
   @Override

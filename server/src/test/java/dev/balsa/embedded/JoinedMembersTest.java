@@ -36,8 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances of an application, each with a member, form a cluster with {@code join()}. */
 @Timeout(180)
@@ -116,19 +114,14 @@ class JoinedMembersTest {
             .noneMatch(each -> each.clientUrls().isEmpty()));
   }
 
-  @ParameterizedTest(name = "on an interrupted thread: {0}")
-  @ValueSource(booleans = {false, true})
+  @Test
   @Tag("extended")
-  void closingTheLeaderHandsOverSoThatNoWriteFails(boolean interrupted) {
+  void closingTheLeaderHandsOverSoThatNoWriteFails() {
     // No election after a timeout could help within the requests' timeout.
     startThree(builder -> builder.flag("election-timeout", "12000"));
     EmbeddedBalsa leader =
         instances.stream().filter(each -> each.leader().isPresent()).findAny().orElseThrow();
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
     leader.close();
-    assertEquals(interrupted, Thread.interrupted());
     for (EmbeddedBalsa each : instances) {
       if (each != leader) {
         assertTrue(each.client().kv().put("a", "1").await().revision() > 1);
@@ -177,7 +170,9 @@ class JoinedMembersTest {
     instances.forEach(each -> each.ready().join());
     put(last.client(), "a", "1");
     instances.get(0).close();
+    Thread.currentThread().interrupt(); // as after shutdownNow()
     instances.get(1).close();
+    assertTrue(Thread.interrupted());
     assertEquals(
         List.of("last"),
         last.client().cluster().members().await().stream().map(MemberInfo::name).toList());

@@ -55,8 +55,8 @@ final class ApplyMeter {
       metrics.server.slowApply.inc();
       if (sampling.admits(clock.nanoTime())
           && !background.test(
-              () -> tellSlow(RequestText.ofEntry(logged.data()), entry.outcome(), nanos))) {
-        tellSlow("", entry.outcome(), nanos);
+              () -> logSlow(RequestText.ofEntry(logged.data()), entry.outcome(), nanos))) {
+        logSlow("", entry.outcome(), nanos);
       }
     }
   }
@@ -67,7 +67,7 @@ final class ApplyMeter {
         || failed.error() == EtcdError.COMPACTED;
   }
 
-  private void tellSlow(String request, CommandOutcome outcome, long nanos) {
+  private void logSlow(String request, CommandOutcome outcome, long nanos) {
     LOG.warn(
         "apply request took too long",
         "took",

@@ -57,16 +57,16 @@ final class CallStages {
   }
 
   /** Adds the stages to the trace, as events of its span. */
-  void tell(CallTrace trace, long startedNanos, long endedNanos) {
-    tell(trace, "proposed", startedNanos, proposedNanos);
-    tell(trace, "committed", startedNanos, committedNanos);
+  void report(CallTrace trace, long startedNanos, long endedNanos) {
+    report(trace, "proposed", startedNanos, proposedNanos);
+    report(trace, "committed", startedNanos, committedNanos);
     if (committedNanos != 0) {
-      tell(trace, "applied", startedNanos, endedNanos);
+      report(trace, "applied", startedNanos, endedNanos);
     }
-    tell(trace, "confirmed", startedNanos, confirmedNanos);
+    report(trace, "confirmed", startedNanos, confirmedNanos);
   }
 
-  private static void tell(CallTrace trace, String stage, long startedNanos, long nanos) {
+  private static void report(CallTrace trace, String stage, long startedNanos, long nanos) {
     if (nanos != 0) {
       trace.reached(stage, nanos - startedNanos);
     }

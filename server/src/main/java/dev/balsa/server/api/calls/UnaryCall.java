@@ -449,7 +449,7 @@ public final class UnaryCall {
       sample.ended(credentials(), call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
     if (trace != null) {
-      stages.tell(trace, startedNanos, startedNanos + nanos);
+      stages.report(trace, startedNanos, startedNanos + nanos);
       trace.ended(code, nanos);
     }
     return true;

@@ -36,7 +36,7 @@ public final class WriteCall implements CommandReply {
   /** The request and its permission check; null while {@link #entry} contains the request. */
   private byte[] body;
 
-  private Authority.AccessRule question;
+  private Authority.AccessRule accessRule;
 
   /** The data of the log entry; null if it is not needed to repeat the request. */
   private byte[] entry;
@@ -49,13 +49,13 @@ public final class WriteCall implements CommandReply {
       CommandKind kind,
       byte[] body,
       UnaryCall call,
-      Authority.AccessRule question,
+      Authority.AccessRule accessRule,
       Function<CommandOutcome, WireMessage> response) {
     this.context = context;
     this.kind = kind;
     this.body = body;
     this.call = call;
-    this.question = question;
+    this.accessRule = accessRule;
     this.response = response;
   }
 
@@ -70,7 +70,7 @@ public final class WriteCall implements CommandReply {
    * are too large for a log entry.
    *
    * @param body the request's bytes, spliced into the log entry
-   * @param question the preliminary permission check
+   * @param accessRule the preliminary permission check
    * @param response makes the response from any outcome except a failure
    */
   public static void propose(
@@ -78,7 +78,7 @@ public final class WriteCall implements CommandReply {
       CommandKind kind,
       byte[] body,
       UnaryCall call,
-      Authority.AccessRule question,
+      Authority.AccessRule accessRule,
       Function<CommandOutcome, WireMessage> response) {
     byte[] logged;
     try {
@@ -88,7 +88,7 @@ public final class WriteCall implements CommandReply {
       call.fail(StatusMapper.malformed(e));
       return;
     }
-    new WriteCall(context, kind, logged, call, question, response).propose();
+    new WriteCall(context, kind, logged, call, accessRule, response).propose();
   }
 
   private void propose() {
@@ -106,14 +106,14 @@ public final class WriteCall implements CommandReply {
     if (kind == CommandKind.PUT || kind == CommandKind.TXN) {
       entry = data;
       body = null;
-      question = null;
+      accessRule = null;
     }
   }
 
   private void proposeAuthenticated() {
     if (entry != null) {
       body = CommandCodec.bodyOf(entry);
-      question = kind == CommandKind.PUT ? PermissionCheck.put(body) : PermissionCheck.txn(body);
+      accessRule = kind == CommandKind.PUT ? PermissionCheck.put(body) : PermissionCheck.txn(body);
       entry = null;
     }
     authenticated = true;
@@ -121,7 +121,7 @@ public final class WriteCall implements CommandReply {
         .authorizer()
         .authorize(
             call,
-            question,
+            accessRule,
             () -> {
               call.noteUser();
               CallIdentity identity = new CallIdentity(context.authority(), call.credentials());

@@ -77,19 +77,19 @@ public final class Console implements AutoCloseable {
    *
    * @param reply called once, on any thread
    */
-  public void serve(ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  public void serve(ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     String path = request.path();
     if (path.startsWith(CALLS)) {
       String refusal = accessFilter.refusal(request);
       if (refusal != null) {
-        reply.accept(ConsoleAnswer.error(403, 7, refusal));
+        reply.accept(ConsoleResponse.error(403, 7, refusal));
       } else {
         api.serve(path.substring(CALLS.length()), request, reply);
       }
     } else if (!request.method().equals("GET")) {
-      reply.accept(ConsoleAnswer.text(405, "Method Not Allowed"));
+      reply.accept(ConsoleResponse.text(405, "Method Not Allowed"));
     } else if (!path.startsWith(PAGES)) {
-      reply.accept(ConsoleAnswer.redirect(PAGES));
+      reply.accept(ConsoleResponse.redirect(PAGES));
     } else if (path.equals(PAGES) || path.equals(PAGES + "index.html")) {
       reply.accept(files.page(request.header().apply("if-none-match")));
     } else {

@@ -79,26 +79,26 @@ final class ConsoleApi {
    *
    * @param name the last element of the path
    */
-  void serve(String name, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  void serve(String name, ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     if (!request.method().equals("POST")) {
-      reply.accept(ConsoleAnswer.error(501, UNIMPLEMENTED, "Method Not Allowed"));
+      reply.accept(ConsoleResponse.error(501, UNIMPLEMENTED, "Method Not Allowed"));
       return;
     }
     try {
       Arguments arguments = Arguments.of(request.body());
       switch (name) {
-        case "about" -> reply.accept(ConsoleAnswer.json(about()));
+        case "about" -> reply.accept(ConsoleResponse.json(about()));
         case "tree" -> tree(arguments, request, reply);
         case "changes" -> changes(arguments, request, reply);
         case "moment" -> moment(arguments, request, reply);
         case "member" -> member(arguments, request, reply);
         case "top" -> top(arguments, request, reply);
         case "figures" -> run(request, AuthSnapshot::mustBeKnown, metricsHistory::toJson, reply);
-        default -> reply.accept(ConsoleAnswer.error(404, 5, "Not Found"));
+        default -> reply.accept(ConsoleResponse.error(404, 5, "Not Found"));
       }
     } catch (IllegalArgumentException e) {
       audit.refused(loggedName(name), request, credentials(request), Status.Code.INVALID_ARGUMENT);
-      reply.accept(ConsoleAnswer.error(400, INVALID_ARGUMENT, e.getMessage()));
+      reply.accept(ConsoleResponse.error(400, INVALID_ARGUMENT, e.getMessage()));
     }
   }
 
@@ -127,7 +127,8 @@ final class ConsoleApi {
   }
 
   /** The status of a member; of this one if no ID is given. */
-  private void member(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  private void member(
+      Arguments arguments, ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     long id = arguments.id("id");
     audit.log(
         ConsoleAudit.MEMBER,
@@ -138,13 +139,13 @@ final class ConsoleApi {
         logged -> member(id, request, logged));
   }
 
-  private void member(long id, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  private void member(long id, ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     EtcdError refused = refusal(request, AuthSnapshot::mustBeKnown);
     if (refused != null) {
       reply.accept(refusal(refused));
     } else if (id == 0 || id == memberApi.cluster().memberId()) {
       reply.accept(
-          ConsoleAnswer.json(
+          ConsoleResponse.json(
               status(
                   MemberStatus.of(
                       memberApi.cluster(), memberApi.maintenance(), settings.apiVersion()))));
@@ -156,8 +157,8 @@ final class ConsoleApi {
               status ->
                   reply.accept(
                       status == null
-                          ? ConsoleAnswer.error(503, UNAVAILABLE, "unreachable from this member")
-                          : ConsoleAnswer.json(status(status))));
+                          ? ConsoleResponse.error(503, UNAVAILABLE, "unreachable from this member")
+                          : ConsoleResponse.json(status(status))));
     }
   }
 
@@ -179,7 +180,7 @@ final class ConsoleApi {
    * The current load of the member. The response contains keys, so the caller needs permission to
    * read all keys.
    */
-  private void top(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  private void top(Arguments arguments, ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     TopJson top =
         TopJson.of(arguments.text("sort", "requests"), arguments.number("limit", 10, MAX_ENTRIES));
     UsageFilter filter =
@@ -202,7 +203,7 @@ final class ConsoleApi {
       UsageFilter filter,
       Authority.AccessRule mayReadAll,
       ConsoleRequest request,
-      Consumer<ConsoleAnswer> reply) {
+      Consumer<ConsoleResponse> reply) {
     EtcdError refused = refusal(request, mayReadAll);
     if (refused != null) {
       reply.accept(refusal(refused));
@@ -228,7 +229,7 @@ final class ConsoleApi {
                     reply));
   }
 
-  private void tree(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  private void tree(Arguments arguments, ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     byte[] prefix = arguments.bytes("prefix", "");
     byte[] separator = arguments.bytes("separator", "Lw==");
     byte[] from = arguments.bytes("from", "");
@@ -279,7 +280,8 @@ final class ConsoleApi {
     return json;
   }
 
-  private void changes(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  private void changes(
+      Arguments arguments, ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     byte[] end = arguments.bytes("range_end", "");
     byte[] key = arguments.bytes("key", end.length == 0 ? "" : "AA==");
     KeyRange range = key.length == 0 ? KeyRange.prefix(key) : KeyRange.of(key, end);
@@ -333,7 +335,8 @@ final class ConsoleApi {
   }
 
   /** The revision that was current at a given time, or the time at which a revision was written. */
-  private void moment(Arguments arguments, ConsoleRequest request, Consumer<ConsoleAnswer> reply) {
+  private void moment(
+      Arguments arguments, ConsoleRequest request, Consumer<ConsoleResponse> reply) {
     Moment requestedMoment = requestedMoment(arguments);
     Supplier<JsonElement> answer =
         () -> {
@@ -400,19 +403,20 @@ final class ConsoleApi {
       ConsoleRequest request,
       Authority.AccessRule rule,
       Supplier<JsonElement> answer,
-      Consumer<ConsoleAnswer> reply) {
+      Consumer<ConsoleResponse> reply) {
     EtcdError refused = refusal(request, rule);
     if (refused != null) {
       reply.accept(refusal(refused));
     } else if (!memberApi.background().execute(() -> answer(answer, reply))) {
       reply.accept(
-          ConsoleAnswer.error(429, RESOURCE_EXHAUSTED, EtcdError.REQUEST_TOO_MANY_REQUESTS.text()));
+          ConsoleResponse.error(
+              429, RESOURCE_EXHAUSTED, EtcdError.REQUEST_TOO_MANY_REQUESTS.text()));
     }
   }
 
-  private static void answer(Supplier<JsonElement> answer, Consumer<ConsoleAnswer> reply) {
-    ConsoleAnswer arguments =
-        ConsoleAnswer.error(500, INTERNAL, "internal error; see the server log");
+  private static void answer(Supplier<JsonElement> answer, Consumer<ConsoleResponse> reply) {
+    ConsoleResponse arguments =
+        ConsoleResponse.error(500, INTERNAL, "internal error; see the server log");
     try {
       arguments = answerTo(answer);
     } finally {
@@ -434,32 +438,32 @@ final class ConsoleApi {
     return Credentials.of(headers, Attributes.EMPTY);
   }
 
-  private static ConsoleAnswer answerTo(Supplier<JsonElement> answer) {
+  private static ConsoleResponse answerTo(Supplier<JsonElement> answer) {
     try {
-      return ConsoleAnswer.json(answer.get());
+      return ConsoleResponse.json(answer.get());
     } catch (StatusRuntimeException e) {
       return refusal(e.getStatus());
     } catch (MvccException e) {
       return switch (e.kind()) {
         case COMPACTED, FUTURE_REVISION ->
             refusal(Status.OUT_OF_RANGE.withDescription(e.getMessage()));
-        default -> ConsoleAnswer.error(500, INTERNAL, e.getMessage());
+        default -> ConsoleResponse.error(500, INTERNAL, e.getMessage());
       };
     }
   }
 
-  private static ConsoleAnswer refusal(EtcdError error) {
+  private static ConsoleResponse refusal(EtcdError error) {
     return refusal(error.status());
   }
 
-  private static ConsoleAnswer refusal(Status refused) {
+  private static ConsoleResponse refusal(Status refused) {
     int status =
         switch (refused.getCode()) {
           case UNAUTHENTICATED -> 401;
           case PERMISSION_DENIED -> 403;
           default -> 400;
         };
-    return ConsoleAnswer.error(status, refused.getCode().value(), refused.getDescription());
+    return ConsoleResponse.error(status, refused.getCode().value(), refused.getDescription());
   }
 
   private static String text(byte[] bytes) {

@@ -67,8 +67,8 @@ record ConsoleAudit(Map<String, MethodAudit> methods, Clock clock) {
       KeyRange range,
       ConsoleRequest request,
       Credentials credentials,
-      Consumer<ConsoleAnswer> reply,
-      Consumer<Consumer<ConsoleAnswer>> call) {
+      Consumer<ConsoleResponse> reply,
+      Consumer<Consumer<ConsoleResponse>> call) {
     MethodAudit method = methods.get(name);
     if (method == null) {
       call.accept(reply);
@@ -80,7 +80,7 @@ record ConsoleAudit(Map<String, MethodAudit> methods, Clock clock) {
             method.caller(credentials),
             client(request));
     if (!logged.reserve()) {
-      reply.accept(ConsoleAnswer.error(503, 14, "the audit log cannot be written"));
+      reply.accept(ConsoleResponse.error(503, 14, "the audit log cannot be written"));
       return;
     }
     long startNanos = clock.nanoTime();

@@ -53,7 +53,7 @@ final class StaticFiles {
    *
    * @param known the ETag that the browser has cached ({@code If-None-Match}); may be null
    */
-  ConsoleAnswer page(String known) {
+  ConsoleResponse page(String known) {
     Page found = page;
     if (found == null) {
       found = readPage();
@@ -80,11 +80,11 @@ final class StaticFiles {
    * @param path its name, optionally preceded by an edition
    * @param known the ETag that the browser has cached ({@code If-None-Match}); may be null
    */
-  ConsoleAnswer get(String path, String known) {
+  ConsoleResponse get(String path, String known) {
     Matcher parts = PATH.matcher(path);
     byte[] content = parts.matches() ? read(parts.group(2)) : null;
     if (content == null) {
-      return ConsoleAnswer.text(404, "404 page not found");
+      return ConsoleResponse.text(404, "404 page not found");
     }
     String cacheControl = parts.group(1) == null ? "no-cache" : "max-age=31536000, immutable";
     return answer(content, TYPES.get(parts.group(3)), cacheControl, policy("", ""), known);
@@ -136,13 +136,13 @@ final class StaticFiles {
    * another process on each visit, which takes as long as everything else together, and without it
    * a page that opened the console can only navigate it to another address.
    */
-  private static ConsoleAnswer answer(
+  private static ConsoleResponse answer(
       byte[] content, String type, String cacheControl, String policy, String known) {
     CRC32C sum = new CRC32C();
     sum.update(content);
     String tag = "\"" + Long.toHexString(sum.getValue()) + "\"";
     boolean same = tag.equals(known);
-    return ConsoleAnswer.with(
+    return ConsoleResponse.with(
         same ? 304 : 200,
         type,
         same ? new byte[0] : content,

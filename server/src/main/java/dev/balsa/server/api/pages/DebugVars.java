@@ -11,10 +11,10 @@ final class DebugVars {
 
   private DebugVars() {}
 
-  static HttpAnswer answer(ClusterView cluster) {
+  static PageResponse answer(ClusterView cluster) {
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    return HttpAnswer.ok(
-        HttpAnswer.JSON + "; charset=utf-8",
+    return PageResponse.ok(
+        PageResponse.JSON + "; charset=utf-8",
         "{\n\"file_descriptor_limit\": "
             + descriptorLimit()
             + ",\n\"memstats\": {\"HeapAlloc\":"

@@ -39,24 +39,24 @@ final class FlightRecording {
    *
    * @param reply receives the file, or an error, on any thread
    */
-  void beginRecording(int seconds, Consumer<HttpAnswer> reply) {
+  void beginRecording(int seconds, Consumer<PageResponse> reply) {
     if (seconds < 1 || seconds > MAX_SECONDS) {
-      reply.accept(HttpAnswer.error(400, "seconds must be from 1 to " + MAX_SECONDS));
+      reply.accept(PageResponse.error(400, "seconds must be from 1 to " + MAX_SECONDS));
     } else if (!FlightRecorder.isAvailable()) {
-      reply.accept(HttpAnswer.error(501, "this JVM has no Flight Recorder"));
+      reply.accept(PageResponse.error(501, "this JVM has no Flight Recorder"));
     } else if (!inFlight.compareAndSet(false, true)) {
-      reply.accept(HttpAnswer.error(500, "Could not enable CPU profiling: already in use"));
+      reply.accept(PageResponse.error(500, "Could not enable CPU profiling: already in use"));
     } else {
       try {
         start(seconds, reply);
       } catch (IOException | ParseException | RuntimeException e) {
         inFlight.set(false);
-        reply.accept(HttpAnswer.error(500, "Could not enable CPU profiling: " + e.getMessage()));
+        reply.accept(PageResponse.error(500, "Could not enable CPU profiling: " + e.getMessage()));
       }
     }
   }
 
-  private void start(int seconds, Consumer<HttpAnswer> reply) throws IOException, ParseException {
+  private void start(int seconds, Consumer<PageResponse> reply) throws IOException, ParseException {
     Recording recording = new Recording(Configuration.getConfiguration("profile"));
     recording.setName("pprof");
     recording.setToDisk(true);
@@ -84,7 +84,7 @@ final class FlightRecording {
     }
   }
 
-  private void ended(Recording recording, Consumer<HttpAnswer> reply) {
+  private void ended(Recording recording, Consumer<PageResponse> reply) {
     synchronized (lock) {
       current = null;
     }
@@ -117,17 +117,17 @@ final class FlightRecording {
     }
   }
 
-  private static HttpAnswer contentOf(Recording recording) {
+  private static PageResponse contentOf(Recording recording) {
     try (recording) {
       Path file = Files.createTempFile("balsa-profile", ".jfr");
       try {
         recording.dump(file);
-        return new HttpAnswer(200, "application/octet-stream", Files.readAllBytes(file), null);
+        return new PageResponse(200, "application/octet-stream", Files.readAllBytes(file), null);
       } finally {
         Files.delete(file);
       }
     } catch (IOException e) {
-      return HttpAnswer.error(500, "failed to read the recording: " + e.getMessage());
+      return PageResponse.error(500, "failed to read the recording: " + e.getMessage());
     }
   }
 }

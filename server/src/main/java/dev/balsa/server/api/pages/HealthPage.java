@@ -23,7 +23,7 @@ final class HealthPage implements HttpPage {
   }
 
   @Override
-  public void get(HttpQuery query, Consumer<HttpAnswer> reply) {
+  public void get(HttpQuery query, Consumer<PageResponse> reply) {
     boolean local = isLocal(query);
     String alarm = alarm(query.all("exclude"));
     if (alarm != null) {
@@ -62,14 +62,15 @@ final class HealthPage implements HttpPage {
     return failure == null ? null : "RANGE ERROR:" + failure;
   }
 
-  private void finish(String reason, Consumer<HttpAnswer> reply) {
+  private void finish(String reason, Consumer<PageResponse> reply) {
     if (reason == null) {
       metrics.healthSuccess.inc();
-      reply.accept(HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, "{\"health\":\"true\",\"reason\":\"\"}"));
+      reply.accept(
+          PageResponse.ok(PageResponse.PLAIN_TEXT, "{\"health\":\"true\",\"reason\":\"\"}"));
     } else {
       metrics.healthFailures.inc();
       reply.accept(
-          HttpAnswer.error(
+          PageResponse.error(
               UNAVAILABLE, "{\"health\":\"false\",\"reason\":" + JsonText.quoted(reason) + "}"));
     }
   }

@@ -11,5 +11,5 @@ interface HttpPage {
    *
    * @param reply to be called once, on any thread
    */
-  void get(HttpQuery query, Consumer<HttpAnswer> reply);
+  void get(HttpQuery query, Consumer<PageResponse> reply);
 }

@@ -99,16 +99,17 @@ public final class HttpPages {
             "/metrics",
             new MetricsPage(background, metrics),
             "/livez",
-            (query, reply) -> reply.accept(HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, "ok\n")),
+            (query, reply) -> reply.accept(PageResponse.ok(PageResponse.PLAIN_TEXT, "ok\n")),
             "/readyz",
             (query, reply) ->
-                reply.accept(HttpAnswer.error(UNAVAILABLE, "[-]cluster failed: " + reason.get())),
+                reply.accept(PageResponse.error(UNAVAILABLE, "[-]cluster failed: " + reason.get())),
             "/health",
             (query, reply) ->
                 reply.accept(
                     HealthPage.isLocal(query)
-                        ? HttpAnswer.ok(HttpAnswer.JSON, "{\"health\":\"true\",\"reason\":\"\"}")
-                        : HttpAnswer.error(UNAVAILABLE, NOT_HEALTHY))));
+                        ? PageResponse.ok(
+                            PageResponse.JSON, "{\"health\":\"true\",\"reason\":\"\"}")
+                        : PageResponse.error(UNAVAILABLE, NOT_HEALTHY))));
   }
 
   /** Whether these are the pages of a member that waits for its cluster. */
@@ -146,13 +147,13 @@ public final class HttpPages {
   }
 
   /** Replaces a good answer with a failure while clients are not served. */
-  private static Consumer<HttpAnswer> unless(
-      BooleanSupplier serving, String failure, Consumer<HttpAnswer> reply) {
+  private static Consumer<PageResponse> unless(
+      BooleanSupplier serving, String failure, Consumer<PageResponse> reply) {
     return answer ->
         reply.accept(
             answer.status() == UNAVAILABLE || serving.getAsBoolean()
                 ? answer
-                : HttpAnswer.error(UNAVAILABLE, failure));
+                : PageResponse.error(UNAVAILABLE, failure));
   }
 
   /**
@@ -189,7 +190,7 @@ public final class HttpPages {
    *
    * @param reply called once, on any thread
    */
-  public void serve(HttpRequestIn request, Consumer<HttpAnswer> reply) {
+  public void serve(HttpRequestIn request, Consumer<PageResponse> reply) {
     HttpQuery query = request.query();
     HttpPage page = pages.get(query.path());
     if (query.method().equals("HEAD") && !(operator != null && operator.owns(query.path()))) {
@@ -197,23 +198,23 @@ public final class HttpPages {
       return;
     }
     if (console != null && page == null && console.owns(request.forConsole())) {
-      console.serve(request.forConsole(), answer -> reply.accept(HttpAnswer.of(answer)));
+      console.serve(request.forConsole(), answer -> reply.accept(PageResponse.of(answer)));
     } else if (operator != null && operator.owns(query.path())) {
       operator.serve(request, reply);
     } else if (page == null && isWaiting()) {
       pages.get("/readyz").get(query, reply); // clients of the gateway retry after a 503
     } else if (page == null) {
-      reply.accept(HttpAnswer.notFound());
+      reply.accept(PageResponse.notFound());
     } else if (!query.method().equals(GET)) {
-      reply.accept(HttpAnswer.methodNotAllowed(GET));
+      reply.accept(PageResponse.methodNotAllowed(GET));
     } else {
       page.get(query, reply);
     }
   }
 
-  private HttpAnswer versions() {
-    return HttpAnswer.ok(
-        HttpAnswer.JSON,
+  private PageResponse versions() {
+    return PageResponse.ok(
+        PageResponse.JSON,
         ClusterSnapshot.versions(
             settings.serverVersion(),
             memberApi.cluster().clusterVersion(),

@@ -38,17 +38,18 @@ final class LogLevelPage implements OperatorPages.Page {
   }
 
   @Override
-  public void serve(HttpRequestIn request, Consumer<HttpAnswer> reply) {
+  public void serve(HttpRequestIn request, Consumer<PageResponse> reply) {
     switch (request.query().method()) {
       case "GET" ->
           reply.accept(
-              HttpAnswer.ok(HttpAnswer.JSON, "{\"Level\":" + JsonText.quoted(level.get()) + "}\n"));
+              PageResponse.ok(
+                  PageResponse.JSON, "{\"Level\":" + JsonText.quoted(level.get()) + "}\n"));
       case "PUT" -> reply.accept(change(request.body()));
-      default -> reply.accept(HttpAnswer.methodNotAllowed("GET, PUT"));
+      default -> reply.accept(PageResponse.methodNotAllowed("GET, PUT"));
     }
   }
 
-  private HttpAnswer change(String body) {
+  private PageResponse change(String body) {
     String wanted = levelIn(body);
     if (wanted == null) {
       return refused("Invalid json body");
@@ -59,13 +60,13 @@ final class LogLevelPage implements OperatorPages.Page {
     } catch (IllegalArgumentException e) {
       return refused("Invalid log level " + wanted);
     }
-    return new HttpAnswer(NO_CONTENT, HttpAnswer.JSON, new byte[0], null);
+    return new PageResponse(NO_CONTENT, PageResponse.JSON, new byte[0], null);
   }
 
-  private static HttpAnswer refused(String reason) {
+  private static PageResponse refused(String reason) {
     byte[] content =
         ("{\"message\":" + JsonText.quoted(reason) + "}").getBytes(StandardCharsets.UTF_8);
-    return new HttpAnswer(BAD_REQUEST, HttpAnswer.JSON, content, null);
+    return new PageResponse(BAD_REQUEST, PageResponse.JSON, content, null);
   }
 
   /**

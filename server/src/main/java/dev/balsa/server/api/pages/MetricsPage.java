@@ -25,22 +25,22 @@ final class MetricsPage implements HttpPage {
   }
 
   @Override
-  public void get(HttpQuery query, Consumer<HttpAnswer> reply) {
+  public void get(HttpQuery query, Consumer<PageResponse> reply) {
     boolean open =
         weight(query.accept(), "application/openmetrics-text")
             > weight(query.accept(), "text/plain");
     metrics.scrapes.began();
     if (!background.execute(() -> finish(gather(open), reply))) {
-      finish(HttpAnswer.error(503, "too many requests"), reply);
+      finish(PageResponse.error(503, "too many requests"), reply);
     }
   }
 
-  private void finish(HttpAnswer answer, Consumer<HttpAnswer> reply) {
+  private void finish(PageResponse answer, Consumer<PageResponse> reply) {
     metrics.scrapes.ended(answer.status());
     reply.accept(answer);
   }
 
-  private HttpAnswer gather(boolean open) {
+  private PageResponse gather(boolean open) {
     StringWriter text = new StringWriter();
     try {
       if (open) {
@@ -49,9 +49,9 @@ final class MetricsPage implements HttpPage {
         metrics.write(text);
       }
     } catch (IOException | RuntimeException e) {
-      return HttpAnswer.error(500, "metrics: " + e);
+      return PageResponse.error(500, "metrics: " + e);
     }
-    return HttpAnswer.ok(open ? OPEN_TYPE : TEXT_TYPE, text.toString());
+    return PageResponse.ok(open ? OPEN_TYPE : TEXT_TYPE, text.toString());
   }
 
   /**

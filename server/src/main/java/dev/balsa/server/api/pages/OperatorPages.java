@@ -28,7 +28,7 @@ final class OperatorPages {
   /** Handles a request; replies once, immediately or later. */
   @FunctionalInterface
   interface Page {
-    void serve(HttpRequestIn request, Consumer<HttpAnswer> reply);
+    void serve(HttpRequestIn request, Consumer<PageResponse> reply);
   }
 
   private final Authority authority;
@@ -65,11 +65,11 @@ final class OperatorPages {
     return pages.containsKey(path);
   }
 
-  void serve(HttpRequestIn request, Consumer<HttpAnswer> reply) {
+  void serve(HttpRequestIn request, Consumer<PageResponse> reply) {
     EtcdError refused = refusal(request);
     if (refused != null) {
       int status = refused == EtcdError.PERMISSION_DENIED ? 403 : 401;
-      reply.accept(HttpAnswer.error(status, refused.text()));
+      reply.accept(PageResponse.error(status, refused.text()));
     } else {
       pages.get(request.query().path()).serve(request, reply);
     }

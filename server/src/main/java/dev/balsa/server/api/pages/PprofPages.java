@@ -58,12 +58,12 @@ final class PprofPages {
   private OperatorPages.Page text(Supplier<String> content) {
     return (request, reply) -> {
       if (!request.query().method().equals("GET")) {
-        reply.accept(HttpAnswer.methodNotAllowed("GET"));
+        reply.accept(PageResponse.methodNotAllowed("GET"));
         return;
       }
-      Runnable task = () -> reply.accept(HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, content.get()));
+      Runnable task = () -> reply.accept(PageResponse.ok(PageResponse.PLAIN_TEXT, content.get()));
       if (!background.execute(task)) {
-        reply.accept(HttpAnswer.error(503, "server is busy; try again"));
+        reply.accept(PageResponse.error(503, "server is busy; try again"));
       }
     };
   }
@@ -83,12 +83,12 @@ final class PprofPages {
     }
   }
 
-  private void record(HttpRequestIn request, int seconds, Consumer<HttpAnswer> reply) {
+  private void record(HttpRequestIn request, int seconds, Consumer<PageResponse> reply) {
     String requested = request.query().all("seconds").stream().findFirst().orElse("" + seconds);
     try {
       recording.beginRecording(Integer.parseInt(requested), reply);
     } catch (NumberFormatException e) {
-      reply.accept(HttpAnswer.error(400, "seconds must be an integer, not " + requested));
+      reply.accept(PageResponse.error(400, "seconds must be an integer, not " + requested));
     }
   }
 }

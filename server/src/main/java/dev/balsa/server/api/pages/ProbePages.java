@@ -63,7 +63,7 @@ final class ProbePages {
     }
   }
 
-  private void all(HttpQuery query, Consumer<HttpAnswer> reply) {
+  private void all(HttpQuery query, Consumer<PageResponse> reply) {
     List<String> names = new ArrayList<>(checks.keySet());
     for (String excluded : query.all("exclude")) {
       if (!names.remove(excluded)) {
@@ -73,7 +73,7 @@ final class ProbePages {
     run(names, query, reply);
   }
 
-  private void run(List<String> names, HttpQuery query, Consumer<HttpAnswer> reply) {
+  private void run(List<String> names, HttpQuery query, Consumer<PageResponse> reply) {
     new Run(names, query.has("verbose"), reply).next();
   }
 
@@ -81,12 +81,12 @@ final class ProbePages {
   private final class Run {
     private final List<String> names;
     private final boolean verbose;
-    private final Consumer<HttpAnswer> reply;
+    private final Consumer<PageResponse> reply;
     private final StringBuilder report = new StringBuilder();
     private int at;
     private boolean failed;
 
-    Run(List<String> names, boolean verbose, Consumer<HttpAnswer> reply) {
+    Run(List<String> names, boolean verbose, Consumer<PageResponse> reply) {
       this.names = names;
       this.verbose = verbose;
       this.reply = reply;
@@ -118,11 +118,11 @@ final class ProbePages {
       metrics.healthchecks.labels(type, name, failure == null ? "success" : "error").inc();
     }
 
-    private HttpAnswer answer() {
+    private PageResponse answer() {
       if (failed) {
-        return HttpAnswer.error(UNAVAILABLE, report.toString());
+        return PageResponse.error(UNAVAILABLE, report.toString());
       }
-      return HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, (verbose ? report : "") + "ok\n");
+      return PageResponse.ok(PageResponse.PLAIN_TEXT, (verbose ? report : "") + "ok\n");
     }
   }
 }

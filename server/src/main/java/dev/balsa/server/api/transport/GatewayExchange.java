@@ -3,8 +3,8 @@ package dev.balsa.server.api.transport;
 import dev.balsa.server.api.gateway.Gateway;
 import dev.balsa.server.api.gateway.GatewayCall;
 import dev.balsa.server.api.gateway.GatewayReply;
-import dev.balsa.server.api.pages.HttpAnswer;
 import dev.balsa.server.api.pages.HttpRequestIn;
+import dev.balsa.server.api.pages.PageResponse;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -32,7 +32,7 @@ final class GatewayExchange implements GatewayReply {
 
   private final ChannelHandlerContext ctx;
   private final HttpRequestIn request;
-  private final BiConsumer<HttpAnswer, HttpRequestIn> whole;
+  private final BiConsumer<PageResponse, HttpRequestIn> whole;
   private final Consumer<HttpRequestIn> streamed;
   private boolean started;
   private GatewayCall call;
@@ -44,7 +44,7 @@ final class GatewayExchange implements GatewayReply {
   GatewayExchange(
       ChannelHandlerContext ctx,
       HttpRequestIn request,
-      BiConsumer<HttpAnswer, HttpRequestIn> whole,
+      BiConsumer<PageResponse, HttpRequestIn> whole,
       Consumer<HttpRequestIn> streamed) {
     this.ctx = ctx;
     this.request = request;
@@ -80,7 +80,8 @@ final class GatewayExchange implements GatewayReply {
   @Override
   public void answer(int httpStatus, String json) {
     whole.accept(
-        new HttpAnswer(httpStatus, HttpAnswer.JSON, json.getBytes(StandardCharsets.UTF_8), null),
+        new PageResponse(
+            httpStatus, PageResponse.JSON, json.getBytes(StandardCharsets.UTF_8), null),
         request);
   }
 
@@ -98,7 +99,7 @@ final class GatewayExchange implements GatewayReply {
     started = true;
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(httpStatus));
-    head.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpAnswer.JSON);
+    head.headers().set(HttpHeaderNames.CONTENT_TYPE, PageResponse.JSON);
     if (request.http10()) { // the end of the connection marks the end of the response
       head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     } else {

@@ -1,9 +1,9 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.gateway.Gateway;
-import dev.balsa.server.api.pages.HttpAnswer;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.pages.HttpRequestIn;
+import dev.balsa.server.api.pages.PageResponse;
 import dev.balsa.server.api.services.ApiServices;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
@@ -63,31 +63,31 @@ record Http1Settings(HttpPages pages, Gateway gateway, HttpPolicy policy, int ma
    *
    * @return null if the request needs them
    */
-  HttpAnswer answerAtOnce(HttpRequestIn request, ConnectionSecurity security) {
+  PageResponse answerAtOnce(HttpRequestIn request, ConnectionSecurity security) {
     String host = request.headers().get(HttpHeaderNames.HOST);
     if (!security.isSecure() && !policy.allowsHost(host)) {
-      return HttpAnswer.error(MISDIRECTED, misdirected(host));
+      return PageResponse.error(MISDIRECTED, misdirected(host));
     }
     if (request.body() == null) {
       return ownsPath(request.query().path())
-          ? new HttpAnswer(
-              400, HttpAnswer.JSON, Gateway.NOT_TEXT.getBytes(StandardCharsets.UTF_8), null)
-          : HttpAnswer.error(400, "the request's body is not UTF-8");
+          ? new PageResponse(
+              400, PageResponse.JSON, Gateway.NOT_TEXT.getBytes(StandardCharsets.UTF_8), null)
+          : PageResponse.error(400, "the request's body is not UTF-8");
     }
     if (security.namesCaller()
         && gateway != null
         && ownsPath(request.query().path())
         && pages.authEnabled()) {
-      return HttpAnswer.error(400, NAME_IGNORED);
+      return PageResponse.error(400, NAME_IGNORED);
     }
     if (ownsPath(request.query().path()) && pages.isForbiddenChange(request)) {
-      return HttpAnswer.error(403, "this server's console is read-only: --balsa-console");
+      return PageResponse.error(403, "this server's console is read-only: --balsa-console");
     }
     if (request.query().method().equals("OPTIONS")) {
-      return HttpAnswer.ok(HttpAnswer.PLAIN_TEXT, "");
+      return PageResponse.ok(PageResponse.PLAIN_TEXT, "");
     }
     if (!request.query().redirect().isEmpty()) {
-      return HttpAnswer.redirect(request.query().method(), request.query().redirect());
+      return PageResponse.redirect(request.query().method(), request.query().redirect());
     }
     return null;
   }

@@ -2,9 +2,9 @@ package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.gateway.GatewayCall;
 import dev.balsa.server.api.gateway.GatewayReply;
-import dev.balsa.server.api.pages.HttpAnswer;
 import dev.balsa.server.api.pages.HttpQuery;
 import dev.balsa.server.api.pages.HttpRequestIn;
+import dev.balsa.server.api.pages.PageResponse;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
@@ -104,7 +104,7 @@ final class Http2Exchange implements GatewayReply {
             security.isSecure(),
             http.policy().allowedOrigin(headers.get(HttpHeaderNames.ORIGIN)),
             security.httpAttributes(ctx.channel()));
-    HttpAnswer atOnce = http.answerAtOnce(request, security);
+    PageResponse atOnce = http.answerAtOnce(request, security);
     if (atOnce != null) {
       request = atOnce.isError() ? request.ungranted() : request;
       write(atOnce);
@@ -118,7 +118,7 @@ final class Http2Exchange implements GatewayReply {
     }
   }
 
-  private void write(HttpAnswer answer) {
+  private void write(PageResponse answer) {
     request = answer.headers().isEmpty() ? request : request.ungranted();
     Http2Headers head = head(answer.status(), answer.contentType());
     answer.headers().forEach((name, value) -> head.set(name.toLowerCase(Locale.ROOT), value));
@@ -215,7 +215,9 @@ final class Http2Exchange implements GatewayReply {
 
   @Override
   public void answer(int httpStatus, String json) {
-    write(new HttpAnswer(httpStatus, HttpAnswer.JSON, json.getBytes(StandardCharsets.UTF_8), null));
+    write(
+        new PageResponse(
+            httpStatus, PageResponse.JSON, json.getBytes(StandardCharsets.UTF_8), null));
   }
 
   @Override
@@ -226,7 +228,7 @@ final class Http2Exchange implements GatewayReply {
 
   private void begin(int httpStatus) {
     if (!started) {
-      writeHead(head(httpStatus, HttpAnswer.JSON));
+      writeHead(head(httpStatus, PageResponse.JSON));
     }
   }
 

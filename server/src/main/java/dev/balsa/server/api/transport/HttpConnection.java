@@ -1,8 +1,8 @@
 package dev.balsa.server.api.transport;
 
-import dev.balsa.server.api.pages.HttpAnswer;
 import dev.balsa.server.api.pages.HttpQuery;
 import dev.balsa.server.api.pages.HttpRequestIn;
+import dev.balsa.server.api.pages.PageResponse;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -56,7 +56,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     if (query == null) {
       HttpRequestIn unreadable =
           new HttpRequestIn(null, message.headers(), "", false, false, security.isSecure(), null);
-      send(ctx, HttpAnswer.error(400, "400 Bad Request"), unreadable);
+      send(ctx, PageResponse.error(400, "400 Bad Request"), unreadable);
     } else if (waiting.size() == MAX_WAITING || exchange != null) {
       forceClose(ctx);
     } else if (mayUpgrade(query, message)) {
@@ -119,7 +119,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       return;
     }
     answering = true;
-    HttpAnswer atOnce = http.answerAtOnce(next, security);
+    PageResponse atOnce = http.answerAtOnce(next, security);
     if (atOnce != null) {
       finish(ctx, atOnce, atOnce.isError() ? next.ungranted() : next);
     } else if (http.gateway() != null && http.ownsPath(next.query().path())) {
@@ -136,7 +136,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  private void finish(ChannelHandlerContext ctx, HttpAnswer answer, HttpRequestIn request) {
+  private void finish(ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
     send(ctx, answer, request);
     if (request.keepAlive() && ctx.channel().isActive()) {
       ended(ctx);
@@ -157,7 +157,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     answerNext(ctx);
   }
 
-  private void send(ChannelHandlerContext ctx, HttpAnswer answer, HttpRequestIn request) {
+  private void send(ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,

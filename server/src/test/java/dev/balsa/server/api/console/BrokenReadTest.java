@@ -30,7 +30,7 @@ class BrokenReadTest {
       };
   private final ConsoleApi api =
       new ConsoleApi(replica.api(), ConsoleSettings.DEFAULT, null, null, ConsoleAudit.NONE);
-  private final List<ConsoleAnswer> answers = new ArrayList<>();
+  private final List<ConsoleResponse> answers = new ArrayList<>();
 
   @AfterEach
   void close() {
@@ -41,7 +41,7 @@ class BrokenReadTest {
   void isReportedToTheCaller() {
     api.serve("tree", request("POST", "/balsa/tree"), answers::add);
 
-    assertEquals(List.of(500), answers.stream().map(ConsoleAnswer::status).toList());
+    assertEquals(List.of(500), answers.stream().map(ConsoleResponse::status).toList());
   }
 
   private static ConsoleRequest request(String method, String path) {

@@ -81,7 +81,7 @@ class OperatorPagesTest {
   }
 
   private static String request(HttpPages pages, String method, String path, String body) {
-    CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+    CompletableFuture<PageResponse> answer = new CompletableFuture<>();
     pages.serve(
         new HttpRequestIn(
             HttpQuery.of(method, path, ""),
@@ -92,7 +92,7 @@ class OperatorPagesTest {
             false,
             null),
         answer::complete);
-    HttpAnswer got = answer.join();
+    PageResponse got = answer.join();
     return got.status() + " " + new String(got.content(), StandardCharsets.UTF_8);
   }
 

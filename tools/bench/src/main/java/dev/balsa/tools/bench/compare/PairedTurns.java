@@ -41,18 +41,18 @@ final class PairedTurns {
   record ReadingLine(String name, String unit, double a, double b) {}
 
   private final List<Row> rows;
-  private final PerformanceGoals bars;
+  private final PerformanceGoals goals;
   private final List<ServerTurn> a = new ArrayList<>();
   private final List<ServerTurn> b = new ArrayList<>();
 
   /** Creates an empty comparison with the goals for B. */
-  PairedTurns(List<Row> rows, PerformanceGoals bars) {
+  PairedTurns(List<Row> rows, PerformanceGoals goals) {
     this.rows = rows;
-    this.bars = bars;
+    this.goals = goals;
   }
 
-  PerformanceGoals bars() {
-    return bars;
+  PerformanceGoals goals() {
+    return goals;
   }
 
   void add(ServerTurn ofA, ServerTurn ofB) {

@@ -133,14 +133,14 @@ record PerformanceGoals(Map<String, Goal> rows, Map<String, ReadingGoal> reading
 
   /** Two cells for a row: the goal, and whether it is met. */
   List<String> cells(PairedTurns.Line line) {
-    Goal bar = rows.get(line.row().id());
-    return bar == null ? List.of("", "") : List.of(bar.description(), verdict(bar.missed(line)));
+    Goal goal = rows.get(line.row().id());
+    return goal == null ? List.of("", "") : List.of(goal.description(), verdict(goal.missed(line)));
   }
 
   /** Two cells for an additional measurement. */
   List<String> cells(PairedTurns.ReadingLine line) {
-    ReadingGoal bar = readings.get(line.name());
-    return bar == null ? List.of("", "") : List.of(bar.description(), verdict(bar.missed(line)));
+    ReadingGoal goal = readings.get(line.name());
+    return goal == null ? List.of("", "") : List.of(goal.description(), verdict(goal.missed(line)));
   }
 
   private static String verdict(String missed) {

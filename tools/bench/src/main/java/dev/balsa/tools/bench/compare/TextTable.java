@@ -32,7 +32,7 @@ public final class TextTable {
 
   /** A table of the loads and one of the additional measurements; empty tables are left out. */
   static String of(PairedTurns comparison) {
-    PerformanceGoals bars = comparison.bars();
+    PerformanceGoals goals = comparison.goals();
     List<Column<Line>> loads =
         List.of(
             new Column<>("load", "---", line -> line.row().name()),
@@ -46,8 +46,8 @@ public final class TextTable {
             number("p99 A ms", "%.2f", line -> line.a().p99()),
             number("p99 B ms", "%.2f", line -> line.b().p99()),
             number("errors", "%,.0f", Line::failed),
-            text("bar", line -> bars.cells(line).get(0)),
-            text("", line -> bars.cells(line).get(1)));
+            text("bar", line -> goals.cells(line).get(0)),
+            text("", line -> goals.cells(line).get(1)));
     List<Column<ReadingLine>> readings =
         List.of(
             new Column<>("", "---", line -> line.name() + ", " + line.unit()),
@@ -57,8 +57,8 @@ public final class TextTable {
                 "B/A",
                 "%.2f",
                 line -> Math.min(line.a(), line.b()) > 0 ? line.b() / line.a() : Double.NaN),
-            text("bar", line -> bars.cells(line).get(0)),
-            text("", line -> bars.cells(line).get(1)));
+            text("bar", line -> goals.cells(line).get(0)),
+            text("", line -> goals.cells(line).get(1)));
     return Stream.of(
             table("%-36s", loads, comparison.lines()),
             table("%-48s", readings, comparison.readings()))

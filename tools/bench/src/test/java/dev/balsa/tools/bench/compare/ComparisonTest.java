@@ -74,9 +74,9 @@ final class ComparisonTest {
 
   @Test
   void aGoalIsMetWhenRatioCpuTimeAndP99AreMet() {
-    PerformanceGoals.Goal bar = new PerformanceGoals.Goal(3, 0.5, true);
+    PerformanceGoals.Goal goal = new PerformanceGoals.Goal(3, 0.5, true);
     PairedTurns.Line line = comparison().lines().get(0);
-    assertEquals("", bar.missed(line));
+    assertEquals("", goal.missed(line));
     assertEquals("ratio", new PerformanceGoals.Goal(3.1, 0.5, true).missed(line));
     assertEquals("ratio, CPU", new PerformanceGoals.Goal(3.1, 0.4, false).missed(line));
   }
@@ -91,11 +91,11 @@ final class ComparisonTest {
 
   @Test
   void everySingleMemberRowHasAGoalAgainstEtcdAndNoneAgainstBalsa() {
-    PerformanceGoals bars = PerformanceGoals.beside(new ComparedServer("etcd 3.4.23"), 1);
+    PerformanceGoals goals = PerformanceGoals.beside(new ComparedServer("etcd 3.4.23"), 1);
     for (Row row : Row.ALONE) {
-      assertTrue(bars.rows().containsKey(row.id()), row.id());
+      assertTrue(goals.rows().containsKey(row.id()), row.id());
     }
-    assertNotEquals(bars, PerformanceGoals.beside(new ComparedServer("etcd 3.7.1"), 1));
+    assertNotEquals(goals, PerformanceGoals.beside(new ComparedServer("etcd 3.7.1"), 1));
     assertEquals(
         PerformanceGoals.NONE, PerformanceGoals.beside(new ComparedServer("balsa 3.7.0"), 1));
   }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param headers all headers except type and length; they also prevent pages of other sites from
  *     reading the response
  */
-public record ConsoleAnswer(
+public record ConsoleResponse(
     int status,
     Status.Code result,
     String contentType,
@@ -32,16 +32,16 @@ public record ConsoleAnswer(
           "Cross-Origin-Resource-Policy",
           "same-origin");
 
-  public ConsoleAnswer {
+  public ConsoleResponse {
     headers = Map.copyOf(headers);
   }
 
-  static ConsoleAnswer with(
+  static ConsoleResponse with(
       int status, String contentType, byte[] content, Map<String, String> headers) {
     return with(status, Status.Code.OK, contentType, content, headers);
   }
 
-  private static ConsoleAnswer with(
+  private static ConsoleResponse with(
       int status,
       Status.Code result,
       String contentType,
@@ -49,14 +49,14 @@ public record ConsoleAnswer(
       Map<String, String> headers) {
     Map<String, String> all = new TreeMap<>(ALWAYS);
     all.putAll(headers);
-    return new ConsoleAnswer(status, result, contentType, content, all);
+    return new ConsoleResponse(status, result, contentType, content, all);
   }
 
-  static ConsoleAnswer json(JsonElement json) {
+  static ConsoleResponse json(JsonElement json) {
     return json(200, Status.Code.OK, json);
   }
 
-  private static ConsoleAnswer json(int status, Status.Code result, JsonElement json) {
+  private static ConsoleResponse json(int status, Status.Code result, JsonElement json) {
     return with(
         status,
         result,
@@ -66,7 +66,7 @@ public record ConsoleAnswer(
   }
 
   /** An error in the gateway's format. */
-  static ConsoleAnswer error(int status, int code, String message) {
+  static ConsoleResponse error(int status, int code, String message) {
     JsonObject error = new JsonObject();
     error.addProperty("code", code);
     error.addProperty("message", message);
@@ -74,7 +74,7 @@ public record ConsoleAnswer(
     return json(status, Status.fromCodeValue(code).getCode(), error);
   }
 
-  static ConsoleAnswer text(int status, String text) {
+  static ConsoleResponse text(int status, String text) {
     return with(
         status,
         "text/plain; charset=utf-8",
@@ -82,7 +82,7 @@ public record ConsoleAnswer(
         Map.of());
   }
 
-  static ConsoleAnswer redirect(String where) {
+  static ConsoleResponse redirect(String where) {
     return with(302, "text/plain; charset=utf-8", new byte[0], Map.of("Location", where));
   }
 }

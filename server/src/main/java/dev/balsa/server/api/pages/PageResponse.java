@@ -1,6 +1,6 @@
 package dev.balsa.server.api.pages;
 
-import dev.balsa.server.api.console.ConsoleAnswer;
+import dev.balsa.server.api.console.ConsoleResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -11,7 +11,7 @@ import java.util.Map;
  * @param headers further headers; if there are any, pages of other origins may not read the
  *     response
  */
-public record HttpAnswer(
+public record PageResponse(
     int status, String contentType, byte[] content, String allow, Map<String, String> headers) {
 
   /** The content type of text for people. */
@@ -24,35 +24,35 @@ public record HttpAnswer(
   private static final int TEMPORARY_REDIRECT = 307;
 
   /** Creates a response without further headers. */
-  public HttpAnswer(int status, String contentType, byte[] content, String allow) {
+  public PageResponse(int status, String contentType, byte[] content, String allow) {
     this(status, contentType, content, allow, Map.of());
   }
 
   /** Returns a successful response. */
-  public static HttpAnswer ok(String contentType, String content) {
-    return new HttpAnswer(OK, contentType, content.getBytes(StandardCharsets.UTF_8), null);
+  public static PageResponse ok(String contentType, String content) {
+    return new PageResponse(OK, contentType, content.getBytes(StandardCharsets.UTF_8), null);
   }
 
-  static HttpAnswer of(ConsoleAnswer answer) {
-    return new HttpAnswer(
+  static PageResponse of(ConsoleResponse answer) {
+    return new PageResponse(
         answer.status(), answer.contentType(), answer.content(), null, answer.headers());
   }
 
   /** Returns an error as Go sends it: plain text with a line end. */
-  public static HttpAnswer error(int status, String text) {
+  public static PageResponse error(int status, String text) {
     byte[] content = (text + "\n").getBytes(StandardCharsets.UTF_8);
-    return new HttpAnswer(status, PLAIN_TEXT, content, null);
+    return new PageResponse(status, PLAIN_TEXT, content, null);
   }
 
   /**
    * Redirects the client to another path with the same method; a GET response contains a link for
    * people.
    */
-  public static HttpAnswer redirect(String method, String location) {
+  public static PageResponse redirect(String method, String location) {
     boolean reads = method.equals("GET") || method.equals("HEAD");
     String safe = location.replace("&", "&amp;").replace("\"", "&#34;").replace("'", "&#39;");
     String link = "<a href=\"" + safe + "\">Temporary Redirect</a>.\n\n";
-    return new HttpAnswer(
+    return new PageResponse(
         TEMPORARY_REDIRECT,
         "text/html; charset=utf-8",
         reads ? link.getBytes(StandardCharsets.UTF_8) : new byte[0],
@@ -61,14 +61,14 @@ public record HttpAnswer(
   }
 
   /** Returns the response for an unknown path. */
-  public static HttpAnswer notFound() {
+  public static PageResponse notFound() {
     return error(404, "404 page not found");
   }
 
   /** Returns the response for a method that the page does not support. */
-  public static HttpAnswer methodNotAllowed(String allow) {
-    HttpAnswer error = error(405, "Method Not Allowed");
-    return new HttpAnswer(error.status(), error.contentType(), error.content(), allow);
+  public static PageResponse methodNotAllowed(String allow) {
+    PageResponse error = error(405, "Method Not Allowed");
+    return new PageResponse(error.status(), error.contentType(), error.content(), allow);
   }
 
   /** Whether the status is not 200. */
