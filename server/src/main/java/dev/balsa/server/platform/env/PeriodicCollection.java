@@ -1,4 +1,4 @@
-package dev.balsa.server.bootstrap;
+package dev.balsa.server.platform.env;
 
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
