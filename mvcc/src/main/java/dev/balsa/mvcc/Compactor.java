@@ -30,6 +30,9 @@ final class Compactor {
   /** The compaction revision of the last removal, as stored in the backend. */
   private long removing;
 
+  /** The compaction revision when the current pass began, which its end completes. */
+  private long passRevision;
+
   private byte[] cursor = FIRST_KEY;
   private long removed;
 
@@ -74,14 +77,12 @@ final class Compactor {
   }
 
   /**
-   * Sets the compaction revision. A new one starts another pass over all keys; keys without
-   * removable entries are skipped at no cost.
+   * Sets the compaction revision. A new one needs another pass over all keys; keys without
+   * removable entries are skipped at no cost. A pass under way continues first: if it started over,
+   * frequent compactions of a busy store would never reach the last keys.
    */
   void schedule(long revision) {
-    if (revision > scheduled) {
-      scheduled = revision;
-      cursor = FIRST_KEY;
-    }
+    scheduled = Math.max(scheduled, revision);
   }
 
   boolean isDone() {
@@ -96,6 +97,9 @@ final class Compactor {
     if (isDone()) {
       return 0;
     }
+    if (cursor.length == 0) {
+      passRevision = scheduled;
+    }
     Selection selection = new Selection(Math.max(WORK_PER_CUT, maxWork));
     index.snapshot().ascendUnsettled(cursor, selection::offer);
     write(selection);
@@ -104,7 +108,7 @@ final class Compactor {
       removed += cut.count();
     }
     if (selection.next == null) {
-      finished = scheduled;
+      finished = passRevision;
       cursor = FIRST_KEY;
     } else {
       cursor = selection.next;
@@ -126,7 +130,7 @@ final class Compactor {
       removing = scheduled;
     }
     if (selection.next == null) {
-      Meta.putFinished(batch, scheduled);
+      Meta.putFinished(batch, passRevision);
     }
     if (!batch.isEmpty()) {
       backend.write(batch);

@@ -114,6 +114,25 @@ class CompactionCostTest {
   }
 
   @Test
+  void aRemovalReachesTheLastKeyAlthoughNewCompactionsKeepComing() {
+    for (int version = 0; version < 2 * MAX_WORK; version++) {
+      put(1);
+      put(2);
+    }
+    long first = store.revision();
+    for (int round = 0; round < 20; round++) {
+      store.beginBatch();
+      store.compact(store.revision());
+      store.commitBatch(store.appliedIndex() + 1, 1);
+      assertTrue(store.compactStep(MAX_WORK) > 0);
+      for (int version = 0; version < MAX_WORK; version++) {
+        put(0); // as much as the next step can remove, before all other keys
+      }
+    }
+    assertTrue(store.finishedCompactRevision() >= first);
+  }
+
+  @Test
   void aCompactionInterruptedByACrashResumesAtStartup() {
     for (int version = 0; version < 4 * MAX_WORK; version++) {
       put(version % 3);

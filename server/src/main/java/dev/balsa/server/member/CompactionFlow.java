@@ -96,8 +96,8 @@ final class CompactionFlow {
    */
   int step(long nowNanos, boolean idle) {
     boolean due = pace.isDue(nowNanos, idle);
+    release();
     if (isFinished()) {
-      release();
       if (!hashing) {
         giveBack(nowNanos);
       }
