@@ -164,6 +164,7 @@ class OtherVersionsTest {
         .filter(thread -> thread.getClass().getClassLoader() == loader)
         .map(Thread::getName)
         .filter(name -> !name.startsWith("globalEventExecutor")) // has loaded all that it needs
+        .filter(name -> !name.matches("balsa-client-\\d+")) // close() does not wait for callbacks
         .toList();
   }
 }
