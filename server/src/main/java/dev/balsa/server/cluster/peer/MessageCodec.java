@@ -10,12 +10,8 @@ import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.state.apply.ProtoBytes;
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,7 +37,7 @@ final class MessageCodec {
 
   private MessageCodec() {}
 
-  /** The number of bytes that {@link #write} will write. */
+  /** The number of bytes that {@link #encode} returns. */
   static int size(Message message) {
     int fixed =
         CodedOutputStream.computeEnumSize(TYPE, message.type().number())
@@ -75,7 +71,17 @@ final class MessageCodec {
         + CodedOutputStream.computeByteArraySize(ENTRY_DATA, entry.data());
   }
 
-  static void write(Message message, CodedOutputStream out) throws IOException {
+  static byte[] encode(Message message) {
+    byte[] bytes = new byte[size(message)];
+    try {
+      write(message, CodedOutputStream.newInstance(bytes));
+    } catch (IOException e) {
+      throw new UncheckedIOException("a message is larger than its computed size", e);
+    }
+    return bytes;
+  }
+
+  private static void write(Message message, CodedOutputStream out) throws IOException {
     out.writeEnum(TYPE, message.type().number());
     out.writeFixed64(FROM, message.from());
     out.writeFixed64(TO, message.to());
@@ -97,17 +103,15 @@ final class MessageCodec {
       out.writeUInt64(ENTRY_INDEX, entry.index());
       out.writeByteArray(ENTRY_DATA, entry.data());
     }
-    out.flush();
   }
 
   /**
-   * Reads one message, to the end of the stream.
+   * Decodes one message.
    *
    * @throws IOException if the bytes are not a valid message
    */
-  static Message read(InputStream stream) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(stream);
-    in.setSizeLimit(Integer.MAX_VALUE);
+  static Message decode(byte[] bytes) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(bytes);
     long type = 0;
     long[] numbers = new long[CONTEXT + 1];
     boolean reject = false;
@@ -212,59 +216,6 @@ final class MessageCodec {
       Members members =
           new Members(lists.get(0), lists.get(1), lists.get(2), lists.get(3), autoLeave);
       return new SnapshotMetadata(index, term, members);
-    }
-  }
-
-  /** An outgoing message as a stream, which the transport drains in one call. */
-  static final class Outgoing extends InputStream implements Drainable, KnownLength {
-
-    private static final int BUFFER_BYTES = 512;
-
-    private final Message message;
-    private final int size;
-    private boolean drained;
-
-    /** Created only if the transport reads instead of draining; else null. */
-    private ByteArrayInputStream content;
-
-    Outgoing(Message message) {
-      this.message = message;
-      this.size = MessageCodec.size(message);
-    }
-
-    @Override
-    public int drainTo(OutputStream target) throws IOException {
-      // Data longer than the buffer is written directly to the target.
-      MessageCodec.write(message, CodedOutputStream.newInstance(target, BUFFER_BYTES));
-      drained = true;
-      return size;
-    }
-
-    @Override
-    public int available() {
-      if (drained) {
-        return 0;
-      }
-      return content == null ? size : content.available();
-    }
-
-    @Override
-    public int read() throws IOException {
-      return content().read();
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      return content().read(into, offset, length);
-    }
-
-    private ByteArrayInputStream content() throws IOException {
-      if (content == null) {
-        byte[] bytes = new byte[size];
-        MessageCodec.write(message, CodedOutputStream.newInstance(bytes));
-        content = new ByteArrayInputStream(bytes);
-      }
-      return content;
     }
   }
 }

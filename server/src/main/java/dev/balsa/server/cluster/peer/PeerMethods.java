@@ -23,7 +23,6 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -51,18 +50,14 @@ final class PeerMethods {
       new Marshaller<>() {
         @Override
         public InputStream stream(Message value) {
-          return isPing(value)
-              ? new ByteArrayInputStream(new byte[0])
-              : new MessageCodec.Outgoing(value);
+          return new Payload(isPing(value) ? new byte[0] : MessageCodec.encode(value));
         }
 
         @Override
         public Message parse(InputStream stream) {
           try {
-            if (stream.available() == 0) {
-              return PING;
-            }
-            return MessageCodec.read(stream);
+            byte[] bytes = Payload.read(stream);
+            return bytes.length == 0 ? PING : MessageCodec.decode(bytes);
           } catch (IOException e) {
             throw Status.INTERNAL
                 .withDescription("malformed message")
@@ -76,7 +71,7 @@ final class PeerMethods {
       new Marshaller<>() {
         @Override
         public InputStream stream(Pong value) {
-          return new ByteArrayInputStream(new byte[0]);
+          return new Payload(new byte[0]);
         }
 
         @Override
@@ -89,13 +84,13 @@ final class PeerMethods {
       new Marshaller<>() {
         @Override
         public InputStream stream(byte[] value) {
-          return new ByteArrayInputStream(value);
+          return new Payload(value);
         }
 
         @Override
         public byte[] parse(InputStream stream) {
           try {
-            return stream.readAllBytes();
+            return Payload.read(stream);
           } catch (IOException e) {
             throw Status.INTERNAL.withCause(e).asRuntimeException();
           }
@@ -242,13 +237,13 @@ final class PeerMethods {
         new Marshaller<>() {
           @Override
           public InputStream stream(SnapshotPart part) {
-            return new ByteArrayInputStream(part.encode());
+            return new Payload(part.encode());
           }
 
           @Override
           public SnapshotPart parse(InputStream stream) {
             try {
-              return decode(CodedInputStream.newInstance(stream));
+              return decode(CodedInputStream.newInstance(Payload.read(stream)));
             } catch (IOException e) {
               throw Status.INTERNAL
                   .withDescription("malformed snapshot chunk")
@@ -283,8 +278,7 @@ final class PeerMethods {
       return ProtoBytes.of(
           out -> {
             if (message != null) {
-              out.writeByteArray(
-                  MESSAGE, ProtoBytes.of(inner -> MessageCodec.write(message, inner)));
+              out.writeByteArray(MESSAGE, MessageCodec.encode(message));
             }
             out.writeUInt64(SIZE, sizeBytes);
             out.writeByteArray(DATA, data);
@@ -301,7 +295,7 @@ final class PeerMethods {
       boolean last = false;
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
         switch (WireFormat.getTagFieldNumber(tag)) {
-          case MESSAGE -> message = MessageCodec.read(new ByteArrayInputStream(in.readByteArray()));
+          case MESSAGE -> message = MessageCodec.decode(in.readByteArray());
           case SIZE -> sizeBytes = in.readUInt64();
           case DATA -> data = in.readByteArray();
           case CHECKSUM -> checksum = in.readFixed32();

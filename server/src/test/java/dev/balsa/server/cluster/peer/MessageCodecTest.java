@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -29,30 +30,28 @@ class MessageCodecTest {
       Message message = anyMessage();
       byte[] drained = drain(message);
       assertEquals(MessageCodec.size(message), drained.length);
-      assertEquals(message, MessageCodec.read(new ByteArrayInputStream(drained)));
+      assertEquals(message, MessageCodec.decode(drained));
     }
   }
 
   @Test
-  void aTransportThatReadsGetsTheSameBytesAsOneThatDrains() throws Exception {
-    Message message = anyMessage();
-    byte[] read = new MessageCodec.Outgoing(message).readAllBytes();
-    assertEquals(message, MessageCodec.read(new ByteArrayInputStream(read)));
-    assertEquals(List.of(drain(message).length), List.of(read.length));
+  void aPayloadIsReadWholeWhetherItsLengthIsKnownOrNot() throws Exception {
+    byte[] bytes = MessageCodec.encode(anyMessage());
+    assertArrayEquals(bytes, Payload.read(new Payload(bytes)));
+    assertArrayEquals(bytes, Payload.read(new ByteArrayInputStream(bytes)));
   }
 
   @Test
   void rejectsInvalidMessages() throws Exception {
     byte[] cut = drain(anyMessage());
     byte[] half = java.util.Arrays.copyOf(cut, cut.length - 1);
-    assertThrows(
-        IOException.class, () -> MessageCodec.read(new ByteArrayInputStream(new byte[] {8, 99})));
-    assertThrows(IOException.class, () -> MessageCodec.read(new ByteArrayInputStream(half)));
+    assertThrows(IOException.class, () -> MessageCodec.decode(new byte[] {8, 99}));
+    assertThrows(IOException.class, () -> MessageCodec.decode(half));
   }
 
   private static byte[] drain(Message message) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new MessageCodec.Outgoing(message).drainTo(out);
+    new Payload(MessageCodec.encode(message)).drainTo(out);
     return out.toByteArray();
   }
 
