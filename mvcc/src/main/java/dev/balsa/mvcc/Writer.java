@@ -103,7 +103,7 @@ final class Writer implements ValueSource {
     revision++;
     changes = 0;
     List<Event> done = events;
-    events = new ArrayList<>();
+    events = new ArrayList<>(1); // most operations change one key
     return new ApplyResult(result, revision, done);
   }
 
