@@ -50,6 +50,9 @@ final class CompactionFlow {
    */
   private long askedMark;
 
+  /** The compact revision with which the removal under way began; 0 if there is none. */
+  private long firstRevision;
+
   /** Returns the space of removed versions to the file system soon after a removal. */
   private final StoreMaintenanceTask space;
 
@@ -98,18 +101,22 @@ final class CompactionFlow {
     boolean due = pace.isDue(nowNanos, idle);
     release();
     if (isFinished()) {
+      firstRevision = 0;
       if (!hashing) {
         giveBack(nowNanos);
       }
       return 0;
     }
-    if (!due || isSaving(store.scheduledCompactRevision(), nowNanos)) {
+    long scheduled = store.scheduledCompactRevision();
+    firstRevision = firstRevision == 0 ? scheduled : firstRevision;
+    if (!due || isSaving(scheduled, nowNanos)) {
       return 0;
     }
     store.hashBeforeRemoval(this::inBackground);
     long startNanos = meter.stepBegins();
     int work = store.compactStep(pace.maxWork());
-    pace.stepped(work, startNanos, meter.stepEnds(store.compactedVersions(), isFinished()));
+    long endNanos = meter.stepEnds(store.compactedVersions(), isFinished());
+    pace.stepped(work, startNanos, endNanos, scheduled > firstRevision);
     if (isFinished()) {
       // etcd's wording: scripts wait for this line before they defragment.
       LOG.info(

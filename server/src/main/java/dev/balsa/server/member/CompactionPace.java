@@ -16,6 +16,10 @@ package dev.balsa.server.member;
  * steps take longer, so compaction uses a fifth of the time that is actually available. The
  * member's configured batch size and sleep apply as well.
  *
+ * <p>If the next compaction is requested before the last one is finished, versions are written
+ * faster than they are removed, and the store would grow without limit. Removal then gets half of
+ * the time, unless the operator has configured a slower pace than the default.
+ *
  * <p>Apply thread only.
  */
 final class CompactionPace {
@@ -35,6 +39,7 @@ final class CompactionPace {
   private final int batch;
   private final long sleepNanos;
 
+  private final boolean mayHurry;
   private boolean busy;
 
   /** When there last was other work. */
@@ -50,6 +55,8 @@ final class CompactionPace {
   CompactionPace(int batch, long sleepNanos) {
     this.batch = batch;
     this.sleepNanos = sleepNanos;
+    MaintenanceConfig usual = MaintenanceConfig.DEFAULT;
+    this.mayHurry = sleepNanos / batch <= usual.compactionSleepNanos() / usual.compactionBatch();
   }
 
   /**
@@ -72,10 +79,15 @@ final class CompactionPace {
     return Math.min(batch, MAX_STEP_WORK);
   }
 
-  /** Sets the pause after a step. */
-  void stepped(int work, long startNanos, long endNanos) {
-    long byTime = PAUSE_PER_STEP * (endNanos - startNanos);
-    long byCount = sleepNanos * work / batch;
+  /**
+   * Sets the pause after a step.
+   *
+   * @param behind whether another compaction has been requested since the removal began
+   */
+  void stepped(int work, long startNanos, long endNanos, boolean behind) {
+    boolean hurries = behind && mayHurry;
+    long byTime = (hurries ? 1 : PAUSE_PER_STEP) * (endNanos - startNanos);
+    long byCount = hurries ? 0 : sleepNanos * work / batch;
     pausing = true;
     nextStepNanos = endNanos + Math.max(byCount, Math.min(byTime, MAX_PAUSE_NANOS));
   }

@@ -20,7 +20,7 @@ class CompactionPaceTest {
   private void step(long nanos) {
     long start = now;
     now += nanos;
-    pace.stepped(pace.maxWork(), start, now);
+    pace.stepped(pace.maxWork(), start, now, false);
   }
 
   /** How long the removal takes on a member that is busy in every turn of 50 µs. */
@@ -49,6 +49,23 @@ class CompactionPaceTest {
     step(MILLI);
     assertFalse(pace.isDue(now + 4 * MILLI - 1, false));
     assertTrue(pace.isDue(now + 4 * MILLI, false));
+  }
+
+  @Test
+  void aRemovalThatHasFallenBehindGetsHalfOfTheTime() {
+    assertTrue(pace.isDue(now, false));
+    pace.stepped(pace.maxWork(), now - MILLI, now, true);
+    assertFalse(pace.isDue(now + MILLI - 1, false));
+    assertTrue(pace.isDue(now + MILLI, false));
+  }
+
+  @Test
+  void aSlowerPaceThanTheDefaultHoldsEvenIfTheRemovalFallsBehind() {
+    CompactionPace slow = new CompactionPace(100, SLEEP);
+    assertTrue(slow.isDue(now, false));
+    slow.stepped(100, now - MILLI, now, true);
+    assertFalse(slow.isDue(now + SLEEP - 1, false));
+    assertTrue(slow.isDue(now + SLEEP, false));
   }
 
   @Test
