@@ -39,6 +39,9 @@ final class IndexFile implements SavedIndex {
   /** A start reads about this many changes in half a minute. */
   private static final long LONG_START_CHANGES = 8_000_000;
 
+  /** A rebuild reads this many records in a few seconds. A multiple of the store's own interval. */
+  private static final long RECORDS_PER_LOG_LINE = 1 << 21;
+
   private static final int BUFFER_BYTES = 1 << 20;
   private static final Log LOG = Log.of(IndexFile.class);
 
@@ -88,6 +91,13 @@ final class IndexFile implements SavedIndex {
         directory.resolve(NAME),
         "reason",
         reason);
+  }
+
+  /** Shows the operator that a long start makes progress. */
+  static void logRebuild(long records) {
+    if (records > 0 && records % RECORDS_PER_LOG_LINE == 0) {
+      LOG.info("rebuilding the key index", "records", records);
+    }
   }
 
   /** Called when the store is open, whether or not the saved index was used. */

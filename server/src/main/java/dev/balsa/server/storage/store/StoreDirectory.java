@@ -52,7 +52,7 @@ public final class StoreDirectory implements StoreLocation {
   private final long minIndexRecords;
   private final StoreConfig storeConfig =
       StoreConfig.forHeap(Runtime.getRuntime().maxMemory())
-          .withRebuildProgress(records -> LOG.info("rebuilding the key index", "records", records));
+          .withRebuildProgress(IndexFile::logRebuild);
 
   /** Held while the key index is saved. Acquired before {@code this}. */
   private final Object saving = new Object();
