@@ -63,6 +63,8 @@
     <gson.version>2.13.2</gson.version>
     <!-- etcd stores passwords as bcrypt hashes, and the JDK has no bcrypt. -->
     <bcrypt.version>0.10.2</bcrypt.version>
+    <!-- JSON Web Tokens, with all of etcd's algorithms from the JDK. Loaded only if they are configured, so embedders may exclude it. -->
+    <jose4j.version>0.9.7</jose4j.version>
     <!-- Reads the config file; tests also use it for the deployment files. -->
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <!-- Metrics in Prometheus' text format. -->
@@ -217,6 +219,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>

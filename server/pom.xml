@@ -111,6 +111,10 @@
       <artifactId>bcrypt</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>simpleclient</artifactId>
     </dependency>
@@ -190,6 +194,7 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- Applications get it through jose4j, so that their own version is the nearer one and wins. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
@@ -278,6 +283,8 @@
                     <include>org.snakeyaml:snakeyaml-engine</include>
                     <include>at.favre.lib:bcrypt</include>
                     <include>at.favre.lib:bytes</include>
+                    <include>org.bitbucket.b_c:jose4j</include>
+                    <include>org.slf4j:slf4j-api</include>
                     <include>io.prometheus:simpleclient</include>
                     <include>io.prometheus:simpleclient_hotspot</include>
                     <include>io.prometheus:simpleclient_tracer_common</include>
@@ -296,7 +303,6 @@
                     <include>com.exceptionfactory.jagged:jagged-x25519</include>
                     <include>software.amazon.awssdk:*</include>
                     <include>org.reactivestreams:reactive-streams</include>
-                    <include>org.slf4j:slf4j-api</include>
                     <include>org.slf4j:slf4j-nop</include>
                     <include>io.opentelemetry:opentelemetry-sdk</include>
                     <include>io.opentelemetry:opentelemetry-sdk-common</include>

@@ -2,10 +2,14 @@ package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.state.auth.AuthConfig;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -30,13 +34,16 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class OtherVersionsTest {
 
-  private static final Pattern JAR = Pattern.compile("([a-z-]+)-\\d.*\\.jar");
+  private static final Pattern JAR = Pattern.compile("([a-z4-]+)-\\d.*\\.jar");
 
   /**
    * Jars of other clients, which are on the class path of these tests but not of an application.
    */
   private static final Pattern FOREIGN =
       Pattern.compile(".*/(io/etcd|io/vertx|io/netty|grpc-netty)/.*");
+
+  /** The libraries for JSON Web Tokens, which these applications exclude. */
+  private static final Pattern EXCLUDED = Pattern.compile("jose4j|slf4j-.*");
 
   private static final Pattern NONE = Pattern.compile("");
 
@@ -45,6 +52,7 @@ class OtherVersionsTest {
   private static List<String> ownClassPath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(each -> !FOREIGN.matcher(each.replace(File.separatorChar, '/')).matches())
+        .filter(each -> !EXCLUDED.matcher(artifact(Path.of(each))).matches())
         .toList();
   }
 
@@ -156,6 +164,23 @@ class OtherVersionsTest {
       assertEquals("hello", output);
       // Threads that need a class after the class loader is closed would fail.
       assertEquals(List.of(), eventLoopsOf(loader));
+    }
+  }
+
+  @Test
+  void jsonWebTokensWithoutTheirLibraryAreRefusedWithItsName() throws Exception {
+    URL[] path = ownClassPath().stream().map(OtherVersionsTest::url).toArray(URL[]::new);
+    try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
+      Method jwt =
+          loader
+              .loadClass(AuthConfig.TokenKind.class.getName())
+              .getMethod("jwt", String.class, byte[].class, byte[].class, long.class);
+      Throwable refusal =
+          assertThrows(
+                  InvocationTargetException.class,
+                  () -> jwt.invoke(null, "HS256", new byte[0], new byte[1], 60))
+              .getCause();
+      assertTrue(refusal.getMessage().contains("org.bitbucket.b_c:jose4j"), refusal::toString);
     }
   }
 

@@ -65,6 +65,7 @@ final class ModuleArrows implements Rule {
                   "org.jctools.",
                   "at.favre.lib.",
                   "org.bouncycastle.",
+                  "org.jose4j.",
                   "org.snakeyaml.",
                   // Optional: backups in S3.
                   "software.amazon.awssdk."),

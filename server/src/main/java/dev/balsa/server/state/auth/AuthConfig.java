@@ -37,16 +37,20 @@ public record AuthConfig(TokenKind tokens, int bcryptCost) {
      * @param publicPem content of the public key file, used to verify tokens; empty for no file
      * @param privatePem content of the private key file, used to sign tokens; empty for no file
      * @param ttlSeconds the TTL of a token
-     * @throws IllegalArgumentException if the method is unknown or a key is invalid
+     * @throws IllegalArgumentException if the method is unknown, a key is invalid, or the
+     *     application has excluded the library
      */
     static TokenKind jwt(String signMethod, byte[] publicPem, byte[] privatePem, long ttlSeconds) {
-      JwtAlgorithm algorithm = JwtAlgorithm.named(signMethod);
-      if (algorithm == null) {
+      try {
+        JwtAlgorithm algorithm = new JwtAlgorithm(signMethod);
+        JwtKeys keys = JwtKeys.of(algorithm, publicPem, privatePem);
+        return (clock, secrets) -> new JwtTokens(algorithm, keys, ttlSeconds, clock);
+      } catch (NoClassDefFoundError e) {
         throw new IllegalArgumentException(
-            "auth: invalid auth signature method: \"" + signMethod + "\"");
+            "JSON Web Tokens require org.bitbucket.b_c:jose4j and org.slf4j:slf4j-api on the class"
+                + " path",
+            e);
       }
-      JwtKeys keys = JwtKeys.of(algorithm, publicPem, privatePem);
-      return (clock, secrets) -> new JwtTokens(algorithm, keys, ttlSeconds, clock);
     }
 
     /** No tokens. */

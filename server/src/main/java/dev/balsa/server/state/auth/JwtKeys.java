@@ -9,6 +9,8 @@ import java.security.KeyException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.util.List;
+import org.jose4j.keys.HmacKey;
+import org.jose4j.lang.JoseException;
 
 /**
  * The keys with which tokens are signed and verified.
@@ -26,11 +28,11 @@ record JwtKeys(Key signing, Key verifying) {
    *     match
    */
   static JwtKeys of(JwtAlgorithm algorithm, byte[] publicPem, byte[] privatePem) {
-    if (algorithm.family() == JwtAlgorithm.Family.SECRET) {
+    if (algorithm.usesSecret()) {
       if (privatePem.length == 0) {
         throw new IllegalArgumentException("auth: missing key data");
       }
-      Key secret = algorithm.secret(privatePem);
+      Key secret = new HmacKey(privatePem);
       return new JwtKeys(secret, secret);
     }
     try {
@@ -41,15 +43,15 @@ record JwtKeys(Key signing, Key verifying) {
       }
       if (signing != null) {
         PublicKey own = PublicKeyDerivation.of(signing);
-        if (verifying != null && !algorithm.isPair(signing, verifying)) {
+        if (verifying != null && !algorithm.forKey(signing).isPair(signing, verifying)) {
           throw new IllegalArgumentException("auth: public and private keys don't match");
         }
         verifying = own;
       }
       return new JwtKeys(signing, verifying);
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | JoseException e) {
       throw new IllegalArgumentException(
-          "a key for " + algorithm.jwtName() + " cannot be used: " + e.getMessage(), e);
+          "a key for " + algorithm.name() + " cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -83,14 +85,7 @@ record JwtKeys(Key signing, Key verifying) {
   }
 
   private static <K extends Key> K checkType(JwtAlgorithm algorithm, K key) throws KeyException {
-    String expected =
-        switch (algorithm.family()) {
-          case RSA -> "RSA";
-          case EC -> "EC";
-          case ED -> "EdDSA";
-          case SECRET -> throw new KeyException("HMAC needs a secret, not a key pair");
-        };
-    if (!key.getAlgorithm().equals(expected)) {
+    if (!key.getAlgorithm().equals(algorithm.keyType())) {
       throw new KeyException("the file holds a key for " + key.getAlgorithm());
     }
     return key;

@@ -1,15 +1,12 @@
 package dev.balsa.server.state.auth;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import dev.balsa.server.platform.env.Clock;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.util.Base64;
+import dev.balsa.server.platform.logging.Log;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jose4j.json.JsonUtil;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.lang.JoseException;
 
 /**
  * JSON Web Tokens (RFC 7519): signed tokens with user name, auth revision and expiry time. Members
@@ -21,9 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * </pre>
  *
  * <p>A change of users or roles invalidates all tokens, so none has to be revoked.
- *
- * <p>The JDK does the cryptography. A JOSE library would be a dependency of every application that
- * embeds a member, and would still need {@link PublicKeyDerivation} for etcd's flags.
  */
 final class JwtTokens implements TokenProvider {
 
@@ -33,7 +27,7 @@ final class JwtTokens implements TokenProvider {
   /** Longer tokens are rejected without being parsed. */
   static final int MAX_TOKEN_CHARS = 16_384;
 
-  private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
+  private static final Log LOG = Log.of(JwtTokens.class);
 
   private record Claims(
       String user, long revision, double expiresSeconds, double notBeforeSeconds) {}
@@ -45,7 +39,13 @@ final class JwtTokens implements TokenProvider {
   private final Map<String, Claims> cache = new ConcurrentHashMap<>();
 
   JwtTokens(JwtAlgorithm algorithm, JwtKeys keys, long ttlSeconds, Clock clock) {
-    this.algorithm = algorithm;
+    this.algorithm = algorithm.forKey(keys.verifying());
+    if (!this.algorithm.equals(algorithm)) {
+      LOG.warn(
+          "the sign-method of --auth-token does not match the key's curve; using the one that does",
+          "sign-method",
+          this.algorithm.name());
+    }
     this.keys = keys;
     this.ttlSeconds = ttlSeconds;
     this.clock = clock;
@@ -56,27 +56,15 @@ final class JwtTokens implements TokenProvider {
     if (keys.signing() == null) {
       throw new TokenException("auth: token signing attempted with verify-only key", null);
     }
-    JsonObject header = new JsonObject();
-    header.addProperty("alg", algorithm.jwtName());
-    header.addProperty("typ", "JWT");
-    JsonObject claims = new JsonObject();
-    claims.addProperty("exp", nowSeconds() + ttlSeconds);
-    claims.addProperty("revision", authRevision);
-    claims.addProperty("username", user);
-    String content = encoded(header) + "." + encoded(claims);
+    JwtClaims claims = new JwtClaims();
+    claims.setClaim("exp", nowSeconds() + ttlSeconds);
+    claims.setClaim("revision", authRevision);
+    claims.setClaim("username", user);
     try {
-      return content + "." + ENCODER.encodeToString(algorithm.sign(keys.signing(), ascii(content)));
-    } catch (GeneralSecurityException e) {
+      return algorithm.sign(keys.signing(), claims.toJson());
+    } catch (JoseException e) {
       throw new TokenException("failed to sign token: " + e.getMessage(), e);
     }
-  }
-
-  private static String encoded(JsonObject json) {
-    return ENCODER.encodeToString(json.toString().getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
   }
 
   /** The wall-clock time, because the issuer of the token also used it. */
@@ -107,49 +95,21 @@ final class JwtTokens implements TokenProvider {
 
   /** The claims of a token with a valid signature; null for all others. */
   private Claims verify(String token) {
-    String[] parts = token.length() > MAX_TOKEN_CHARS ? new String[0] : token.split("\\.", -1);
-    if (parts.length != 3) {
-      return null;
-    }
+    String json =
+        token.length() > MAX_TOKEN_CHARS ? null : algorithm.verify(keys.verifying(), token);
     try {
-      JsonElement named = parsed(parts[0]).get("alg");
-      if (named == null || !algorithm.jwtName().equals(named.getAsString())) {
-        return null;
-      }
-      byte[] signature = Base64.getUrlDecoder().decode(parts[2]);
-      byte[] content = ascii(parts[0] + "." + parts[1]);
-      return algorithm.verify(keys.verifying(), content, signature)
-          ? claims(parsed(parts[1]))
-          : null;
-    } catch (GeneralSecurityException
-        | JsonParseException
-        | IllegalArgumentException
-        | IllegalStateException
-        | UnsupportedOperationException e) {
-      return null; // a malformed token is invalid
+      return json == null ? null : claims(JsonUtil.parseJson(json));
+    } catch (JoseException e) {
+      return null; // malformed claims are invalid
     }
   }
 
-  private static JsonObject parsed(String part) {
-    byte[] json = Base64.getUrlDecoder().decode(part);
-    return JsonParser.parseString(new String(json, StandardCharsets.UTF_8)).getAsJsonObject();
-  }
-
-  private static Claims claims(JsonObject json) {
-    JsonElement user = json.get("username");
-    JsonElement revision = json.get("revision");
-    boolean complete =
-        isString(user) && revision != null && revision.getAsJsonPrimitive().isNumber();
-    return complete
-        ? new Claims(
-            user.getAsString(),
-            (long) revision.getAsDouble(),
-            json.has("exp") ? json.get("exp").getAsDouble() : Double.POSITIVE_INFINITY,
-            json.has("nbf") ? json.get("nbf").getAsDouble() : Double.NEGATIVE_INFINITY)
+  private static Claims claims(Map<String, Object> json) {
+    return json.get("username") instanceof String user
+            && json.get("revision") instanceof Number revision
+            && json.getOrDefault("exp", Double.POSITIVE_INFINITY) instanceof Number expires
+            && json.getOrDefault("nbf", Double.NEGATIVE_INFINITY) instanceof Number notBefore
+        ? new Claims(user, revision.longValue(), expires.doubleValue(), notBefore.doubleValue())
         : null;
-  }
-
-  private static boolean isString(JsonElement element) {
-    return element != null && element.isJsonPrimitive() && element.getAsJsonPrimitive().isString();
   }
 }

@@ -19,16 +19,17 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.List;
 import javax.crypto.KeyAgreement;
+import org.jose4j.lang.JoseException;
 
 /**
- * Derives the public key from a private key, for which the JDK has no method. The JDK does all
- * arithmetic with the secret.
+ * Derives the public key from a private key, for which neither the JDK nor jose4j has a method. The
+ * JDK does all arithmetic with the secret.
  */
 final class PublicKeyDerivation {
 
   private PublicKeyDerivation() {}
 
-  static PublicKey of(PrivateKey key) throws GeneralSecurityException {
+  static PublicKey of(PrivateKey key) throws GeneralSecurityException, JoseException {
     if (key instanceof RSAPrivateCrtKey rsa) {
       return KeyFactory.getInstance("RSA")
           .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
@@ -65,7 +66,7 @@ final class PublicKeyDerivation {
    * A key agreement with the curve's generator yields the public point's x. Two points have that x;
    * the right one verifies a signature.
    */
-  private static PublicKey ec(ECPrivateKey key) throws GeneralSecurityException {
+  private static PublicKey ec(ECPrivateKey key) throws GeneralSecurityException, JoseException {
     ECParameterSpec params = key.getParams();
     KeyFactory factory = KeyFactory.getInstance("EC");
     KeyAgreement agreement = KeyAgreement.getInstance("ECDH");
@@ -80,7 +81,7 @@ final class PublicKeyDerivation {
     BigInteger root = square.modPow(p.add(BigInteger.ONE).shiftRight(2), p);
     for (BigInteger y : List.of(root, p.subtract(root))) {
       PublicKey candidate = factory.generatePublic(new ECPublicKeySpec(new ECPoint(x, y), params));
-      if (JwtAlgorithm.ES512.isPair(key, candidate)) {
+      if (new JwtAlgorithm("ES256").forKey(key).isPair(key, candidate)) {
         return candidate;
       }
     }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.platform.env.Clock;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -19,6 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JwtTokensTest {
 
   private static final byte[] NONE = {};
+  private static final byte[] SHORT_SECRET = {1, 2, 3};
   private static final long TTL_SECONDS = 60;
 
   private static final class HandClock implements Clock {
@@ -135,7 +138,7 @@ class JwtTokensTest {
   /** Each private key has two candidates for its public key; eight keys nearly always meet both. */
   @ParameterizedTest
   @ValueSource(strings = {"ES256", "ES384", "ES512"})
-  void derivesThePublicKeyOfAnEcKey(String method) throws GeneralSecurityException {
+  void derivesThePublicKeyOfAnEcKey(String method) throws Exception {
     for (int i = 0; i < 8; i++) {
       KeyPair pair = generate(method);
       assertEquals(pair.getPublic(), PublicKeyDerivation.of(pair.getPrivate()));
@@ -143,12 +146,73 @@ class JwtTokensTest {
   }
 
   @Test
-  void rejectsEcdsaSignaturesOutsideTheCurvesOrder() {
-    BigInteger order = BigInteger.valueOf(7);
-    assertTrue(JwtAlgorithm.isInRange(new byte[] {1, 6}, order));
-    for (byte[] signed : new byte[][] {{}, {0, 0}, {0, 1}, {1, 0}, {7, 1}, {1, 7}}) {
-      assertFalse(JwtAlgorithm.isInRange(signed, order));
+  void rejectsAnEcdsaSignatureOfZeros() {
+    TokenProvider tokens = tokens("ES256", NONE, privatePem(pair("ES256")));
+    String token = tokens.issue("alice", 7, "");
+    String content = token.substring(0, token.lastIndexOf('.') + 1);
+    assertNull(tokens.callerOf(content + encoded(new byte[64]), 7));
+  }
+
+  @Test
+  void anEcKeyOfAnotherCurveSignsWithTheMethodOfThatCurve() {
+    KeyPair pair = pair("ES384");
+    String token = tokens("ES256", publicPem(pair), privatePem(pair)).issue("alice", 7, "");
+    assertEquals(new Caller("alice", 7), tokens("ES256", publicPem(pair), NONE).callerOf(token, 7));
+    assertEquals(new Caller("alice", 7), tokens("ES384", publicPem(pair), NONE).callerOf(token, 7));
+  }
+
+  @Test
+  void acceptsTokensOfOtherIssuersWithAShortSecretIfTheirClaimsAreValid() throws Exception {
+    TokenProvider tokens = tokens("HS256", NONE, SHORT_SECRET);
+    String alice = "{\"username\":\"älice\",\"revision\":7.0";
+    assertEquals(new Caller("älice", 7), tokens.callerOf(signed(alice + "}"), 7));
+    assertEquals(new Caller("älice", 7), tokens.callerOf(signed(alice + ",\"exp\":2e9}"), 7));
+    for (String rest : List.of(",\"exp\":1}", ",\"exp\":null}", ",\"nbf\":2e9}", ",")) {
+      assertNull(tokens.callerOf(signed(alice + rest), 7), rest);
     }
+    for (String claims : List.of("", "[]", "null", "7", "{\"username\":1,\"revision\":7}")) {
+      assertNull(tokens.callerOf(signed(claims), 7), claims);
+    }
+  }
+
+  @Test
+  void malformedHeadersAndSignaturesAreInvalidAndCauseNoError() {
+    long seed = 20261226;
+    Random random = new Random(seed);
+    List<String> headers =
+        List.of("", "[]", "null", "{}", "{\"alg\":1}", "{\"alg\":null}", "[".repeat(9_000));
+    for (String method : List.of("HS256", "RS256", "PS256", "ES256", "EdDSA")) {
+      byte[] key = method.equals("HS256") ? SHORT_SECRET : privatePem(pair(method));
+      TokenProvider tokens = tokens(method, NONE, key);
+      String[] parts = tokens.issue("alice", 7, "").split("\\.", -1);
+      String named = "{\"alg\":\"" + method + "\",";
+      List<String> more = List.of(named + "\"crit\":[1]}", named + "\"crit\":1,\"b64\":1}");
+      for (String header : Stream.concat(headers.stream(), more.stream()).toList()) {
+        assertNull(tokens.callerOf(encoded(header) + "." + parts[1] + "." + parts[2], 7), header);
+      }
+      for (int length = 0; length < 70; length++) {
+        byte[] signature = new byte[length];
+        random.nextBytes(signature);
+        String token = parts[0] + "." + parts[1] + "." + encoded(signature);
+        assertNull(tokens.callerOf(token, 7), "seed " + seed + ": " + token);
+      }
+    }
+  }
+
+  /** Signs with the JDK alone. */
+  private static String signed(String claims) throws GeneralSecurityException {
+    String content = encoded("{\"alg\":\"HS256\"}") + "." + encoded(claims);
+    Mac mac = Mac.getInstance("HmacSHA256");
+    mac.init(new SecretKeySpec(SHORT_SECRET, "HmacSHA256"));
+    return content + "." + encoded(mac.doFinal(content.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static String encoded(String text) {
+    return encoded(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String encoded(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
   @Test
@@ -166,15 +230,8 @@ class JwtTokensTest {
     TokenProvider tokens = tokens("ES256", NONE, privatePem(pair("ES256")));
     String token = tokens.issue("alice", 7, "");
     String[] parts = token.split("\\.", -1);
-    String claims =
-        Base64.getUrlEncoder()
-            .withoutPadding()
-            .encodeToString(
-                "{\"username\":\"root\",\"revision\":7}".getBytes(StandardCharsets.US_ASCII));
-    String none =
-        Base64.getUrlEncoder()
-            .withoutPadding()
-            .encodeToString("{\"alg\":\"none\"}".getBytes(StandardCharsets.US_ASCII));
+    String claims = encoded("{\"username\":\"root\",\"revision\":7}");
+    String none = encoded("{\"alg\":\"none\"}");
     assertNull(tokens.callerOf(parts[0] + "." + claims + "." + parts[2], 7));
     assertNull(tokens.callerOf(none + "." + claims + ".", 7));
     assertNull(tokens.callerOf(parts[0] + "." + parts[1] + ".", 7));
