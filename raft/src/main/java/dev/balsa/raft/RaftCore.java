@@ -411,7 +411,7 @@ public final class RaftCore {
         && log.firstConfChangeBetween(log.applied(), log.commit()) == 0;
   }
 
-  // ---- questions ----
+  // ---- queries ----
 
   /** This member's id. */
   public long memberId() {

@@ -10,42 +10,45 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Creates the members of an {@link EmbeddedPlan} without starting them. */
+/** Creates the members of an {@link EmbeddedSettings} without starting them. */
 final class ClusterAssembler {
 
   private ClusterAssembler() {}
 
-  static MemberGroup of(EmbeddedPlan plan) {
-    FlagCheck.of(plan);
-    List<Addresses> all = IntStream.range(0, plan.size()).mapToObj(plan::addresses).toList();
-    List<BalsaConfig> configs = all.stream().map(self -> plan.config(self, all)).toList();
+  static MemberGroup of(EmbeddedSettings settings) {
+    FlagCheck.of(settings);
+    List<Addresses> all =
+        IntStream.range(0, settings.size()).mapToObj(settings::addresses).toList();
+    List<BalsaConfig> configs = all.stream().map(self -> settings.config(self, all)).toList();
     LocalNetwork network =
-        plan.usesPeerPorts() ? null : new LocalNetwork(plan.size(), isNewCluster(plan, configs));
+        settings.usesPeerPorts()
+            ? null
+            : new LocalNetwork(settings.size(), isNewCluster(settings, configs));
     ShiftedClock clock = new ShiftedClock();
-    MemberStates states = new MemberStates(plan);
+    MemberStates states = new MemberStates(settings);
     List<EmbeddedMember> members = new ArrayList<>();
-    for (int i = 0; i < plan.size(); i++) {
+    for (int i = 0; i < settings.size(); i++) {
       BalsaConfig config = configs.get(i);
       MemberStorage storage =
-          !plan.isOnHeap()
-              ? new DirectoryStorage(plan, config, network)
-              : plan.breakable()
-                  ? new FaultInjectingStorage(plan, config.name(), network, clock)
-                  : new HeapStorage(plan, config.name(), network);
-      EmbeddedMember member = new EmbeddedMember(plan, all.get(i), config, storage, states);
+          !settings.isOnHeap()
+              ? new DirectoryStorage(settings, config, network)
+              : settings.breakable()
+                  ? new FaultInjectingStorage(settings, config.name(), network, clock)
+                  : new HeapStorage(settings, config.name(), network);
+      EmbeddedMember member = new EmbeddedMember(settings, all.get(i), config, storage, states);
       members.add(member);
       states.set(member, EmbeddedState.STARTING, Optional.empty());
     }
     Optional<Faults> faults =
-        plan.breakable()
-            ? Optional.of(new Faults(plan, members, network, clock))
+        settings.breakable()
+            ? Optional.of(new Faults(settings, members, network, clock))
             : Optional.empty();
-    return new MemberGroup(plan, members, states, faults);
+    return new MemberGroup(settings, members, states, faults);
   }
 
   /** Whether no member has ever run. */
-  private static boolean isNewCluster(EmbeddedPlan plan, List<BalsaConfig> configs) {
-    if (plan.directory().isEmpty()) {
+  private static boolean isNewCluster(EmbeddedSettings settings, List<BalsaConfig> configs) {
+    if (settings.directory().isEmpty()) {
       return true;
     }
     try {

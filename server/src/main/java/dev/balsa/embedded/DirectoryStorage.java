@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 /** Keeps a member's log and store in a directory on disk. */
 final class DirectoryStorage implements MemberStorage {
 
-  private final EmbeddedPlan plan;
+  private final EmbeddedSettings settings;
   private final BalsaConfig config;
 
   /** Null for a member that reaches the others through its peer port. */
@@ -30,21 +30,22 @@ final class DirectoryStorage implements MemberStorage {
 
   private volatile CompletableFuture<String> startImpossible = new CompletableFuture<>();
 
-  DirectoryStorage(EmbeddedPlan plan, BalsaConfig config, LocalNetwork network) {
-    this.plan = plan;
+  DirectoryStorage(EmbeddedSettings settings, BalsaConfig config, LocalNetwork network) {
+    this.settings = settings;
     this.config = config;
     this.network = network;
   }
 
   private Environment environment(Disk disk) {
-    return new SystemEnvironment(config.name(), SystemEnvironment.SYSTEM_CLOCK, disk, plan::thread);
+    return new SystemEnvironment(
+        config.name(), SystemEnvironment.SYSTEM_CLOCK, disk, settings::thread);
   }
 
   @Override
   public ServerPlatform acquire(SocketAddress inProcessAddress, boolean listens) {
     DataEncryption encryption = new DataEncryption(config, new FileDisk());
     Environment environment = environment(encryption.disk());
-    QuorumCheck quorum = new QuorumCheck(plan.size());
+    QuorumCheck quorum = new QuorumCheck(settings.size());
     startImpossible = quorum.failure();
     return new ServerPlatform(
         environment,

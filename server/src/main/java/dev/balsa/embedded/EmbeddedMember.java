@@ -35,7 +35,7 @@ public final class EmbeddedMember {
 
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
 
-  private final EmbeddedPlan plan;
+  private final EmbeddedSettings settings;
   private final Addresses addresses;
   private final BalsaConfig config;
   private final MemberStorage storage;
@@ -59,12 +59,12 @@ public final class EmbeddedMember {
   private volatile List<String> fallback = List.of();
 
   EmbeddedMember(
-      EmbeddedPlan plan,
+      EmbeddedSettings settings,
       Addresses addresses,
       BalsaConfig config,
       MemberStorage storage,
       MemberStates states) {
-    this.plan = plan;
+    this.settings = settings;
     this.addresses = addresses;
     this.config = config;
     this.storage = storage;
@@ -139,7 +139,7 @@ public final class EmbeddedMember {
    * @throws IllegalStateException if no port was requested
    */
   public String endpoint() {
-    if (!plan.listens()) {
+    if (!settings.listens()) {
       throw new IllegalStateException("no port is open: call EmbeddedBalsa.builder().listen()");
     }
     BalsaServer running = server;
@@ -167,7 +167,7 @@ public final class EmbeddedMember {
    *     clients; the message is one readable line
    */
   public void start() {
-    plan.startAll(List.of(this));
+    settings.startAll(List.of(this));
   }
 
   /**
@@ -175,7 +175,7 @@ public final class EmbeddedMember {
    */
   public void stop() {
     BackgroundStep.despiteEarlierInterrupt(
-        () -> plan.run("stop " + name(), () -> stopHere(BalsaServer::close)));
+        () -> settings.run("stop " + name(), () -> stopHere(BalsaServer::close)));
   }
 
   /**
@@ -215,17 +215,17 @@ public final class EmbeddedMember {
         "%s was not ready within the start timeout of %d ms: %s"
             .formatted(
                 name(),
-                plan.startTimeout().orElseThrow().toMillis(),
+                settings.startTimeout().orElseThrow().toMillis(),
                 reason.getMessage().replace(CANCELLED + ": ", "")),
         waiting);
   }
 
   private void run(CompletableFuture<?> cancelled) throws IOException {
     BalsaConfig current =
-        plan.observed().isEmpty()
+        settings.observed().isEmpty()
             ? config
-            : plan.config(
-                addresses, List.of(addresses), plan.observed().get().join(config, storage));
+            : settings.config(
+                addresses, List.of(addresses), settings.observed().get().join(config, storage));
     BalsaServer started = launchUntilSettled(current, cancelled);
     server = started;
     ending = false;
@@ -257,10 +257,10 @@ public final class EmbeddedMember {
       return; // a member without a directory leaves its cluster when it stops
     }
     rememberOthers(ended);
-    rejoining = plan.joins() && cause instanceof MemberRemovedException;
+    rejoining = settings.joins() && cause instanceof MemberRemovedException;
     failed(cause);
     if (rejoining) {
-      plan.spawn("rejoin", this::rejoin);
+      settings.spawn("rejoin", this::rejoin);
     }
   }
 
@@ -274,7 +274,7 @@ public final class EmbeddedMember {
       }
     } catch (IOException | RuntimeException | Error e) {
       if (!stopped.isDone() && !(e instanceof MemberRemovedException)) {
-        plan.log().log(System.Logger.Level.ERROR, name() + " cannot join its cluster again", e);
+        settings.log().log(System.Logger.Level.ERROR, name() + " cannot join its cluster again", e);
         failed(e);
       }
     } finally {
@@ -294,7 +294,7 @@ public final class EmbeddedMember {
   }
 
   private void rememberOthers(BalsaServer running) {
-    if (plan.hasRemoteMembers()) {
+    if (settings.hasRemoteMembers()) {
       fallback =
           running.memberApi().cluster().members().stream()
               .filter(each -> each.id() != id)
@@ -322,7 +322,7 @@ public final class EmbeddedMember {
 
   private BalsaServer launch(BalsaConfig current, CompletableFuture<?> cancelled)
       throws IOException {
-    ServerPlatform platform = storage.acquire(inProcessAddress, plan.listens());
+    ServerPlatform platform = storage.acquire(inProcessAddress, settings.listens());
     CompletableFuture<String> startFailure = storage.startFailure();
     BalsaServer started;
     try {
@@ -381,7 +381,7 @@ public final class EmbeddedMember {
 
   /** Stops the member with all others of this JVM; it hands over only to members elsewhere. */
   void stopWithCluster() {
-    stopHere(plan.usesPeerPorts() ? BalsaServer::close : BalsaServer::closeWithCluster);
+    stopHere(settings.usesPeerPorts() ? BalsaServer::close : BalsaServer::closeWithCluster);
   }
 
   /** Stops the member as a power failure would: data that were not synced are lost. */
@@ -410,7 +410,7 @@ public final class EmbeddedMember {
 
   /** Removes the member from a cluster unless it has data that a later start finds again. */
   void leave(ObservedCluster cluster) throws IOException {
-    if (plan.directory().isEmpty() || !Wal.exists(storage.disk(), config.walDir())) {
+    if (settings.directory().isEmpty() || !Wal.exists(storage.disk(), config.walDir())) {
       cluster.leave();
     }
   }

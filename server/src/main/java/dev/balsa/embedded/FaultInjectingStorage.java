@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breakable {
 
-  private final EmbeddedPlan plan;
+  private final EmbeddedSettings settings;
   private final String name;
   private final LocalNetwork network;
   private final ShiftedClock clock;
@@ -27,9 +27,10 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
   private GatedEnvironment environment;
   private FaultGate gate;
 
-  FaultInjectingStorage(EmbeddedPlan plan, String name, LocalNetwork network, ShiftedClock clock) {
-    this.plan = plan;
-    location = plan.newHeapStore();
+  FaultInjectingStorage(
+      EmbeddedSettings settings, String name, LocalNetwork network, ShiftedClock clock) {
+    this.settings = settings;
+    location = settings.newHeapStore();
     this.name = name;
     this.network = network;
     this.clock = clock;
@@ -41,7 +42,7 @@ final class FaultInjectingStorage implements MemberStorage, MemberStorage.Breaka
     disk = new FillableDisk(kept);
     disk.full(full);
     GatedEnvironment delegate =
-        new GatedEnvironment(new SystemEnvironment(name, clock, disk, plan::thread), gate);
+        new GatedEnvironment(new SystemEnvironment(name, clock, disk, settings::thread), gate);
     environment = delegate;
     return new ServerPlatform(
         delegate,

@@ -29,14 +29,17 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Faults {
 
-  private final EmbeddedPlan plan;
+  private final EmbeddedSettings settings;
   private final List<EmbeddedMember> members;
   private final LocalNetwork network;
   private final ShiftedClock clock;
 
   Faults(
-      EmbeddedPlan plan, List<EmbeddedMember> members, LocalNetwork network, ShiftedClock clock) {
-    this.plan = plan;
+      EmbeddedSettings settings,
+      List<EmbeddedMember> members,
+      LocalNetwork network,
+      ShiftedClock clock) {
+    this.settings = settings;
     this.members = members;
     this.network = network;
     this.clock = clock;
@@ -60,7 +63,7 @@ public final class Faults {
    * are lost. {@link EmbeddedMember#start()} starts it again.
    */
   public void kill(EmbeddedMember member) {
-    plan.run("kill " + member.name(), member::kill);
+    settings.run("kill " + member.name(), member::kill);
   }
 
   /** Drops all messages from one member to another; the opposite direction stays open. */
@@ -195,7 +198,7 @@ public final class Faults {
     resumeAll();
     // All at once: a single one may have to wait for a majority.
     members.forEach(this::freeDisk);
-    plan.startAll(members.stream().filter(member -> !member.isRunning()).toList());
+    settings.startAll(members.stream().filter(member -> !member.isRunning()).toList());
   }
 
   void resumeAll() {

@@ -54,7 +54,7 @@ final class FlagCheck {
 
   /** Checks that the ports that the application chose are among those of the flag, if it is set. */
   static void ports(List<Integer> chosen, Map<String, String> flags) {
-    String urls = flags.get(EmbeddedPlan.LISTEN_CLIENT_URLS);
+    String urls = flags.get(EmbeddedSettings.LISTEN_CLIENT_URLS);
     for (int port : urls == null ? List.<Integer>of() : chosen) {
       if (Arrays.stream(urls.split(","))
           .noneMatch(url -> URI.create(url.strip()).getPort() == port)) {
@@ -66,9 +66,10 @@ final class FlagCheck {
   }
 
   /** Checks the flags against the other settings. */
-  static void of(EmbeddedPlan plan) {
-    boolean onHeap = plan.isOnHeap();
-    plan.flags()
+  static void of(EmbeddedSettings settings) {
+    boolean onHeap = settings.isOnHeap();
+    settings
+        .flags()
         .forEach(
             (flag, value) -> {
               if (flag.contains("=") || COMMANDS.contains(flag)) {
@@ -81,15 +82,15 @@ final class FlagCheck {
               } else if (onHeap && needsFiles(flag)) {
                 throw refused(
                     flag, "has no effect on an in-memory member: also call directory(path)");
-              } else if (EXTRA_PORT_FLAGS.contains(flag) && !plan.listens()) {
+              } else if (EXTRA_PORT_FLAGS.contains(flag) && !settings.listens()) {
                 throw refused(flag, "has no effect without a client port: also call listen()");
-              } else if (!plan.usesPeerPorts() && namesPeers(flag, value)) {
+              } else if (!settings.usesPeerPorts() && namesPeers(flag, value)) {
                 throw refused(
                     flag,
                     "requires a peer port: also set listen-peer-urls and initial-advertise-peer-urls");
-              } else if (plan.observed().isPresent() && flag.equals("initial-cluster")) {
+              } else if (settings.observed().isPresent() && flag.equals("initial-cluster")) {
                 throw refused(flag, "has no effect with observerOf(), which discovers the members");
-              } else if (!plan.joins() && JOIN_FLAGS.contains(flag)) {
+              } else if (!settings.joins() && JOIN_FLAGS.contains(flag)) {
                 throw refused(flag, "has no effect on a member that does not join(addresses)");
               } else if (PROCESS_ONLY_FLAGS.contains(flag)) {
                 System.getLogger(EmbeddedBalsa.class.getName())

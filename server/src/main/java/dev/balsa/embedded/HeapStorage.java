@@ -17,7 +17,7 @@ final class HeapStorage implements MemberStorage {
   static final WalConfig LOG =
       WalConfig.DEFAULT.withSegmentBytes(1 << 20).withAllocateAheadBytes(0);
 
-  private final EmbeddedPlan plan;
+  private final EmbeddedSettings settings;
   private final String name;
 
   /** Null for a member that reaches the others through its peer port. */
@@ -26,9 +26,9 @@ final class HeapStorage implements MemberStorage {
   private MemoryDisk disk = new MemoryDisk();
   private HeapStoreLocation location;
 
-  HeapStorage(EmbeddedPlan plan, String name, LocalNetwork network) {
-    this.plan = plan;
-    location = plan.newHeapStore();
+  HeapStorage(EmbeddedSettings settings, String name, LocalNetwork network) {
+    this.settings = settings;
+    location = settings.newHeapStore();
     this.name = name;
     this.network = network;
   }
@@ -36,7 +36,7 @@ final class HeapStorage implements MemberStorage {
   @Override
   public synchronized ServerPlatform acquire(SocketAddress inProcessAddress, boolean listens) {
     Environment environment =
-        new SystemEnvironment(name, SystemEnvironment.SYSTEM_CLOCK, disk, plan::thread);
+        new SystemEnvironment(name, SystemEnvironment.SYSTEM_CLOCK, disk, settings::thread);
     return new ServerPlatform(
         environment,
         location,
@@ -55,7 +55,7 @@ final class HeapStorage implements MemberStorage {
   @Override
   public synchronized void discard() {
     disk = new MemoryDisk();
-    location = plan.newHeapStore();
+    location = settings.newHeapStore();
   }
 
   @Override

@@ -38,23 +38,23 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
   Map<String, String> apply(boolean temporary, boolean loopbackPort) {
     Map<String, String> all = new LinkedHashMap<>();
     if (port.isPresent()) {
-      all.put(EmbeddedPlan.LISTEN_PEER_URLS, peerUrlWith(port.getAsInt()));
+      all.put(EmbeddedSettings.LISTEN_PEER_URLS, peerUrlWith(port.getAsInt()));
     }
     all.putAll(flags);
     BalsaConfig derived = derive(all);
     URI peer = derived.listenPeerUrls().get(0);
     all.put("name", derived.name());
-    all.put(EmbeddedPlan.LISTEN_PEER_URLS, peer.toString());
+    all.put(EmbeddedSettings.LISTEN_PEER_URLS, peer.toString());
     int forClients = clientPort.orElse(defaultClientPort(peer));
     if (forClients >= 0 && !loopbackPort) {
       int chosen = forClients == 0 ? FreePorts.choose(1).get(0) : forClients;
       all.put(
-          EmbeddedPlan.LISTEN_CLIENT_URLS,
+          EmbeddedSettings.LISTEN_CLIENT_URLS,
           derived.listenClientUrls().stream()
               .map(url -> url.getScheme() + "://" + url.getHost() + ":" + chosen)
               .collect(Collectors.joining(",")));
-    } else if (!has(EmbeddedPlan.LISTEN_CLIENT_URLS)) {
-      all.put(EmbeddedPlan.ADVERTISE_CLIENT_URLS, "");
+    } else if (!has(EmbeddedSettings.LISTEN_CLIENT_URLS)) {
+      all.put(EmbeddedSettings.ADVERTISE_CLIENT_URLS, "");
     }
     // Without users, any web page that a developer visits could write through the gateway.
     boolean console = has("balsa-console") && !derived.get(HttpSettings.CONSOLE).equals("off");
@@ -78,7 +78,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
   /** Returns the name and the addresses that a standalone member would have. May query DNS. */
   private static BalsaConfig derive(Map<String, String> flags) {
     try {
-      return JoinDefaults.apply(EmbeddedPlan.parse(flags).config());
+      return JoinDefaults.apply(EmbeddedSettings.parse(flags).config());
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
@@ -86,7 +86,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
 
   /** Returns a URL with this port on the address that the join list names or leads to. */
   private String peerUrlWith(int chosen) {
-    if (has(EmbeddedPlan.LISTEN_PEER_URLS)) {
+    if (has(EmbeddedSettings.LISTEN_PEER_URLS)) {
       throw new IllegalArgumentException("set either port() or --listen-peer-urls, not both");
     }
     // Without TLS, the advertised URL has the address instead of a name from the certificate.
@@ -95,7 +95,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
             Map.of(
                 JOIN,
                 flags.get(JOIN).replace("https://", ""),
-                EmbeddedPlan.LISTEN_PEER_URLS,
+                EmbeddedSettings.LISTEN_PEER_URLS,
                 "http://0.0.0.0:" + chosen));
     boolean secure = has("peer-cert-file") || "true".equals(flags.get("peer-auto-tls"));
     return (secure ? "https://" : "http://") + HostPort.of(plain.initialAdvertisePeerUrls().get(0));

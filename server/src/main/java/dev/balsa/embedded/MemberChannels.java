@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Connects clients to the members in this JVM, and reports when none of them is running. */
-record MemberChannels(EmbeddedPlan plan, List<EmbeddedMember> members, MemberStates states)
+record MemberChannels(EmbeddedSettings settings, List<EmbeddedMember> members, MemberStates states)
     implements LocalChannelFactory {
 
   @Override
   public ManagedChannelBuilder<?> builderFor(String endpoint) {
-    if (plan.hasRemoteMembers()) {
+    if (settings.hasRemoteMembers()) {
       return members.get(0).channelBuilder(); // also after a sync with the cluster's member list
     }
     return named(endpoint)

@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 
 /** The members of an {@link EmbeddedBalsa}, which start and stop together. Thread-safe. */
 record MemberGroup(
-    EmbeddedPlan plan, List<EmbeddedMember> members, MemberStates states, Optional<Faults> faults) {
+    EmbeddedSettings settings,
+    List<EmbeddedMember> members,
+    MemberStates states,
+    Optional<Faults> faults) {
 
   MemberGroup {
     members = List.copyOf(members);
@@ -18,18 +21,19 @@ record MemberGroup(
   /** Starts the members for the first time, and returns when they serve clients. */
   void start() {
     try {
-      if (plan.directory().isPresent()) {
-        plan.run("check", () -> DirectoryCheck.beforeStart(plan.directory().get(), members));
+      if (settings.directory().isPresent()) {
+        settings.run(
+            "check", () -> DirectoryCheck.beforeStart(settings.directory().get(), members));
       }
     } catch (RuntimeException | Error e) {
       members.forEach(member -> member.failed(e));
       throw e;
     }
-    plan.startAll(members);
+    settings.startAll(members);
   }
 
   void startInBackground(Runnable onReady, Consumer<Throwable> onFailure) {
-    plan.spawn(
+    settings.spawn(
         "background-start",
         () -> {
           try {
@@ -37,7 +41,7 @@ record MemberGroup(
             onReady.run();
           } catch (RuntimeException | Error e) {
             if (!states.isClosed()) { // the application may not look at the outcome
-              plan.log().log(System.Logger.Level.ERROR, "the embedded member cannot start", e);
+              settings.log().log(System.Logger.Level.ERROR, "the embedded member cannot start", e);
             }
             onFailure.accept(e);
           }
@@ -46,34 +50,37 @@ record MemberGroup(
 
   BalsaClient.Builder clientBuilder() {
     BalsaClient.Builder builder =
-        plan.observed()
+        settings
+            .observed()
             .map(ObservedCluster::clientBuilder)
             .orElseGet(BalsaClient::builder)
             .endpoints(
                 members.stream()
                     .map(member -> member.addresses().clientUrl())
                     .toArray(String[]::new));
-    builder = plan.login().apply(builder);
+    builder = settings.login().apply(builder);
     if (InProcessTransport.isUsable()) {
-      if (plan.joins()) {
+      if (settings.joins()) {
         builder.tls(EmbeddedTls.forOtherMembers(members.get(0).config()));
       }
-      return builder.channels(new MemberChannels(plan, members, states));
+      return builder.channels(new MemberChannels(settings, members, states));
     }
-    return plan.clientScheme().equals("https") ? builder.tls(EmbeddedTls.of(members)) : builder;
+    return settings.clientScheme().equals("https") ? builder.tls(EmbeddedTls.of(members)) : builder;
   }
 
   /** Stops the members for good, and deletes their temporary files. */
   void close() {
     states.close();
     faults.ifPresent(Faults::resumeAll);
-    Map<String, EmbeddedPlan.Step> steps = new LinkedHashMap<>();
+    Map<String, EmbeddedSettings.Step> steps = new LinkedHashMap<>();
     members.forEach(member -> steps.put("stop " + member.name(), member::stopWithCluster));
     try {
-      plan.runAll(steps);
-      plan.observed().ifPresent(cluster -> plan.run("leave", () -> members.get(0).leave(cluster)));
+      settings.runAll(steps);
+      settings
+          .observed()
+          .ifPresent(cluster -> settings.run("leave", () -> members.get(0).leave(cluster)));
     } finally {
-      plan.heapFiles().delete();
+      settings.heapFiles().delete();
     }
   }
 }

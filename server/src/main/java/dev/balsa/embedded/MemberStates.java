@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class MemberStates {
 
-  private final EmbeddedPlan plan;
+  private final EmbeddedSettings settings;
   private final List<Runnable> clients = new CopyOnWriteArrayList<>();
   private volatile Optional<Outage> outage = Optional.empty();
   private volatile boolean closed;
@@ -28,8 +28,8 @@ final class MemberStates {
   private final Queue<Runnable> undelivered = new ArrayDeque<>();
   private boolean delivering;
 
-  MemberStates(EmbeddedPlan plan) {
-    this.plan = plan;
+  MemberStates(EmbeddedSettings settings) {
+    this.settings = settings;
   }
 
   /** Records the state of a member, unless it is in that state already. */
@@ -68,7 +68,7 @@ final class MemberStates {
     } else {
       // A test repairs the members that it has broken, and expects its clients to continue.
       boolean permanent =
-          now.cause().isPresent() && !plan.breakable() && !now.member().isRejoining();
+          now.cause().isPresent() && !settings.breakable() && !now.member().isRejoining();
       outage =
           Optional.of(
               new Outage("the embedded " + now, now.cause(), permanent, now.member().fallback()));
@@ -77,7 +77,7 @@ final class MemberStates {
       try {
         client.run();
       } catch (RuntimeException e) { // such as an unreadable certificate
-        plan.log().log(System.Logger.Level.ERROR, "a client cannot use the other members", e);
+        settings.log().log(System.Logger.Level.ERROR, "a client cannot use the other members", e);
       }
     }
   }
@@ -106,7 +106,7 @@ final class MemberStates {
     undelivered.add(() -> listener.accept(change));
     if (!delivering) {
       delivering = true;
-      plan.spawn("state-listener", this::deliverAll);
+      settings.spawn("state-listener", this::deliverAll);
     }
   }
 
@@ -115,7 +115,7 @@ final class MemberStates {
       try {
         next.run();
       } catch (RuntimeException | Error e) {
-        plan.log().log(System.Logger.Level.ERROR, "a listener of onStateChange() failed", e);
+        settings.log().log(System.Logger.Level.ERROR, "a listener of onStateChange() failed", e);
       }
     }
   }

@@ -28,7 +28,7 @@ final class PlanDraft {
 
   /** Whether {@link #assemble} may choose free ports, which another process may take first. */
   boolean choosesPorts() {
-    return needsLoopbackPorts() || EmbeddedPlan.joins(flags);
+    return needsLoopbackPorts() || EmbeddedSettings.joins(flags);
   }
 
   private boolean needsLoopbackPorts() {
@@ -47,7 +47,7 @@ final class PlanDraft {
       throw new IllegalArgumentException(ports.size() + " ports for " + size + " members");
     }
     Optional<Path> home = FlagCheck.directory(directory, flags);
-    boolean joins = EmbeddedPlan.joins(flags);
+    boolean joins = EmbeddedSettings.joins(flags);
     checkJoin(joins);
     Map<String, String> all =
         joins
@@ -58,7 +58,7 @@ final class PlanDraft {
             home.isPresent() ? Map.of() : flags, home.isEmpty() && (joins || observed.isPresent()));
     try {
       return ClusterAssembler.of(
-          new EmbeddedPlan(
+          new EmbeddedSettings(
               size,
               observed.map(ObservedCluster::new),
               home,
@@ -88,7 +88,7 @@ final class PlanDraft {
     if (clientPort.isPresent()
         && (anyLoopbackPorts
             || !loopbackPorts.isEmpty()
-            || flags.containsKey(EmbeddedPlan.LISTEN_CLIENT_URLS))) {
+            || flags.containsKey(EmbeddedSettings.LISTEN_CLIENT_URLS))) {
       throw new IllegalArgumentException(
           "set only one of clientPort(), listen() and --listen-client-urls");
     }

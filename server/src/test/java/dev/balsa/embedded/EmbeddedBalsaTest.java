@@ -135,12 +135,12 @@ class EmbeddedBalsaTest {
   @Test
   void permissionsApplyToInProcessClients() {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
-      BalsaClient nobody = balsa.client();
-      nobody.auth().addUser("root", "secret").await();
-      nobody.auth().addRole("root").await();
-      nobody.auth().grantRole("root", "root").await();
-      nobody.auth().enable().await();
-      assertThrows(NotAllowedException.class, () -> nobody.kv().put("a", "1").await());
+      BalsaClient anonymous = balsa.client();
+      anonymous.auth().addUser("root", "secret").await();
+      anonymous.auth().addRole("root").await();
+      anonymous.auth().grantRole("root", "root").await();
+      anonymous.auth().enable().await();
+      assertThrows(NotAllowedException.class, () -> anonymous.kv().put("a", "1").await());
       try (BalsaClient root =
           BalsaClient.builder()
               .endpoints(balsa.member(0).name())

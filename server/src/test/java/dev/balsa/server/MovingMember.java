@@ -9,7 +9,7 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ final class MovingMember {
   private final DnsServer dns;
   private final BalsaServer[] servers = new BalsaServer[SIZE];
   private final TestAuthority authority;
-  private final TlsPlan.KeyFiles shown;
+  private final TlsConfig.KeyFiles shown;
 
   private MovingMember(Path directory, DnsServer dns) {
     this.directory = directory;

@@ -14,7 +14,7 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class OneWayPeersTest extends ServerTrio {
 
   private Proxy firewall;
 
-  private TlsPlan.KeyFiles keys;
+  private TlsConfig.KeyFiles keys;
   private TestAuthority authority;
 
   @Override

@@ -17,7 +17,7 @@ import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import dev.balsa.server.interop.Subject;
 import dev.balsa.server.interop.Subjects;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ class RegistryClusterTest extends ServerTrio {
   @BeforeEach
   void openRegistry() throws IOException {
     authority = TestAuthority.in(directory.resolve("pki"), "known");
-    TlsPlan.KeyFiles server = authority.issue("registry", Wish.of("registry", "127.0.0.1"));
+    TlsConfig.KeyFiles server = authority.issue("registry", Wish.of("registry", "127.0.0.1"));
     registry =
         BalsaServer.start(
             config(

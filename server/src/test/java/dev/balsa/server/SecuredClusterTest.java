@@ -13,7 +13,7 @@ import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -32,9 +32,9 @@ class SecuredClusterTest extends ServerTrio {
   private static final Clock CLOCK = new SystemEnvironment("test").clock();
 
   private TestAuthority authority;
-  private TlsPlan.KeyFiles server;
-  private TlsPlan.KeyFiles member;
-  private TlsPlan.KeyFiles alice;
+  private TlsConfig.KeyFiles server;
+  private TlsConfig.KeyFiles member;
+  private TlsConfig.KeyFiles alice;
 
   @Override
   String peerScheme() {
@@ -89,7 +89,7 @@ class SecuredClusterTest extends ServerTrio {
       byte[] response = plain.getInputStream().readAllBytes();
       assertTrue(response.length < 16, "nothing but an alert of TLS at most");
     }
-    TlsPlan.KeyFiles own = member;
+    TlsConfig.KeyFiles own = member;
     try {
       member = alice;
       BalsaConfig.Builder untrusted = BalsaConfig.builder();

@@ -9,7 +9,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.server.api.wire.AuthWarning;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

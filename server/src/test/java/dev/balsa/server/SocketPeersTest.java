@@ -9,7 +9,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ class SocketPeersTest extends ServerTrio {
 
   private String scheme = "unix";
   private TestAuthority authority;
-  private TlsPlan.KeyFiles member;
+  private TlsConfig.KeyFiles member;
 
   private Path socket(int i) {
     return directory.resolve("m" + i + ".sock");

@@ -12,7 +12,7 @@ import java.util.List;
  * @param forced whether there was no choice on the way
  * @param stuck operations that should have been next, and why they cannot be
  */
-record DeadEnd(long revision, List<Step> order, boolean forced, List<Stuck> stuck) {
+record DeadEnd(long revision, List<SearchStep> order, boolean forced, List<Stuck> stuck) {
 
   record Stuck(Operation operation, String reason) {}
 

@@ -30,7 +30,7 @@ final class Linearizability {
       boolean together,
       boolean open,
       Problem problem,
-      List<Step> order) {}
+      List<SearchStep> order) {}
 
   private static final String PROMISE = "one order of operations explains every answer";
 

@@ -66,17 +66,17 @@ final class NextSteps {
     leases.forEach(lease -> lastUse.merge(lease, entry.slot, Math::max));
   }
 
-  List<Step> choices() {
+  List<SearchStep> choices() {
     long revision = position.model.revision();
     boolean complete = position.settled.at(revision) == 0;
-    List<Step> steps = new ArrayList<>();
+    List<SearchStep> steps = new ArrayList<>();
     Demand demand = new Demand();
     for (SearchEntry entry : position.settled.window()) {
       boolean nextRevision = entry.slot == revision + 1 && complete;
       boolean thisRevision = entry.slot == revision && entry.kind == SearchEntry.Kind.OTHER;
       boolean revocation = entry.request() instanceof Request.Revoke;
       if (thisRevision || (nextRevision && (entry.kind == SearchEntry.Kind.WRITE || revocation))) {
-        steps.add(Step.settled(entry));
+        steps.add(SearchStep.settled(entry));
       }
       demand.of(entry);
     }
@@ -122,7 +122,7 @@ final class NextSteps {
    *
    * @param sinceNanos how long it has been possible: the shorter, the more likely
    */
-  private record Candidate(Step step, long sinceNanos) {}
+  private record Candidate(SearchStep step, long sinceNanos) {}
 
   private List<Candidate> writersOfNextRevision(long limit, Demand demand) {
     long revision = position.model.revision() + 1;
@@ -135,7 +135,7 @@ final class NextSteps {
         if (bindings.allow(i, revision)
             && ReplyFacts.mayWrite(entry.request())
             && tried.add(entry.request())) {
-          tryStep(Step.open(entry, i), limit - entry.invoked(), candidates);
+          tryStep(SearchStep.open(entry, i), limit - entry.invoked(), candidates);
         }
       }
     }
@@ -143,7 +143,7 @@ final class NextSteps {
       if (!position.model.keysOf(lease).isEmpty()
           && mayEnd(lease, revision)
           && evidence.mayExpire(lease, revision)) {
-        tryStep(Step.expiry(lease), evidence.overFor(lease, limit), candidates);
+        tryStep(SearchStep.expiry(lease), evidence.overFor(lease, limit), candidates);
       }
     }
     candidates.sort(Comparator.comparingLong(Candidate::sinceNanos));
@@ -154,7 +154,7 @@ final class NextSteps {
    * When all settled operations are in the order: the step that created the next revision,
    * according to the known facts; null if there are no facts, or no step fits.
    */
-  Step nextObservedStep() {
+  SearchStep nextObservedStep() {
     List<Candidate> candidates =
         evidence.at(position.model.revision() + 1).isEmpty()
             ? List.of()
@@ -162,7 +162,7 @@ final class NextSteps {
     return candidates.isEmpty() ? null : candidates.get(0).step();
   }
 
-  private void tryStep(Step step, long sinceNanos, List<Candidate> candidates) {
+  private void tryStep(SearchStep step, long sinceNanos, List<Candidate> candidates) {
     SearchPosition.Mark mark = position.mark();
     long before = position.model.revision();
     if (position.take(step)) {
@@ -174,7 +174,7 @@ final class NextSteps {
     }
   }
 
-  private void addSilent(List<Step> steps, long limit, Demand demand) {
+  private void addSilent(List<SearchStep> steps, long limit, Demand demand) {
     Model model = position.model;
     boolean nameless = false;
     for (int i = 0; i < position.openCount(); i++) {
@@ -185,7 +185,7 @@ final class NextSteps {
       Request request = entry.request();
       if ((request instanceof Request.Compact && demand.compaction)
           || (request instanceof Request.Revoke revoke && endsSilently(revoke.id(), demand))) {
-        steps.add(Step.open(entry, i));
+        steps.add(SearchStep.open(entry, i));
       } else if (request instanceof Request.Grant grant && grant.id() == 0) {
         if (!nameless) {
           addGrants(steps, entry, i, demand);
@@ -194,12 +194,12 @@ final class NextSteps {
       } else if (request instanceof Request.Grant grant
           && demand.leasesPresent.contains(grant.id())
           && !model.hasLease(grant.id())) {
-        steps.add(Step.open(entry, i));
+        steps.add(SearchStep.open(entry, i));
       }
     }
     for (long lease : demand.leasesAbsent) {
       if (endsSilently(lease, demand)) {
-        steps.add(Step.expiry(lease));
+        steps.add(SearchStep.expiry(lease));
       }
     }
   }
@@ -221,10 +221,10 @@ final class NextSteps {
   }
 
   /** The server chose the ID: it may be any that appears in the history and does not exist now. */
-  private void addGrants(List<Step> steps, SearchEntry entry, int number, Demand demand) {
+  private void addGrants(List<SearchStep> steps, SearchEntry entry, int number, Demand demand) {
     for (long lease : demand.leasesPresent) {
       if (lease != 0 && !position.model.hasLease(lease)) {
-        steps.add(Step.openGrant(entry, number, lease));
+        steps.add(SearchStep.openGrant(entry, number, lease));
       }
     }
   }

@@ -40,11 +40,11 @@ final class Search {
 
   private static final class Frame {
     private final SearchPosition.Mark mark;
-    private final List<Step> choices;
+    private final List<SearchStep> choices;
     private int next;
     private boolean advanced;
 
-    Frame(SearchPosition.Mark mark, List<Step> choices) {
+    Frame(SearchPosition.Mark mark, List<SearchStep> choices) {
       this.mark = mark;
       this.choices = choices;
     }
@@ -94,7 +94,7 @@ final class Search {
     if (position.settled.size() == 0) {
       return true;
     }
-    List<Step> choices = nextSteps.choices();
+    List<SearchStep> choices = nextSteps.choices();
     if (choices.isEmpty()) {
       deadEnd();
     } else if (choices.size() == 1 || remember()) {
@@ -111,7 +111,7 @@ final class Search {
       for (SearchEntry entry : position.settled.window()) {
         boolean here = entry.slot == revision || entry.slot == SearchEntry.ANY;
         if (here && entry.kind == SearchEntry.Kind.READ) {
-          more |= position.take(Step.settled(entry));
+          more |= position.take(SearchStep.settled(entry));
         }
       }
     }
@@ -141,7 +141,7 @@ final class Search {
   }
 
   /** The order that was found, or the longest one that explains a prefix. */
-  List<Step> order() {
+  List<SearchStep> order() {
     boolean found = position.settled.size() == 0;
     return found || deepest == null ? List.copyOf(position.order) : deepest.order();
   }

@@ -19,7 +19,7 @@ final class SearchPosition {
   private final boolean[] used;
 
   /** The steps up to here. */
-  final List<Step> order = new ArrayList<>();
+  final List<SearchStep> order = new ArrayList<>();
 
   private long setA;
   private long setB;
@@ -73,7 +73,7 @@ final class SearchPosition {
   record Mark(int changes, int steps) {}
 
   /** Executes a step if the state agrees with its recorded answer. */
-  boolean take(Step step) {
+  boolean take(SearchStep step) {
     Mark mark = mark();
     executions++;
     boolean fits =
@@ -91,9 +91,9 @@ final class SearchPosition {
       model.undoTo(mark.changes());
       return false;
     }
-    if (step.kind() == Step.Kind.SETTLED) {
+    if (step.kind() == SearchStep.Kind.SETTLED) {
       settled.take(step.entry());
-    } else if (step.kind() == Step.Kind.OPEN) {
+    } else if (step.kind() == SearchStep.Kind.OPEN) {
       used[step.open()] = true;
     }
     sign(step.entry());
@@ -126,10 +126,10 @@ final class SearchPosition {
   void backTo(Mark mark) {
     model.undoTo(mark.changes());
     while (order.size() > mark.steps()) {
-      Step step = order.remove(order.size() - 1);
-      if (step.kind() == Step.Kind.SETTLED) {
+      SearchStep step = order.remove(order.size() - 1);
+      if (step.kind() == SearchStep.Kind.SETTLED) {
         settled.putBack(step.entry());
-      } else if (step.kind() == Step.Kind.OPEN) {
+      } else if (step.kind() == SearchStep.Kind.OPEN) {
         used[step.open()] = false;
       }
       sign(step.entry());

@@ -69,8 +69,8 @@ record Shrinker(Predicate<Problem> fails) {
     Set<Operation> done = new HashSet<>();
     Model model = position.model;
     Execution execution = new Execution(model);
-    for (Step step : end.order()) {
-      if (step.kind() == Step.Kind.EXPIRY) {
+    for (SearchStep step : end.order()) {
+      if (step.kind() == SearchStep.Kind.EXPIRY) {
         execution.expire(step.lease());
       } else {
         execution.execute(step.entry().request(), step.hint());

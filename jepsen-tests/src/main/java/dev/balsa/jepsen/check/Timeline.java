@@ -28,7 +28,7 @@ final class Timeline {
 
   private long lastRevision;
 
-  Timeline(RunHistory history, Problem problem, List<Step> order) {
+  Timeline(RunHistory history, Problem problem, List<SearchStep> order) {
     SearchPosition position = new SearchPosition(problem);
     firstRevision = position.model.revision();
     lastRevision = firstRevision;
@@ -38,17 +38,17 @@ final class Timeline {
     Evidence evidence = new Evidence(problem);
     evidence.trustObservations(history);
     NextSteps nextSteps = new NextSteps(position, problem, evidence);
-    for (Step step : order) {
+    for (SearchStep step : order) {
       replayStep(position, step);
     }
-    Step next = position.settled.size() == 0 ? nextSteps.nextObservedStep() : null;
+    SearchStep next = position.settled.size() == 0 ? nextSteps.nextObservedStep() : null;
     while (next != null) {
       replayStep(position, next);
       next = nextSteps.nextObservedStep();
     }
   }
 
-  private void replayStep(SearchPosition position, Step step) {
+  private void replayStep(SearchPosition position, SearchStep step) {
     Model model = position.model;
     boolean taken = position.take(step);
     if (!taken || model.revision() == lastRevision) {
@@ -62,7 +62,7 @@ final class Timeline {
       put(kv);
     }
     changes.put(lastRevision, changed);
-    if (step.kind() == Step.Kind.EXPIRY) {
+    if (step.kind() == SearchStep.Kind.EXPIRY) {
       expiries.add(new Expiry(step.lease(), lastRevision, List.copyOf(position.changed())));
     }
   }

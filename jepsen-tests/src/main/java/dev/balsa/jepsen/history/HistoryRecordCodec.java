@@ -173,10 +173,10 @@ record HistoryRecordCodec(HistoryTokenCodec line) {
           new Request.KeepAlive(
               line.of((Request.KeepAlive) known).hex("lease=", Request.KeepAlive::id));
       case "timetolive" -> {
-        var question = line.of((Request.TimeToLive) known);
+        var request = line.of((Request.TimeToLive) known);
         yield new Request.TimeToLive(
-            question.hex("lease=", Request.TimeToLive::id),
-            question.flag("keys", Request.TimeToLive::keys));
+            request.hex("lease=", Request.TimeToLive::id),
+            request.flag("keys", Request.TimeToLive::keys));
       }
       default -> throw new IllegalArgumentException("unknown request type " + kind);
     };

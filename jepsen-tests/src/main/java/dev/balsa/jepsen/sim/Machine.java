@@ -8,7 +8,7 @@ import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.NodeConfig;
-import dev.balsa.server.member.maintenance.Upkeep;
+import dev.balsa.server.member.maintenance.MaintenanceTasks;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -333,7 +333,12 @@ class Machine {
   void startMember(MemberConfig config) throws IOException {
     member =
         Member.start(
-            config, environment, location, new Metrics(), world.network.port(place), Upkeep::tasks);
+            config,
+            environment,
+            location,
+            new Metrics(),
+            world.network.port(place),
+            MaintenanceTasks::tasks);
     store = member.store();
     if (world.settings.has(SimFeature.BACKUPS)) {
       SimBackups.start(environment, member.api());

@@ -237,7 +237,7 @@ final class ManagedMachine extends Machine {
 
   /** One tick for each heartbeat: most events of a run would otherwise be idle ticks. */
   private NodeConfig nodeConfig(NodeConfig plain) {
-    MaintenanceConfig usual = plain.upkeep();
+    MaintenanceConfig usual = plain.maintenance();
     return new NodeConfig(
         world.settings.heartbeatMillis * MILLI,
         1,
@@ -319,10 +319,10 @@ final class ManagedMachine extends Machine {
     if (ephemeral) {
       world.managed.expectLoss(this);
     }
-    after(0, Kind.MEMBER, this::handOver);
+    after(0, Kind.MEMBER, this::beginStop);
   }
 
-  private void handOver() {
+  private void beginStop() {
     if (hasMember()) {
       whenDone(member().retire(), () -> whenDone(member().transferLeadership(), this::finishStop));
     } else {

@@ -6,8 +6,8 @@ import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.storage.archive.ArchiveAgent;
+import dev.balsa.server.storage.archive.ArchiveConfig;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
-import dev.balsa.server.storage.archive.ArchivePlan;
 import dev.balsa.server.storage.archive.ArchiveSource;
 import dev.balsa.server.storage.archive.BackupCoordination;
 import dev.balsa.server.storage.archive.BackupMount;
@@ -16,7 +16,7 @@ import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.LogSegmentName;
 import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.server.storage.backup.BackupAgent;
-import dev.balsa.server.storage.backup.BackupPlan;
+import dev.balsa.server.storage.backup.BackupConfig;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
@@ -44,12 +44,12 @@ final class SimBackups {
   static void start(Environment environment, MemberApi memberApi) {
     Metrics metrics = new Metrics();
     BackupCoordination coordination = new BackupCoordination();
-    BackupPlan plan =
-        new BackupPlan(
+    BackupConfig config =
+        new BackupConfig(
             DIRECTORY, INTERVAL_NANOS, RETENTION, "3.7.0", Recipients.NONE, BackupMount.NONE);
     ArchiveAgent archive =
         new ArchiveAgent(
-            new ArchivePlan(DIRECTORY, Machine.WAL, LAG_NANOS, Recipients.NONE, BackupMount.NONE),
+            new ArchiveConfig(DIRECTORY, Machine.WAL, LAG_NANOS, Recipients.NONE, BackupMount.NONE),
             environment,
             metrics.archive,
             new Source(memberApi),
@@ -57,7 +57,7 @@ final class SimBackups {
     AgentHandle backups =
         environment.start(
             new BackupAgent(
-                plan,
+                config,
                 environment,
                 metrics.backup,
                 memberApi.cluster().memberId(),

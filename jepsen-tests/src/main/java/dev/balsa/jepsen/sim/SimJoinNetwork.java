@@ -31,14 +31,14 @@ record SimJoinNetwork(ManagedMachine machine) implements JoinNetwork {
     SimNetwork network = machine.world.network;
     ManagedMachine target = machine.world.managed.at(url);
     if (target != null && !target.isUp() && !network.isCut(machine.place, target.place)) {
-      long roundTrip = 2 * network.questionNanos(machine.place, target.place);
+      long roundTrip = 2 * network.requestNanos(machine.place, target.place);
       machine.after(roundTrip, Kind.MESSAGE, () -> onFailure.accept("connection refused"));
       return;
     }
     Call call = new Call(machine, onReply, onFailure, timeoutMillis);
     if (target != null && target.isUp() && !network.drops(machine.place, target.place)) {
       target.after(
-          network.questionNanos(machine.place, target.place),
+          network.requestNanos(machine.place, target.place),
           Kind.MESSAGE,
           () -> target.joiner().handle(request, reply -> call.reply(target, reply)));
     }
@@ -64,7 +64,7 @@ record SimJoinNetwork(ManagedMachine machine) implements JoinNetwork {
       SimNetwork network = caller.world.network;
       if (caller.life() == life && !network.drops(from.place, caller.place)) {
         caller.after(
-            network.questionNanos(from.place, caller.place),
+            network.requestNanos(from.place, caller.place),
             Kind.MESSAGE,
             () -> end(() -> onReply.accept(bytes)));
       }

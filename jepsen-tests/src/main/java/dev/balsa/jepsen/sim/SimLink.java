@@ -132,7 +132,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
         .world
         .machine(to)
         .after(
-            network.questionNanos(from, to),
+            network.requestNanos(from, to),
             Kind.MESSAGE,
             () -> {
               PeerHost host = network.reachable(from, to);
@@ -145,12 +145,12 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
   /** Returns the answer of another member, unless the wire is cut. */
   private void back(int from, Runnable answer) {
     if (!network.isCut(from, machine.place)) {
-      machine.after(network.questionNanos(from, machine.place), Kind.MESSAGE, answer);
+      machine.after(network.requestNanos(from, machine.place), Kind.MESSAGE, answer);
     }
   }
 
   /** Sends a request to the leader and returns its answer; both may get lost. */
-  private void ask(long leaderId, LeaseReply reply, BiConsumer<PeerHost, LeaseReply> question) {
+  private void ask(long leaderId, LeaseReply reply, BiConsumer<PeerHost, LeaseReply> request) {
     int to = machine.world.route(machine, leaderId);
     boolean[] answered = {false};
     Consumer<Consumer<LeaseReply>> first =
@@ -166,7 +166,7 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
       return;
     }
     Consumer<Consumer<LeaseReply>> back = answer -> back(to, () -> first.accept(answer));
-    deliver(to, host -> question.accept(host, new Carried(back)));
+    deliver(to, host -> request.accept(host, new Carried(back)));
   }
 
   @Override

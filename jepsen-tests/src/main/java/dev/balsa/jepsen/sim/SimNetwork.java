@@ -195,7 +195,7 @@ final class SimNetwork {
   }
 
   /** The latency of a client's request or answer, or of a request between members. */
-  long questionNanos(int from, int to) {
+  long requestNanos(int from, int to) {
     return delayNanos(wires[from][to]);
   }
 

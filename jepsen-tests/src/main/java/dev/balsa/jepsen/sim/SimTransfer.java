@@ -61,7 +61,7 @@ final class SimTransfer {
   private void there(Step step) {
     Machine target = sender.world.machine(to);
     int senderLife = sender.life();
-    long nanos = network.questionNanos(sender.place, to);
+    long nanos = network.requestNanos(sender.place, to);
     sender.world.schedule.after(
         nanos,
         () -> {
@@ -106,7 +106,7 @@ final class SimTransfer {
   }
 
   private void back(boolean ok) {
-    sender.after(network.questionNanos(to, sender.place), Kind.TASK, () -> end(ok));
+    sender.after(network.requestNanos(to, sender.place), Kind.TASK, () -> end(ok));
   }
 
   private void end(boolean ok) {

@@ -13,8 +13,8 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.storage.archive.ArchiveAgent;
+import dev.balsa.server.storage.archive.ArchiveConfig;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
-import dev.balsa.server.storage.archive.ArchivePlan;
 import dev.balsa.server.storage.archive.ArchiveSource;
 import dev.balsa.server.storage.archive.BackupCommand;
 import dev.balsa.server.storage.archive.BackupCoordination;
@@ -23,9 +23,9 @@ import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.BackupUploader;
 import dev.balsa.server.storage.archive.Recipients;
 import dev.balsa.server.storage.backup.BackupAgent;
+import dev.balsa.server.storage.backup.BackupConfig;
 import dev.balsa.server.storage.backup.BackupDirectory;
 import dev.balsa.server.storage.backup.BackupLocation;
-import dev.balsa.server.storage.backup.BackupPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +68,8 @@ public final class BackupSetup implements AutoCloseable {
     }
     warnIfUnencrypted(config);
     Recipients recipients = recipients(config);
-    BackupPlan backupConfig =
-        new BackupPlan(
+    BackupConfig backupConfig =
+        new BackupConfig(
             target,
             config.get(BackupSettings.INTERVAL).toNanos(),
             config.get(BackupSettings.RETENTION),
@@ -79,7 +79,7 @@ public final class BackupSetup implements AutoCloseable {
     BackupCoordination coordination = new BackupCoordination();
     ArchiveAgent archive =
         new ArchiveAgent(
-            new ArchivePlan(
+            new ArchiveConfig(
                 target,
                 config.walDir(),
                 config.get(BackupSettings.LAG).toNanos(),

@@ -9,7 +9,7 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.platform.tls.TlsClient;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -92,7 +92,7 @@ final class ClusterDiscovery {
   }
 
   private static RegistryConfig registryConfig(BalsaConfig config) throws IOException {
-    TlsPlan.KeyFiles keys = keys(config);
+    TlsConfig.KeyFiles keys = keys(config);
     Path authorities = path(config, DiscoverySettings.DISCOVERY_CACERT);
     String user = config.get(DiscoverySettings.DISCOVERY_USER);
     String password = config.get(DiscoverySettings.DISCOVERY_PASSWORD);
@@ -114,7 +114,7 @@ final class ClusterDiscovery {
   }
 
   /** Returns the client certificate and its key; null for none. */
-  private static TlsPlan.KeyFiles keys(BalsaConfig config) {
+  private static TlsConfig.KeyFiles keys(BalsaConfig config) {
     Path certificate = path(config, DiscoverySettings.DISCOVERY_CERT);
     Path key = path(config, DiscoverySettings.DISCOVERY_KEY);
     if ((certificate == null) != (key == null)) {
@@ -125,7 +125,7 @@ final class ClusterDiscovery {
               + config.get(DiscoverySettings.DISCOVERY_CERT)
               + "]");
     }
-    return certificate == null ? null : new TlsPlan.KeyFiles(certificate, key);
+    return certificate == null ? null : new TlsConfig.KeyFiles(certificate, key);
   }
 
   private static Path path(BalsaConfig config, Setting<String> setting) {

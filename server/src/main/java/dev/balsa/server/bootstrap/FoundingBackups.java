@@ -15,7 +15,7 @@ import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.backup.ClusterLabel;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.restore.NewestState;
-import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.wal.disk.Disk;
@@ -155,8 +155,8 @@ final class FoundingBackups implements Backups, AutoCloseable {
     }
     LOG.info("all members are empty; restoring the newest backup", "directory", store.toString());
     Duration age = Duration.between(newest.time(), now()).truncatedTo(ChronoUnit.SECONDS);
-    RestorePlan plan =
-        new RestorePlan(
+    RestoreConfig restore =
+        new RestoreConfig(
             self.name(),
             dataDir,
             dataDir.resolve(DataDirectories.MEMBER).resolve("wal"),
@@ -164,7 +164,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
             this::encryption);
     RestoredMemberWriter.Result result =
         newest.restore(
-            store, identities, plan, MIN_BUMP + BUMP_PER_SECOND * Math.max(0, age.toSeconds()));
+            store, identities, restore, MIN_BUMP + BUMP_PER_SECOND * Math.max(0, age.toSeconds()));
     LOG.warn(
         "restored the cluster from its backups; writes after that state are lost",
         "state-of",

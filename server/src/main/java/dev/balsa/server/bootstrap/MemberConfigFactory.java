@@ -84,10 +84,10 @@ final class MemberConfigFactory {
                 config.get(LimitSettings.MAX_REQUEST_BYTES),
                 config.quotaBytes() == Long.MAX_VALUE ? 0 : config.quotaBytes(),
                 config.get(MemberSettings.ZONE).strip())
-            .withUpkeep(
+            .withMaintenance(
                 config.autoCompaction(),
                 config.get(GuardSettings.CORRUPT_CHECK_TIME).toNanos(),
-                upkeep(config)),
+                maintenance(config)),
         new MemberConfig.Membership(
                 config.get(ClusterSettings.STRICT_RECONFIG_CHECK),
                 Math.toIntExact(config.get(ClusterSettings.MAX_LEARNERS)),
@@ -108,7 +108,7 @@ final class MemberConfigFactory {
         : AutopilotConfig.OFF;
   }
 
-  private static MaintenanceConfig upkeep(BalsaConfig config) {
+  private static MaintenanceConfig maintenance(BalsaConfig config) {
     return new MaintenanceConfig(
         config.get(LoggingSettings.WARNING_APPLY_DURATION).toNanos(),
         config.compactionBatchLimit(),

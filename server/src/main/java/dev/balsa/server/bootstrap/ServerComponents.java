@@ -33,7 +33,7 @@ import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.maintenance.Upkeep;
+import dev.balsa.server.member.maintenance.MaintenanceTasks;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.NetworkLibraries;
 import dev.balsa.server.platform.logging.Log;
@@ -309,7 +309,7 @@ public final class ServerComponents implements AutoCloseable {
             platform.store(),
             metrics,
             network,
-            Upkeep::tasks,
+            MaintenanceTasks::tasks,
             audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
     if (peerPort != null && expectsPeers(config)) {
       peerPort.open();

@@ -17,7 +17,7 @@ import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.tls.SelfSigned;
 import dev.balsa.server.platform.tls.TlsClient;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import dev.balsa.server.platform.tls.TlsServer;
 import java.io.IOException;
 import java.net.URI;
@@ -75,20 +75,20 @@ public final class TlsConfigFactory {
         && !config.get(PeerTlsSettings.PEER_AUTO_TLS)) {
       return new PeerTls(null, null, serverName);
     }
-    TlsPlan plan = new TlsConfigFactory(config, clock).peer(config.listenPeerUrls());
-    return new PeerTls(TlsServer.open(plan), TlsClient.open(plan), serverName);
+    TlsConfig tls = new TlsConfigFactory(config, clock).peer(config.listenPeerUrls());
+    return new PeerTls(TlsServer.open(tls), TlsClient.open(tls), serverName);
   }
 
-  private TlsPlan client(List<URI> urls, List<String> suites) throws IOException {
+  private TlsConfig client(List<URI> urls, List<String> suites) throws IOException {
     boolean given = !config.get(ClientTlsSettings.CERT_FILE).isEmpty();
     if (given && config.get(ClientTlsSettings.AUTO_TLS)) {
       LOG.warn("ignoring client auto TLS since certs given");
     }
-    TlsPlan.KeyFiles server =
+    TlsConfig.KeyFiles server =
         given
             ? files(ClientTlsSettings.CERT_FILE, ClientTlsSettings.KEY_FILE)
             : selfSigned("client", urls);
-    return new TlsPlan(
+    return new TlsConfig(
         "client",
         server,
         server,
@@ -103,17 +103,17 @@ public final class TlsConfigFactory {
         !given);
   }
 
-  private TlsPlan peer(List<URI> urls) throws IOException {
+  private TlsConfig peer(List<URI> urls) throws IOException {
     boolean given = !config.get(PeerTlsSettings.PEER_CERT_FILE).isEmpty();
     if (given && config.get(PeerTlsSettings.PEER_AUTO_TLS)) {
       LOG.warn("ignoring peer auto TLS since certs given");
     }
-    TlsPlan.KeyFiles server =
+    TlsConfig.KeyFiles server =
         given
             ? files(PeerTlsSettings.PEER_CERT_FILE, PeerTlsSettings.PEER_KEY_FILE)
             : selfSigned("peer", urls);
     boolean own = given && !config.get(PeerTlsSettings.PEER_CLIENT_CERT_FILE).isEmpty();
-    return new TlsPlan(
+    return new TlsConfig(
         "peer",
         server,
         own
@@ -130,7 +130,7 @@ public final class TlsConfigFactory {
         !given);
   }
 
-  private TlsPlan.KeyFiles selfSigned(String endpoint, List<URI> urls) throws IOException {
+  private TlsConfig.KeyFiles selfSigned(String endpoint, List<URI> urls) throws IOException {
     return SelfSigned.in(
         config.dataDir().resolve("fixtures").resolve(endpoint),
         urls.stream().flatMap(TlsConfigFactory::names).distinct().toList(),
@@ -149,8 +149,8 @@ public final class TlsConfigFactory {
     return Stream.ofNullable(UrlList.hostOf(url));
   }
 
-  private TlsPlan.KeyFiles files(Setting<String> certificate, Setting<String> key) {
-    return new TlsPlan.KeyFiles(path(certificate), path(key));
+  private TlsConfig.KeyFiles files(Setting<String> certificate, Setting<String> key) {
+    return new TlsConfig.KeyFiles(path(certificate), path(key));
   }
 
   private Path path(Setting<String> setting) {

@@ -4,7 +4,7 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
 import dev.balsa.server.member.membership.AutopilotConfig;
-import dev.balsa.server.member.membership.Observation;
+import dev.balsa.server.member.membership.ClusterObservation;
 import dev.balsa.server.member.membership.OptInPolicy;
 import dev.balsa.server.member.membership.ProgressTracker;
 import dev.balsa.server.member.membership.Step;
@@ -138,12 +138,12 @@ final class Autopilot implements PeriodicTask {
       boolean stale = now.autopilot().profile(self).isStopping() && !isRetiring.getAsBoolean();
       if (now.autopilot().enabled() && progress.isWarm() && !stale) {
         var observation =
-            new Observation(
+            new ClusterObservation(
                 self,
                 now.autopilot(),
                 progress.members(now, self),
                 config.voterTimeoutNanos(),
-                node.upkeep().observerTimeoutNanos());
+                node.maintenance().observerTimeoutNanos());
         execute(config.policy().next(observation), now);
       }
     }

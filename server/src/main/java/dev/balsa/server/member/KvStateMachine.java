@@ -84,16 +84,16 @@ final class KvStateMachine implements StateMachine<CommandOutcome, View> {
     clock = environment.clock();
     applier = new Applier(store, state.cluster(), state.auth(), state.etcdMode().rules());
     membership = new MembershipApplier(state.cluster(), state.etcdMode().rules());
-    MaintenanceConfig upkeep = config.upkeep();
+    MaintenanceConfig maintenance = config.maintenance();
     compactions =
         new CompactionFlow(
             store,
             state.location(),
-            new CompactionPace(upkeep.compactionBatch(), upkeep.compactionSleepNanos()),
+            new CompactionPace(maintenance.compactionBatch(), maintenance.compactionSleepNanos()),
             new CompactionMeter(metrics.mvcc, clock),
             environment,
             onFailure);
-    meter = new ApplyMeter(metrics, clock, upkeep.slowApplyNanos(), environment::execute);
+    meter = new ApplyMeter(metrics, clock, maintenance.slowApplyNanos(), environment::execute);
     leaseGraceNanos = config.electionNanos();
     nextTickNanos = clock.nanoTime();
     watchStats = watchers.stats();

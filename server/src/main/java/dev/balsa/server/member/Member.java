@@ -68,7 +68,7 @@ public final class Member implements AutoCloseable {
       StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
-      PeriodicTask.Plan periodicTasks)
+      PeriodicTask.Factory periodicTasks)
       throws IOException {
     return start(
         config,
@@ -95,7 +95,7 @@ public final class Member implements AutoCloseable {
       StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
-      PeriodicTask.Plan periodicTasks,
+      PeriodicTask.Factory periodicTasks,
       OwnCommandListener ownCommands)
       throws IOException {
     Bootstrap.Start start =
@@ -199,7 +199,7 @@ public final class Member implements AutoCloseable {
       MemberConfig config,
       Environment environment,
       Metrics metrics,
-      PeriodicTask.Plan periodicTasks) {
+      PeriodicTask.Factory periodicTasks) {
     String version = config.clusterVersion();
     List<PeriodicTask> tasks =
         new ArrayList<>(periodicTasks.of(api, peers, version, config.node(), environment.clock()));

@@ -22,7 +22,7 @@ import dev.balsa.server.config.AutoCompaction;
  * @param quotaBytes the size of the store beyond which writes are refused; 0 or less for no limit
  * @param autoCompaction the leader's automatic compaction
  * @param corruptCheckNanos how often the leader compares what the members store; 0 for never
- * @param upkeep settings for maintenance
+ * @param maintenance settings for maintenance
  * @param zone the label of the zone where the member runs; empty for none
  */
 public record NodeConfig(
@@ -40,7 +40,7 @@ public record NodeConfig(
     long quotaBytes,
     AutoCompaction autoCompaction,
     long corruptCheckNanos,
-    MaintenanceConfig upkeep,
+    MaintenanceConfig maintenance,
     String zone) {
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -114,8 +114,8 @@ public record NodeConfig(
   }
 
   /** Returns a copy with other settings for compaction, corruption checks and maintenance. */
-  public NodeConfig withUpkeep(
-      AutoCompaction otherCompaction, long otherCheckNanos, MaintenanceConfig otherUpkeep) {
+  public NodeConfig withMaintenance(
+      AutoCompaction otherCompaction, long otherCheckNanos, MaintenanceConfig otherMaintenance) {
     return new NodeConfig(
         tickNanos,
         heartbeatTicks,
@@ -131,7 +131,7 @@ public record NodeConfig(
         quotaBytes,
         otherCompaction,
         otherCheckNanos,
-        otherUpkeep,
+        otherMaintenance,
         zone);
   }
 

@@ -12,7 +12,7 @@ public interface PeriodicTask {
 
   /** Creates the periodic tasks of a member that is about to start. */
   @FunctionalInterface
-  interface Plan {
+  interface Factory {
 
     /**
      * The tasks, in the order in which they are called.

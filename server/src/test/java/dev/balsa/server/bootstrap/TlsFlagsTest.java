@@ -15,7 +15,7 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsClient;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -52,15 +52,15 @@ class TlsFlagsTest {
   @TempDir private static Path directory;
 
   private static TestAuthority authority;
-  private static TlsPlan.KeyFiles alice;
-  private static TlsPlan.KeyFiles revoked;
-  private static TlsPlan.KeyFiles stranger;
+  private static TlsConfig.KeyFiles alice;
+  private static TlsConfig.KeyFiles revoked;
+  private static TlsConfig.KeyFiles stranger;
   @AutoClose private static BalsaServer server;
 
   @BeforeAll
   static void start() throws Exception {
     authority = TestAuthority.in(directory.resolve("known"), "known");
-    TlsPlan.KeyFiles own = authority.issue("server", Wish.of("server", "localhost", "127.0.0.1"));
+    TlsConfig.KeyFiles own = authority.issue("server", Wish.of("server", "localhost", "127.0.0.1"));
     alice = authority.issue("alice", Wish.of("alice", "client.test"));
     revoked = authority.issue("revoked", Wish.of("bob", "client.test"));
     Path list = authority.revoke(authority.lastSerial());
@@ -116,7 +116,7 @@ class TlsFlagsTest {
     }
   }
 
-  private static void put(InetSocketAddress at, TlsPlan.KeyFiles shown) throws IOException {
+  private static void put(InetSocketAddress at, TlsConfig.KeyFiles shown) throws IOException {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(at)
             .sslContext(TlsClient.forCalls(authority.certificate(), shown, false).context())
@@ -139,9 +139,9 @@ class TlsFlagsTest {
   /** GHSA-3wh4-j44w-pg92: the revocation list was ignored for gRPC if HTTP had its own ports. */
   @Test
   void aRevokedUntrustedOrMissingCertificateIsRejectedOnEveryPort() throws Exception {
-    List<TlsPlan.KeyFiles> unwelcome = new ArrayList<>(List.of(revoked, stranger));
+    List<TlsConfig.KeyFiles> unwelcome = new ArrayList<>(List.of(revoked, stranger));
     unwelcome.add(null);
-    for (TlsPlan.KeyFiles shown : unwelcome) {
+    for (TlsConfig.KeyFiles shown : unwelcome) {
       SSLContext tls = TestKeys.context(authority, shown);
       assertEquals(
           Status.Code.UNAVAILABLE, failureOf(() -> put(secured().get(0), shown)).getCode());

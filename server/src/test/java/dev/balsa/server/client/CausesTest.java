@@ -20,7 +20,7 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -61,8 +61,8 @@ class CausesTest {
     }
   }
 
-  private static BalsaServer server(Path directory, String scheme, TlsPlan.KeyFiles shown, Path ca)
-      throws IOException {
+  private static BalsaServer server(
+      Path directory, String scheme, TlsConfig.KeyFiles shown, Path ca) throws IOException {
     return BalsaServer.start(
         BalsaConfig.builder()
             .set(MemberSettings.DATA_DIR, directory.toString())
@@ -80,9 +80,9 @@ class CausesTest {
     Path directory = Scratch.directory("causes");
     TestAuthority known = TestAuthority.in(directory.resolve("known"), "known");
     TestAuthority untrusted = TestAuthority.in(directory.resolve("stranger"), "stranger");
-    TlsPlan.KeyFiles good = known.issue("good", Wish.of("server", "127.0.0.1"));
-    TlsPlan.KeyFiles old = known.issue("old", Wish.of("server", "127.0.0.1").expired());
-    TlsPlan.KeyFiles alice = known.issue("alice", Wish.of("alice", "client.test"));
+    TlsConfig.KeyFiles good = known.issue("good", Wish.of("server", "127.0.0.1"));
+    TlsConfig.KeyFiles old = known.issue("old", Wish.of("server", "127.0.0.1").expired());
+    TlsConfig.KeyFiles alice = known.issue("alice", Wish.of("alice", "client.test"));
     Tls mine = Tls.trusting(known.certificate()).identity(alice.certificate(), alice.key());
     try (BalsaServer server = server(directory.resolve("a"), "https", good, known.certificate());
         BalsaServer expired = server(directory.resolve("b"), "https", old, known.certificate());

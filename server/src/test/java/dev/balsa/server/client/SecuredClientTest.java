@@ -14,7 +14,7 @@ import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -46,7 +46,7 @@ class SecuredClientTest {
   private static Path socket;
   private static Path securedSocket;
   private static TestAuthority authority;
-  private static TlsPlan.KeyFiles alice;
+  private static TlsConfig.KeyFiles alice;
   private static BalsaServer server;
   private static String secured;
 
@@ -56,7 +56,7 @@ class SecuredClientTest {
     socket = directory.resolve("client.sock");
     securedSocket = directory.resolve("secured.sock");
     authority = TestAuthority.in(directory.resolve("keys"), "known");
-    TlsPlan.KeyFiles shown = authority.issue("server", Wish.of("server", "127.0.0.1"));
+    TlsConfig.KeyFiles shown = authority.issue("server", Wish.of("server", "127.0.0.1"));
     alice = authority.issue("alice", Wish.of("alice", "client.test"));
     server =
         BalsaServer.start(

@@ -115,12 +115,12 @@ class JoinedEtcdTest {
     return page(subject, "/members/hashkv", "{\"revision\":" + revision + "}");
   }
 
-  private String page(Subject subject, String path, String question)
+  private String page(Subject subject, String path, String body)
       throws IOException, InterruptedException {
     URI page = URI.create("http://127.0.0.1:" + subject.peerPort() + path);
     HttpRequest request =
         HttpRequest.newBuilder(page)
-            .method("GET", HttpRequest.BodyPublishers.ofString(question))
+            .method("GET", HttpRequest.BodyPublishers.ofString(body))
             .build();
     return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
   }
@@ -216,7 +216,7 @@ class JoinedEtcdTest {
     }
   }
 
-  /** An etcd that does not understand a refusal repeats its question until its client gives up. */
+  /** An etcd that does not understand a refusal repeats its request until its client gives up. */
   private void refusesToPromote(String voter, Etcdctl through) {
     String[] add = {"member", "add", "away", "--learner", "--peer-urls=http://127.0.0.1:1"};
     // etcdctl puts a space before an id of 15 digits.

@@ -10,7 +10,7 @@ import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.platform.tls.CommonRecipe;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -185,7 +185,7 @@ class ClusterTest {
     for (int i = 0; i < 3; i++) {
       SimulatedMember machine = cluster.machine(i);
       machine.nodeConfig =
-          machine.nodeConfig.withUpkeep(
+          machine.nodeConfig.withMaintenance(
               new AutoCompaction.Periodic(Duration.ofSeconds(20)), 0, MaintenanceConfig.DEFAULT);
     }
     cluster.start().turnUntil(cluster::isUnited, "a leader; seed " + seed);

@@ -36,7 +36,7 @@ final class ManagedCluster {
       configure(i, config);
       sim.machine(i).nodeConfig =
           NodeConfig.of(100, 1_000, 5, 2, 1 << 20, 0)
-              .withUpkeep(
+              .withMaintenance(
                   new AutoCompaction.Off(),
                   0,
                   new MaintenanceConfig(0, 1_000, 0, false, 0, 0, OBSERVER_TIMEOUT));

@@ -209,7 +209,7 @@ class MemberTest {
     // One revision, then a pause as long as a request's timeout.
     long timeoutNanos = machine.nodeConfig.requestTimeoutNanos();
     machine.nodeConfig =
-        machine.nodeConfig.withUpkeep(
+        machine.nodeConfig.withMaintenance(
             new AutoCompaction.Off(), 0, new MaintenanceConfig(0, 1, timeoutNanos, false));
     machine.start();
     for (int i = 0; i < 10; i++) {
@@ -309,7 +309,7 @@ class MemberTest {
         defaults.quotaBytes(),
         defaults.autoCompaction(),
         defaults.corruptCheckNanos(),
-        defaults.upkeep(),
+        defaults.maintenance(),
         defaults.zone());
   }
 }

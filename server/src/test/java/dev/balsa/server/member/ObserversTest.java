@@ -40,7 +40,7 @@ class ObserversTest {
       SimulatedMember machine = cluster.machine(i);
       machine.membership = new MemberConfig.Membership(isStrict, 1, false, List.of());
       machine.nodeConfig =
-          config.withUpkeep(
+          config.withMaintenance(
               new AutoCompaction.Off(),
               0,
               new MaintenanceConfig(0, 1_000, 0, false, 0, 0, TIMEOUT_NANOS));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.Store;
-import dev.balsa.server.member.maintenance.Upkeep;
+import dev.balsa.server.member.maintenance.MaintenanceTasks;
 import dev.balsa.server.platform.env.ManualEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.CommandKind;
@@ -99,7 +99,8 @@ final class SimulatedMember {
             nodeConfig,
             membership,
             AuthConfig.DEFAULT);
-    member = Member.start(config, environment, home, new Metrics(), network, Upkeep::tasks);
+    member =
+        Member.start(config, environment, home, new Metrics(), network, MaintenanceTasks::tasks);
     store = member.store();
   }
 

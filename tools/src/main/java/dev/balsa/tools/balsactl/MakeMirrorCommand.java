@@ -4,8 +4,8 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Get;
 import dev.balsa.tools.mirror.Mirror;
+import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
-import dev.balsa.tools.mirror.MirrorPlan;
 import dev.balsa.tools.mirror.MirrorWatcher;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,8 +137,8 @@ final class MakeMirrorCommand extends CtlCommand {
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
     }
     String target = noDestPrefix ? "" : destPrefix == null ? prefix : destPrefix;
-    MirrorPlan config =
-        new MirrorPlan(
+    MirrorConfig config =
+        new MirrorConfig(
             Bytes.of(prefix),
             Bytes.of(target),
             maxTxnOps,

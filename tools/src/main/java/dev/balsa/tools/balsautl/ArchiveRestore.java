@@ -13,7 +13,7 @@ import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.TimestampSearch;
 import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.BoltBackend;
-import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -81,12 +81,12 @@ final class ArchiveRestore {
    * @param before restores the state before the last such change up to the point in time; null for
    *     the point in time itself
    */
-  RestoredMemberWriter.Result run(Moment moment, LastChange before, RestorePlan plan, long bumpBy)
-      throws IOException {
+  RestoredMemberWriter.Result run(
+      Moment moment, LastChange before, RestoreConfig config, long bumpBy) throws IOException {
     for (Archive.RestorePath restorePath : candidates(moment)) {
       Goal goal = goal(moment, restorePath);
       try {
-        return found(before == null ? goal : before(before, goal, plan), plan, bumpBy);
+        return found(before == null ? goal : before(before, goal, config), config, bumpBy);
       } catch (TooNewException e) {
         // A backup may contain slightly more than its name says; then the previous one is used.
         err.println(restorePath.backup().text() + " is newer than the restore point; skipping it");
@@ -157,12 +157,12 @@ final class ArchiveRestore {
    * Only applying an entry shows whether it deleted a key. So the log is applied twice: once to
    * find the change, once to stop before it.
    */
-  private Goal before(LastChange change, Goal goal, RestorePlan plan) throws IOException {
+  private Goal before(LastChange change, Goal goal, RestoreConfig config) throws IOException {
     Goal from = goal;
     for (int i = restorePaths.indexOf(goal.restorePath()); ; i++) {
       Goal searched = from;
-      try (BackupFile backup = open(searched.restorePath(), plan)) {
-        new RestoredMemberWriter(plan, ProgressReporter.on(err), records(backup))
+      try (BackupFile backup = open(searched.restorePath(), config)) {
+        new RestoredMemberWriter(config, ProgressReporter.on(err), records(backup))
             .dryRun(
                 new BoltBackend(backup.bolt()),
                 store -> replay(searched, store, change::onApplied));
@@ -183,9 +183,10 @@ final class ArchiveRestore {
     }
   }
 
-  private BackupFile open(Archive.RestorePath restorePath, RestorePlan plan) throws IOException {
+  private BackupFile open(Archive.RestorePath restorePath, RestoreConfig config)
+      throws IOException {
     return BackupFile.open(
-        backups, restorePath.backup(), identities, plan.dataDir().toAbsolutePath());
+        backups, restorePath.backup(), identities, config.dataDir().toAbsolutePath());
   }
 
   private long records(BackupFile backup) throws IOException {
@@ -193,10 +194,10 @@ final class ArchiveRestore {
     return backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
   }
 
-  private RestoredMemberWriter.Result found(Goal goal, RestorePlan plan, long bumpBy)
+  private RestoredMemberWriter.Result found(Goal goal, RestoreConfig config, long bumpBy)
       throws IOException {
-    try (BackupFile backup = open(goal.restorePath(), plan)) {
-      return new RestoredMemberWriter(plan, ProgressReporter.on(err), records(backup))
+    try (BackupFile backup = open(goal.restorePath(), config)) {
+      return new RestoredMemberWriter(config, ProgressReporter.on(err), records(backup))
           .run(
               new BoltBackend(backup.bolt()),
               bumpBy,

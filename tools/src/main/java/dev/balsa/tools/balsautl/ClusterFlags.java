@@ -7,7 +7,7 @@ import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
-import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.tools.encryption.EncryptionFlags;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -95,15 +95,15 @@ final class ClusterFlags {
    *
    * @throws ConfigException if the flags contradict each other
    */
-  RestorePlan plan() {
+  RestoreConfig memberConfig() {
     String given = config().get(ClusterSettings.INITIAL_CLUSTER_TOKEN);
-    return plan(revision -> given);
+    return memberConfig(revision -> given);
   }
 
   /**
    * @param tokenAt gives the token for the IDs, from the restored revision
    */
-  private RestorePlan plan(LongFunction<String> tokenAt) {
+  private RestoreConfig memberConfig(LongFunction<String> tokenAt) {
     BalsaConfig config = config();
     config.initialCluster().verify(config.name(), config.initialAdvertisePeerUrls(), List::equals);
     List<MemberInfo> members = new ArrayList<>();
@@ -115,7 +115,7 @@ final class ClusterFlags {
               List<String> texts = urls.stream().map(URI::toString).toList();
               members.add(new MemberInfo(0, member, texts, List.of(), false));
             });
-    return new RestorePlan(
+    return new RestoreConfig(
         config.name(),
         config.dataDir(),
         config.walDir(),
@@ -142,15 +142,15 @@ final class ClusterFlags {
    *
    * @throws ConfigException if the flags contradict each other
    */
-  RestorePlan restoredPlan() {
+  RestoreConfig restoredMemberConfig() {
     if (token != null) {
-      return plan();
+      return memberConfig();
     } else if (initialCluster == null) {
       // A cluster of one member need not agree with other machines.
       String random = "restored-" + new SecureRandom().nextLong();
-      return plan(revision -> random);
+      return memberConfig(revision -> random);
     }
     // Every machine restores the same revision, and so computes the same IDs.
-    return plan(revision -> "restored-r" + revision);
+    return memberConfig(revision -> "restored-r" + revision);
   }
 }

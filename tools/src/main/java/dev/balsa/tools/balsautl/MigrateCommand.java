@@ -3,7 +3,7 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.BoltBackend;
-import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
@@ -66,7 +66,7 @@ final class MigrateCommand implements Callable<Integer> {
       throw output.usageError(
           "specify --from-wal-dir once for each --from-data-dir, or not at all");
     }
-    RestorePlan plan = cluster.plan();
+    RestoreConfig config = cluster.memberConfig();
     PrintWriter err = output.err();
     Source source = choose(err);
     try (BackupFile file = BackupFile.open(source.db())) {
@@ -74,7 +74,7 @@ final class MigrateCommand implements Callable<Integer> {
       BoltBackend state = new BoltBackend(file.bolt());
       printReplaySummary(source.tail(), members(state), err);
       RestoredMemberWriter.Result result =
-          new RestoredMemberWriter(plan, ProgressReporter.on(err), records)
+          new RestoredMemberWriter(config, ProgressReporter.on(err), records)
               .run(state, 0, source.tail()::replay);
       RestoreCommand.report(result, output);
     }

@@ -4,7 +4,7 @@ import dev.balsa.server.state.history.Moment;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.BoltBackend;
-import dev.balsa.server.storage.restore.RestorePlan;
+import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,15 +84,15 @@ final class RestoreCommand implements Callable<Integer> {
     if (conflict != null) {
       throw output.usageError(conflict);
     }
-    RestorePlan plan = cluster.restoredPlan();
+    RestoreConfig config = cluster.restoredMemberConfig();
     PrintWriter err = output.err();
     RestoredMemberWriter.Result result =
-        file == null ? fromArchive(plan, err) : fromFile(plan, err);
+        file == null ? fromArchive(config, err) : fromFile(config, err);
     report(result, output);
     return 0;
   }
 
-  private RestoredMemberWriter.Result fromArchive(RestorePlan plan, PrintWriter err)
+  private RestoredMemberWriter.Result fromArchive(RestoreConfig config, PrintWriter err)
       throws IOException {
     Moment at;
     LastChange before;
@@ -104,32 +104,32 @@ final class RestoreCommand implements Callable<Integer> {
     }
     try (BackupStore store = BackupStores.open(moment.backupDir())) {
       return ArchiveRestore.of(store, identity.identities(), moment.cluster(), err)
-          .run(at, before, plan, bumpBy);
+          .run(at, before, config, bumpBy);
     }
   }
 
-  private RestoredMemberWriter.Result fromFile(RestorePlan plan, PrintWriter err)
+  private RestoredMemberWriter.Result fromFile(RestoreConfig config, PrintWriter err)
       throws IOException {
     try (BackupFile backup =
-        BackupFile.open(file, identity.identities(), plan.dataDir().toAbsolutePath())) {
+        BackupFile.open(file, identity.identities(), config.dataDir().toAbsolutePath())) {
       if (!skipHashCheck) {
         backup.verifyChecksum(ProgressReporter.on(err));
       }
       long records = backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
       BoltBackend state = new BoltBackend(backup.bolt());
-      return new RestoredMemberWriter(plan, ProgressReporter.on(err), records)
+      return new RestoredMemberWriter(config, ProgressReporter.on(err), records)
           .run(state, bumpBy, RestoredMemberWriter.Finish.NOTHING);
     }
   }
 
   static void report(RestoredMemberWriter.Result result, OutputFlags output) {
-    RestorePlan plan = result.plan();
-    RestorePlan.Membership cluster = result.membership();
+    RestoreConfig config = result.config();
+    RestoreConfig.Membership cluster = result.membership();
     output.printDone(
         new OutputFlags.Row()
-            .put("DATA DIR", "dataDir", plan.dataDir().toString())
-            .put("walDir", plan.walDir().toString())
-            .put("NAME", "name", plan.name())
+            .put("DATA DIR", "dataDir", config.dataDir().toString())
+            .put("walDir", config.walDir().toString())
+            .put("NAME", "name", config.name())
             .put("MEMBER ID", "memberId", Long.toHexString(cluster.self().id()))
             .put("CLUSTER ID", "clusterId", Long.toHexString(cluster.clusterId()))
             .put("REVISION", "revision", result.revision())
@@ -138,11 +138,11 @@ final class RestoreCommand implements Callable<Integer> {
             .put("LEASES", "leases", result.leases()),
         "%s is ready: revision %d, keys: %d, leases: %d. It is for member %s (%x) of the new cluster %x."
             .formatted(
-                plan.dataDir(),
+                config.dataDir(),
                 result.revision(),
                 result.keys(),
                 result.leases(),
-                plan.name(),
+                config.name(),
                 cluster.self().id(),
                 cluster.clusterId()));
   }

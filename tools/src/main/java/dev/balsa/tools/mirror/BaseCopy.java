@@ -23,7 +23,7 @@ import java.util.Set;
 record BaseCopy(
     BalsaClient source,
     Destination destination,
-    MirrorPlan config,
+    MirrorConfig config,
     RetryPolicy retry,
     MirrorWatcher watcher) {
 
@@ -67,7 +67,7 @@ record BaseCopy(
     long bytes = 0;
     for (KeyValue kv : page) {
       long size = (long) kv.key().size() + kv.value().size();
-      if (bytes + size > MirrorPlan.MAX_TXN_BYTES && !chunk.isEmpty()) {
+      if (bytes + size > MirrorConfig.MAX_TXN_BYTES && !chunk.isEmpty()) {
         chunks.add(chunk);
         chunk = new ArrayList<>();
         bytes = 0;
@@ -106,7 +106,7 @@ record BaseCopy(
       List<Op> deletions = new ArrayList<>();
       for (KeyValue kv : found.kvs()) {
         from = kv.key().plus("\0");
-        if (!wanted.contains(kv.key()) && !kv.key().startsWith(MirrorPlan.POSITIONS)) {
+        if (!wanted.contains(kv.key()) && !kv.key().startsWith(MirrorConfig.POSITIONS)) {
           deletions.add(Delete.key(kv.key()));
         }
       }

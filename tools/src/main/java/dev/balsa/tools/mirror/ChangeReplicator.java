@@ -17,7 +17,7 @@ import java.util.Optional;
 record ChangeReplicator(
     BalsaClient source,
     Destination destination,
-    MirrorPlan config,
+    MirrorConfig config,
     RetryPolicy retry,
     MirrorWatcher watcher) {
 
@@ -78,7 +78,7 @@ record ChangeReplicator(
 
   /** The number of other mirrors' positions among the keys. */
   private long positions() {
-    KeyRange positions = KeyRange.prefix(MirrorPlan.POSITIONS);
+    KeyRange positions = KeyRange.prefix(MirrorConfig.POSITIONS);
     if (!config.source().contains(positions.key())) {
       return 0;
     }

@@ -22,7 +22,7 @@ import java.util.Optional;
 final class Destination {
 
   private final BalsaClient client;
-  private final MirrorPlan config;
+  private final MirrorConfig config;
   private final RetryPolicy retry;
   private final Bytes positionKey;
 
@@ -31,7 +31,7 @@ final class Destination {
 
   private long changes;
 
-  Destination(BalsaClient client, MirrorPlan config, RetryPolicy retry) {
+  Destination(BalsaClient client, MirrorConfig config, RetryPolicy retry) {
     this.client = client;
     this.config = config;
     this.retry = retry;
@@ -55,7 +55,7 @@ final class Destination {
 
   /** The number of keys in the destination range, without positions. */
   long count() {
-    return count(config.target()) - count(KeyRange.prefix(MirrorPlan.POSITIONS), config.target());
+    return count(config.target()) - count(KeyRange.prefix(MirrorConfig.POSITIONS), config.target());
   }
 
   private long count(KeyRange range) {

@@ -21,7 +21,7 @@ import java.util.Set;
 record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
 
   /** The chunk that starts at an index; null after the last event. */
-  static EventChunk from(List<WatchEvent> events, int begin, MirrorPlan config) {
+  static EventChunk from(List<WatchEvent> events, int begin, MirrorConfig config) {
     if (begin >= events.size()) {
       return null;
     }
@@ -35,7 +35,7 @@ record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
       boolean fits =
           keys.add(event.kv().key())
               && keys.size() < config.maxTxnOps()
-              && (bytes <= MirrorPlan.MAX_TXN_BYTES || end == begin);
+              && (bytes <= MirrorConfig.MAX_TXN_BYTES || end == begin);
       boolean alone = boundary > begin && !config.combines();
       if (!fits || alone) {
         break;
@@ -49,7 +49,7 @@ record EventChunk(List<WatchEvent> events, int end, List<Op> operations) {
     return new EventChunk(events, cut, operations(events.subList(begin, cut), config));
   }
 
-  private static List<Op> operations(List<WatchEvent> events, MirrorPlan config) {
+  private static List<Op> operations(List<WatchEvent> events, MirrorConfig config) {
     List<Op> operations = new ArrayList<>();
     for (WatchEvent event : events) {
       if (config.includes(event.kv().key())) {

@@ -16,7 +16,7 @@ public final class Mirror {
 
   private final BalsaClient source;
   private final Destination destination;
-  private final MirrorPlan config;
+  private final MirrorConfig config;
   private final MirrorWatcher watcher;
   private final RetryPolicy retry;
 
@@ -27,7 +27,7 @@ public final class Mirror {
    * @param destination written to
    */
   public Mirror(
-      BalsaClient source, BalsaClient destination, MirrorPlan config, MirrorWatcher watcher) {
+      BalsaClient source, BalsaClient destination, MirrorConfig config, MirrorWatcher watcher) {
     this.source = source;
     this.config = config;
     this.watcher = watcher;
@@ -36,7 +36,7 @@ public final class Mirror {
   }
 
   /**
-   * Mirrors until it is stopped or, if the plan says so, until the destination is up to date.
+   * Mirrors until it is stopped or, if so configured, until the destination is up to date.
    *
    * @throws MirrorException if it cannot continue; the message is for the operator
    * @throws dev.balsa.client.BalsaException if a server refuses a request, or is unavailable when

@@ -14,8 +14,8 @@ import dev.balsa.programs.OnPath;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.tools.mirror.Mirror;
+import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
-import dev.balsa.tools.mirror.MirrorPlan;
 import dev.balsa.tools.mirror.MirrorWatcher;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,13 +54,13 @@ class MirrorTest extends OwnDirectory {
     private final long maxChanges;
     private final List<String> messages = new ArrayList<>();
 
-    Run(int fromPort, int toPort, MirrorPlan plan, long maxChanges) {
+    Run(int fromPort, int toPort, MirrorConfig config, long maxChanges) {
       this.maxChanges = maxChanges;
       from = BalsaClient.connect("http://127.0.0.1:" + fromPort);
       to = BalsaClient.connect("http://127.0.0.1:" + toPort);
       ended =
           CompletableFuture.runAsync(
-              () -> new Mirror(from, to, plan, this).run(), task -> new Thread(task).start());
+              () -> new Mirror(from, to, config, this).run(), task -> new Thread(task).start());
     }
 
     @Override
@@ -105,8 +105,8 @@ class MirrorTest extends OwnDirectory {
     }
   }
 
-  private static MirrorPlan plan(String prefix, String target, int txnOps, boolean untilEqual) {
-    return new MirrorPlan(Bytes.of(prefix), Bytes.of(target), txnOps, true, false, untilEqual, 0);
+  private static MirrorConfig config(String prefix, String target, int txnOps, boolean untilEqual) {
+    return new MirrorConfig(Bytes.of(prefix), Bytes.of(target), txnOps, true, false, untilEqual, 0);
   }
 
   @Test
@@ -122,12 +122,12 @@ class MirrorTest extends OwnDirectory {
       for (int death = 0; death < DEATHS; death++) {
         CompletableFuture<Void> writer =
             CompletableFuture.runAsync(() -> source.change(writes, WRITES_PER_RUN));
-        MirrorPlan endless = plan("", "", TXN_OPS, false);
+        MirrorConfig endless = config("", "", TXN_OPS, false);
         long life = 1L + random.nextInt(CHANGES_PER_RUN);
         new Run(etcd.clientPort(), balsa.clientPort(), endless, life).die();
         writer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
-      MirrorPlan last = plan("", "", TXN_OPS, true);
+      MirrorConfig last = config("", "", TXN_OPS, true);
       new Run(etcd.clientPort(), balsa.clientPort(), last, Long.MAX_VALUE).awaitEnd();
       assertEquals(contents(source, ""), contents(target, ""));
       sameChanges(source, target);
@@ -186,7 +186,7 @@ class MirrorTest extends OwnDirectory {
       source.put("/key/leased", "has a lease", 7);
       source.change(random, 6);
       // A revision with sixty changes needs several transactions of sixteen operations.
-      MirrorPlan small = plan("/key/", "/copy/", 16, true);
+      MirrorConfig small = config("/key/", "/copy/", 16, true);
       new Run(balsa.clientPort(), etcd.clientPort(), small, Long.MAX_VALUE).awaitEnd();
       source.change(random, 6);
       source.compact(source.revision() - 1);
@@ -212,11 +212,11 @@ class MirrorTest extends OwnDirectory {
   }
 
   private static void strangersAreRefused(int from, int stranger, int to) {
-    Run intoFull = new Run(from, to, plan("", "", TXN_OPS, true), Long.MAX_VALUE);
+    Run intoFull = new Run(from, to, config("", "", TXN_OPS, true), Long.MAX_VALUE);
     Throwable full = assertThrows(ExecutionException.class, intoFull::awaitEnd);
     assertTrue(full.getCause() instanceof MirrorException, full.toString());
     assertTrue(full.getMessage().contains("keys in this range"), full.getMessage());
-    Run another = new Run(stranger, to, plan("/key/", "/copy/", 16, true), Long.MAX_VALUE);
+    Run another = new Run(stranger, to, config("/key/", "/copy/", 16, true), Long.MAX_VALUE);
     Throwable other = assertThrows(ExecutionException.class, another::awaitEnd);
     assertTrue(other.getMessage().contains("from another cluster"), other.getMessage());
   }

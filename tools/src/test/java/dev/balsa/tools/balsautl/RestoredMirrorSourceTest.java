@@ -7,8 +7,8 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.tools.mirror.Mirror;
+import dev.balsa.tools.mirror.MirrorConfig;
 import dev.balsa.tools.mirror.MirrorException;
-import dev.balsa.tools.mirror.MirrorPlan;
 import dev.balsa.tools.mirror.MirrorWatcher;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class RestoredMirrorSourceTest {
               }
             }
           };
-      MirrorPlan all = new MirrorPlan(Bytes.EMPTY, Bytes.EMPTY, 128, true, false, false, 0);
+      MirrorConfig all = new MirrorConfig(Bytes.EMPTY, Bytes.EMPTY, 128, true, false, false, 0);
       try (BalsaClient source =
           BalsaClient.builder()
               .endpoints("source")

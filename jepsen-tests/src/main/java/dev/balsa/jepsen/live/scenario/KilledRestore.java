@@ -39,7 +39,7 @@ final class KilledRestore {
   private static void snapshotAndRestore(ScenarioRun run, int member)
       throws IOException, InterruptedException {
     KilledRestore restore = new KilledRestore(run, member);
-    UpkeepWork.snapshot(run.administrators.channel(member), restore.snapshot);
+    MaintenanceWork.snapshot(run.administrators.channel(member), restore.snapshot);
     run.fault("restore killed", "of a snapshot of member " + member);
     restore.kill(restore.finish());
     var unused = restore.finish();
@@ -93,8 +93,8 @@ final class KilledRestore {
         run.authenticate(copy);
         Admin admin = new Admin(copy);
         long revision = admin.revision(0, true);
-        String expected = UpkeepWork.describeState(run.admin, member, revision);
-        String found = UpkeepWork.describeState(admin, 0, revision);
+        String expected = MaintenanceWork.describeState(run.admin, member, revision);
+        String found = MaintenanceWork.describeState(admin, 0, revision);
         if (!found.equals(expected)) {
           throw new AssertionError("saved: " + expected + "\nrestored: " + found);
         }

@@ -33,13 +33,13 @@ public enum Nemesis {
   /** A follower's log is damaged while it is down, and the member is replaced. */
   LOG_DAMAGED(run -> DiskFaults.damage(run, run.randomFollower())),
   ROLLING(LiveFaults::restartAll),
-  AMID_COMPACTION(run -> UpkeepWork.COMPACTION.killAmid(run, run.randomMember())),
-  AMID_SNAPSHOT(run -> UpkeepWork.SNAPSHOT.killAmid(run, run.randomMember())),
-  AMID_DEFRAG(run -> UpkeepWork.DEFRAG.killAmid(run, run.randomMember())),
+  AMID_COMPACTION(run -> MaintenanceWork.COMPACTION.killAmid(run, run.randomMember())),
+  AMID_SNAPSHOT(run -> MaintenanceWork.SNAPSHOT.killAmid(run, run.randomMember())),
+  AMID_DEFRAG(run -> MaintenanceWork.DEFRAG.killAmid(run, run.randomMember())),
   /** Killed during alternating compactions and defragmentations. */
-  AMID_TURNS(run -> UpkeepWork.TURNS.killAmid(run, run.randomMember())),
+  AMID_TURNS(run -> MaintenanceWork.TURNS.killAmid(run, run.randomMember())),
   /** Killed during a graceful stop that saves the key index. */
-  AMID_INDEX(run -> UpkeepWork.INDEX.killAmid(run, run.randomMember())),
+  AMID_INDEX(run -> MaintenanceWork.INDEX.killAmid(run, run.randomMember())),
   AMID_RESTORE(run -> KilledRestore.of(run, run.randomMember())),
   FINISH_MOVE(run -> new Deployment(run).finishMove()),
   // The mistakes of operators.

@@ -40,8 +40,8 @@ record RestoreUnderClients(ScenarioRun run) {
       run.endLoad();
       client.kv().put(KEY, "kept").await();
       long revision = run.compareAtRest();
-      UpkeepWork.snapshot(run.administrators.channel(source), snapshot);
-      String saved = UpkeepWork.describeState(run.admin, source, revision);
+      MaintenanceWork.snapshot(run.administrators.channel(source), snapshot);
+      String saved = MaintenanceWork.describeState(run.admin, source, revision);
       CompletableFuture<Void> watchEnded = new CompletableFuture<>();
       Watcher watcher = client.watches().listen(Watch.key(KEY), batch -> {});
       watcher.started().await();
@@ -59,7 +59,7 @@ record RestoreUnderClients(ScenarioRun run) {
       run.fault("cluster restored", "to revision " + revision + " of member " + source);
       replaceData(source, snapshot, revision);
       for (int member : run.members) {
-        String found = UpkeepWork.describeState(run.admin, member, revision);
+        String found = MaintenanceWork.describeState(run.admin, member, revision);
         if (!found.equals(saved)) {
           throw new AssertionError(
               "saved: %s; restored on member %d: %s".formatted(saved, member, found));

@@ -68,7 +68,7 @@ record WipedDisks(ScenarioRun run) {
     int last =
         run.voters().stream().filter(voter -> !wiped.contains(voter)).findFirst().orElseThrow();
     long revision = run.admin.revision(last, true);
-    String before = UpkeepWork.describeState(run.admin, last, revision);
+    String before = MaintenanceWork.describeState(run.admin, last, revision);
     run.fault(
         "disks wiped, the rest down", "members " + wiped + "; member " + last + " has " + before);
     run.members.forEach(member -> run.cluster.process(member).kill());
@@ -84,7 +84,7 @@ record WipedDisks(ScenarioRun run) {
     run.members.forEach(member -> run.cluster.process(member).kill());
     putBack(wiped);
     run.startMembers(List.copyOf(run.members));
-    String after = UpkeepWork.describeState(run.admin, last, revision);
+    String after = MaintenanceWork.describeState(run.admin, last, revision);
     if (!after.equals(before)) {
       throw new AssertionError(
           "member %d had the last copy, %s, and now has %s".formatted(last, before, after));

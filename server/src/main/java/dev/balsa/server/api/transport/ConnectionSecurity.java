@@ -29,7 +29,7 @@ record ConnectionSecurity(SSLSession session, String caller) {
 
   static ConnectionSecurity of(TlsServer tls, SSLSession session) {
     X509Certificate shown =
-        tls.plan().clientCertAuth() ? HandshakeHandler.certificateOf(session) : null;
+        tls.config().clientCertAuth() ? HandshakeHandler.certificateOf(session) : null;
     return new ConnectionSecurity(
         session, shown == null ? null : CertificateSubject.commonName(shown));
   }

@@ -10,7 +10,8 @@
  * </pre>
  *
  * <p>Each is a {@link dev.balsa.server.member.PeriodicTask}: called at every tick, it proposes due
- * changes through the log, as a client would. {@link dev.balsa.server.member.maintenance.Upkeep}
- * creates them; a new task needs a class here and a line there.
+ * changes through the log, as a client would. {@link
+ * dev.balsa.server.member.maintenance.MaintenanceTasks} creates them; a new task needs a class here
+ * and a line there.
  */
 package dev.balsa.server.member.maintenance;

@@ -5,5 +5,5 @@ package dev.balsa.server.member.membership;
 public interface AutopilotPolicy {
 
   /** The next step; the leader asks again when it has ended. */
-  Step next(Observation cluster);
+  Step next(ClusterObservation cluster);
 }

@@ -1,8 +1,8 @@
 package dev.balsa.server.member.membership;
 
 import dev.balsa.raft.RaftStatus;
-import dev.balsa.server.member.membership.Observation.Health;
-import dev.balsa.server.member.membership.Observation.Observed;
+import dev.balsa.server.member.membership.ClusterObservation.Health;
+import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;

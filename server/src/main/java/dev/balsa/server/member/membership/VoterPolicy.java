@@ -1,7 +1,7 @@
 package dev.balsa.server.member.membership;
 
-import dev.balsa.server.member.membership.Observation.Health;
-import dev.balsa.server.member.membership.Observation.Observed;
+import dev.balsa.server.member.membership.ClusterObservation.Health;
+import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.state.apply.MemberProfile;
 import java.util.Comparator;
 import java.util.List;
@@ -32,11 +32,11 @@ public enum VoterPolicy implements AutopilotPolicy {
   INSTANCE;
 
   @Override
-  public Step next(Observation cluster) {
+  public Step next(ClusterObservation cluster) {
     return new Rules(cluster).next();
   }
 
-  private record Rules(Observation cluster) {
+  private record Rules(ClusterObservation cluster) {
 
     Step next() {
       if (cluster.voters().stream().allMatch(this::hasOptedOut)) {

@@ -6,7 +6,7 @@
  *
  * <p>In a cluster that manages its own membership, the leader's {@link
  * dev.balsa.server.member.membership.ProgressTracker} makes an {@link
- * dev.balsa.server.member.membership.Observation}, from which {@link
+ * dev.balsa.server.member.membership.ClusterObservation}, from which {@link
  * dev.balsa.server.member.membership.VoterPolicy}, a pure function, derives the next {@link
  * dev.balsa.server.member.membership.Step}.
  */

@@ -16,8 +16,8 @@ record AllowedCertificateNames(List<String> commonNames, List<String> hostNames)
 
   static final AllowedCertificateNames ANY = new AllowedCertificateNames(List.of(), List.of());
 
-  static AllowedCertificateNames of(TlsPlan plan) {
-    return new AllowedCertificateNames(plan.commonNames(), plan.hostNames());
+  static AllowedCertificateNames of(TlsConfig config) {
+    return new AllowedCertificateNames(config.commonNames(), config.hostNames());
   }
 
   /**

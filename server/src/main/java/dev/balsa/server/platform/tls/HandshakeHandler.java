@@ -84,7 +84,7 @@ public final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
     X509Certificate caller = certificateOf(session);
     tls.onHandshake(ctx.channel().remoteAddress(), caller);
-    if (!tls.plan().checkOrigin()
+    if (!tls.config().checkOrigin()
         || caller == null
         || !(ctx.channel().remoteAddress() instanceof InetSocketAddress from)) {
       pass(ctx, session);

@@ -25,7 +25,7 @@ public final class SelfSigned {
    * @param now start of the validity
    * @throws IOException if they cannot be created; with a one-line message for the operator
    */
-  public static TlsPlan.KeyFiles in(Path directory, List<String> hosts, long years, Instant now)
+  public static TlsConfig.KeyFiles in(Path directory, List<String> hosts, long years, Instant now)
       throws IOException {
     if (years == 0) {
       throw new IOException("selfSignedCertValidity is invalid,it should be greater than 0");
@@ -43,6 +43,6 @@ public final class SelfSigned {
       }
       LOG.warn("automatically generate certificates", "cert-file", certificate);
     }
-    return new TlsPlan.KeyFiles(certificate, key);
+    return new TlsConfig.KeyFiles(certificate, key);
   }
 }

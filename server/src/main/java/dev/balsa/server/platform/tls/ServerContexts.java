@@ -30,7 +30,7 @@ final class ServerContexts {
 
   private static final Log LOG = Log.of(ServerContexts.class);
 
-  private final TlsPlan plan;
+  private final TlsConfig config;
   private final KeyPairFiles self;
   private final OwnKeys keys;
   private final X509ExtendedTrustManager callers;
@@ -39,19 +39,19 @@ final class ServerContexts {
   /** Each context is created for the first connection that needs it. */
   private final Map<Kind, SslContext> contextsByKind = new HashMap<>();
 
-  private ServerContexts(TlsPlan plan, KeyPairFiles self) throws IOException {
-    this.plan = plan;
+  private ServerContexts(TlsConfig config, KeyPairFiles self) throws IOException {
+    this.config = config;
     this.self = self;
     this.keys = new OwnKeys(() -> self);
     // If no client certificates are requested, the JVM's default trust store with its more than a
     // hundred authorities is not read.
     this.callers =
-        plan.requiresClientCertificates()
-            ? CallerChecks.read(plan)
+        config.requiresClientCertificates()
+            ? CallerChecks.read(config)
             : new Distrust("no certificate was requested");
     TlsLibrary first =
-        plan.requiresClientCertificates()
-            ? TlsClient.firstLibrary(self.chain(), plan.authorities())
+        config.requiresClientCertificates()
+            ? TlsClient.firstLibrary(self.chain(), config.authorities())
             : TlsLibrary.fastest();
     this.defaultLibrary = recipe(true).usable(first);
   }
@@ -62,10 +62,10 @@ final class ServerContexts {
    * @throws IOException if they cannot be read or do not match; with a one-line message for the
    *     operator
    */
-  static ServerContexts read(TlsPlan plan) throws IOException {
+  static ServerContexts read(TlsConfig config) throws IOException {
     ServerContexts contexts =
         new ServerContexts(
-            plan, KeyPairFiles.read(plan.server().certificate(), plan.server().key()));
+            config, KeyPairFiles.read(config.server().certificate(), config.server().key()));
     contexts.get(null, true); // reports unusable files before the first connection
     contexts.warnIfNotValid();
     contexts.warnIfUnreadable();
@@ -81,9 +81,9 @@ final class ServerContexts {
       LOG.warn(
           "certificate is expired or not yet valid; clients and peers will reject it",
           "endpoint",
-          plan.endpoint(),
+          config.endpoint(),
           "file",
-          plan.server().certificate(),
+          config.server().certificate(),
           "valid-from",
           own.getNotBefore().toInstant(),
           "valid-until",
@@ -97,9 +97,9 @@ final class ServerContexts {
       LOG.warn(
           "Java clients and balsactl cannot accept the certificate; " + TlsLibrary.REMEDY,
           "endpoint",
-          plan.endpoint(),
+          config.endpoint(),
           "file",
-          plan.server().certificate());
+          config.server().certificate());
     }
   }
 
@@ -124,9 +124,9 @@ final class ServerContexts {
         false,
         keys,
         callers,
-        plan.requiresClientCertificates(),
-        plan.protocols(),
-        ContextRecipe.suites(plan.cipherSuites()),
+        config.requiresClientCertificates(),
+        config.protocols(),
+        ContextRecipe.suites(config.cipherSuites()),
         http2
             ? List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1)
             : List.of(ApplicationProtocolNames.HTTP_1_1));
@@ -140,18 +140,18 @@ final class ServerContexts {
     private final Set<BigInteger> revoked;
 
     private CallerChecks(
-        X509ExtendedTrustManager authorities, TlsPlan plan, Set<BigInteger> revoked) {
+        X509ExtendedTrustManager authorities, TlsConfig config, Set<BigInteger> revoked) {
       super("this trust manager verifies only client certificates");
       this.authorities = authorities;
-      this.names = AllowedCertificateNames.of(plan);
+      this.names = AllowedCertificateNames.of(config);
       this.revoked = revoked;
     }
 
-    static CallerChecks read(TlsPlan plan) throws IOException {
+    static CallerChecks read(TlsConfig config) throws IOException {
       return new CallerChecks(
-          Authorities.read(plan.authorities()),
-          plan,
-          plan.revocations() == null ? Set.of() : new PemFile(plan.revocations()).revoked());
+          Authorities.read(config.authorities()),
+          config,
+          config.revocations() == null ? Set.of() : new PemFile(config.revocations()).revoked());
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class TlsClient {
    * @throws IOException if a file cannot be used; with a one-line message for the operator
    */
   public static TlsClient forCalls(
-      Path authorities, TlsPlan.KeyFiles keys, boolean skipsVerification) throws IOException {
+      Path authorities, TlsConfig.KeyFiles keys, boolean skipsVerification) throws IOException {
     KeyPairFiles own = keys == null ? null : KeyPairFiles.read(keys.certificate(), keys.key());
     X509ExtendedTrustManager trust = skipsVerification ? null : Authorities.read(authorities);
     return new TlsClient(
@@ -75,11 +75,11 @@ public final class TlsClient {
    * @throws IOException if they cannot be read or do not match; with a one-line message for the
    *     operator
    */
-  public static TlsClient open(TlsPlan plan) throws IOException {
-    String what = "calls to " + plan.endpoint() + "s";
-    TlsPlan.KeyFiles files = plan.outgoing();
-    if (!plan.server().equals(files)) {
-      readForPeers(plan.server());
+  public static TlsClient open(TlsConfig config) throws IOException {
+    String what = "calls to " + config.endpoint() + "s";
+    TlsConfig.KeyFiles files = config.outgoing();
+    if (!config.server().equals(files)) {
+      readForPeers(config.server());
     }
     ReloadingValue<KeyPairFiles> keys =
         ReloadingValue.of(
@@ -87,16 +87,16 @@ public final class TlsClient {
     ReloadingValue<X509ExtendedTrustManager> trust =
         ReloadingValue.of(
             what,
-            Collections.singletonList(plan.authorities()),
-            () -> plan.selfSigned() ? null : Authorities.read(plan.authorities()));
+            Collections.singletonList(config.authorities()),
+            () -> config.selfSigned() ? null : Authorities.read(config.authorities()));
     return new TlsClient(
         odd ->
             recipe(
                 new OwnKeys(keys::current),
-                new OutgoingTrust(trust::current, AllowedCertificateNames.of(plan)::check, odd),
-                plan.protocols(),
-                plan.cipherSuites()),
-        firstLibrary(keys.current().chain(), plan.authorities()));
+                new OutgoingTrust(trust::current, AllowedCertificateNames.of(config)::check, odd),
+                config.protocols(),
+                config.cipherSuites()),
+        firstLibrary(keys.current().chain(), config.authorities()));
   }
 
   private static ContextRecipe recipe(
@@ -112,7 +112,7 @@ public final class TlsClient {
   }
 
   /** Reads a certificate, and refuses it if no other member could accept it. */
-  private static KeyPairFiles readForPeers(TlsPlan.KeyFiles files) throws IOException {
+  private static KeyPairFiles readForPeers(TlsConfig.KeyFiles files) throws IOException {
     KeyPairFiles read = KeyPairFiles.read(files.certificate(), files.key());
     if (TlsLibrary.accepting(read.chain()).isEmpty()) {
       throw new IOException(

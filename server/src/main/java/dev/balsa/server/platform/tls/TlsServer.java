@@ -17,15 +17,15 @@ public final class TlsServer {
   /** Timeout of a handshake, as in etcd. */
   static final long HANDSHAKE_MILLIS = 10_000;
 
-  private final TlsPlan plan;
+  private final TlsConfig config;
   private final ReloadingValue<ServerContexts> contexts;
   private final ClientLibraries libraries = new ClientLibraries();
   private final RejectedConnections rejected;
 
-  private TlsServer(TlsPlan plan, ReloadingValue<ServerContexts> contexts) {
-    this.plan = plan;
+  private TlsServer(TlsConfig config, ReloadingValue<ServerContexts> contexts) {
+    this.config = config;
     this.contexts = contexts;
-    this.rejected = new RejectedConnections(plan.endpoint());
+    this.rejected = new RejectedConnections(config.endpoint());
   }
 
   /**
@@ -34,22 +34,22 @@ public final class TlsServer {
    * @throws IOException if they cannot be read or do not match; with a one-line message for the
    *     operator
    */
-  public static TlsServer open(TlsPlan plan) throws IOException {
+  public static TlsServer open(TlsConfig config) throws IOException {
     List<Path> files =
         Arrays.asList(
-            plan.server().certificate(),
-            plan.server().key(),
-            plan.authorities(),
-            plan.revocations());
+            config.server().certificate(),
+            config.server().key(),
+            config.authorities(),
+            config.revocations());
     return new TlsServer(
-        plan,
+        config,
         ReloadingValue.of(
-            "the " + plan.endpoint() + " port", files, () -> ServerContexts.read(plan)));
+            "the " + config.endpoint() + " port", files, () -> ServerContexts.read(config)));
   }
 
   /** The settings of the operator. */
-  public TlsPlan plan() {
-    return plan;
+  public TlsConfig config() {
+    return config;
   }
 
   /** The log of rejected connections. */
@@ -88,7 +88,7 @@ public final class TlsServer {
 
   /** Records a failed handshake, for the same purpose. */
   void failed(SocketAddress from, Throwable failure) {
-    if (plan.requiresClientCertificates()) {
+    if (config.requiresClientCertificates()) {
       libraries.failed(from, failure);
     }
   }

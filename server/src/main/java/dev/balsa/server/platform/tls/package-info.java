@@ -1,13 +1,13 @@
 /**
  * TLS for both ports: certificates, trusted authorities, and the files that contain them.
  *
- * <p>A {@link dev.balsa.server.platform.tls.TlsPlan} has the settings of the operator. From it are
- * created {@link dev.balsa.server.platform.tls.TlsServer}, which creates the TLS handler of each
- * accepted connection, and {@link dev.balsa.server.platform.tls.TlsClient}, which is used to
+ * <p>A {@link dev.balsa.server.platform.tls.TlsConfig} has the settings of the operator. From it
+ * are created {@link dev.balsa.server.platform.tls.TlsServer}, which creates the TLS handler of
+ * each accepted connection, and {@link dev.balsa.server.platform.tls.TlsClient}, which is used to
  * connect to other members.
  *
  * <pre>{@code
- * TlsServer tls = TlsServer.open(plan);               // reads the files; errors are reported here
+ * TlsServer tls = TlsServer.open(config);             // reads the files; errors are reported here
  * // For each connection; next takes it over after the handshake.
  * pipeline.addLast(new HandshakeHandler(tls, background, next, null, true));
  * }</pre>

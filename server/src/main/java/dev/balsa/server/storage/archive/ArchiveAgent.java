@@ -55,7 +55,7 @@ public final class ArchiveAgent implements Agent {
    */
   private static final int OVERLAP_ENTRIES = 64;
 
-  private final ArchivePlan plan;
+  private final ArchiveConfig config;
   private final Environment environment;
   private final ArchiveMetrics metrics;
   private final ArchiveSource member;
@@ -86,16 +86,16 @@ public final class ArchiveAgent implements Agent {
   private boolean failing;
   private long nextWarningNanos;
 
-  /** Archives into the plan's directory on the environment's disk. */
+  /** Archives into the configured directory on the environment's disk. */
   public ArchiveAgent(
-      ArchivePlan plan,
+      ArchiveConfig config,
       Environment environment,
       ArchiveMetrics metrics,
       ArchiveSource member,
       BackupCoordination coordination) {
     this(
-        plan,
-        new DirectoryStore(ArchiveDirectory.disk(environment), plan.directory()),
+        config,
+        new DirectoryStore(ArchiveDirectory.disk(environment), config.directory()),
         environment,
         metrics,
         member,
@@ -106,20 +106,20 @@ public final class ArchiveAgent implements Agent {
    * @param coordination shared with the agent that takes backups
    */
   public ArchiveAgent(
-      ArchivePlan plan,
+      ArchiveConfig config,
       BackupStore store,
       Environment environment,
       ArchiveMetrics metrics,
       ArchiveSource member,
       BackupCoordination coordination) {
-    this.plan = plan;
+    this.config = config;
     this.environment = environment;
     this.metrics = metrics;
     this.member = member;
     this.coordination = coordination;
     coordination.expect();
     this.directory = new ArchiveDirectory(store, Identities.NONE);
-    this.log = new MemberLogReader(environment.disk(), plan.log());
+    this.log = new MemberLogReader(environment.disk(), config.log());
     this.random = environment.random("archive");
     this.merger = new LogSegmentMerger(directory, member.memberId());
     this.nextPollNanos = environment.clock().nanoTime();
@@ -136,7 +136,7 @@ public final class ArchiveAgent implements Agent {
     if (nowNanos - nextPollNanos < 0) {
       return 0;
     }
-    nextPollNanos = nowNanos + Math.min(MAX_POLL_NANOS, plan.lagNanos() / 20);
+    nextPollNanos = nowNanos + Math.min(MAX_POLL_NANOS, config.lagNanos() / 20);
     long applied = member.index();
     marks.note(applied, nowNanos, environment.clock().wallMillis());
     if (nowNanos - nextAttemptNanos < 0) {
@@ -165,14 +165,14 @@ public final class ArchiveAgent implements Agent {
 
   private boolean isDue(long nowNanos) {
     int eighths = member.leadsOthers() ? LEADER : wroteLast ? LAST_WRITER : OTHER_FOLLOWER;
-    return marks.waitedNanos(archived, nowNanos) >= plan.lagNanos() / 8 * eighths;
+    return marks.waitedNanos(archived, nowNanos) >= config.lagNanos() / 8 * eighths;
   }
 
   /**
    * Looks for a lineage that continues with this member's log; starts a new one if there is none.
    */
   private void find(long nowNanos, long applied) throws IOException {
-    plan.mount().check();
+    config.mount().check();
     LineageSearch search = new LineageSearch(directory, log);
     LineageSearch.Found found = search.find(applied);
     if (found != null) {
@@ -195,7 +195,7 @@ public final class ArchiveAgent implements Agent {
       noLineage = true;
       noLineageSinceNanos = nowNanos;
     }
-    long delayNanos = member.place() * STAGGER_NANOS + (othersAreAhead ? plan.lagNanos() / 2 : 0);
+    long delayNanos = member.place() * STAGGER_NANOS + (othersAreAhead ? config.lagNanos() / 2 : 0);
     return nowNanos - noLineageSinceNanos >= delayNanos;
   }
 
@@ -217,7 +217,7 @@ public final class ArchiveAgent implements Agent {
 
   /** Archives all missing entries. */
   private void write(long applied) throws IOException {
-    plan.mount().check();
+    config.mount().check();
     while (applied > archived || !coordination.fresh().isEmpty()) {
       List<Entry> entries;
       try {
@@ -280,7 +280,7 @@ public final class ArchiveAgent implements Agent {
             link,
             hasBaseBackup || !backups.isEmpty(),
             backups,
-            !plan.recipients().isEmpty());
+            !config.recipients().isEmpty());
     Instant newest = Instant.ofEpochMilli(times.get(times.size() - 1).wallMillis());
     // A segment that mentions a backup is dated by the present time, because it is kept as long as
     // the backup.
@@ -288,7 +288,7 @@ public final class ArchiveAgent implements Agent {
     LogSegmentName name = new LogSegmentName(coordination.id(), at, archived + 1, last);
     byte[] body = Chunk.pack(entries);
     if (header.sealed()) {
-      body = plan.recipients().seal(body);
+      body = config.recipients().seal(body);
     }
     long size = directory.write(name, member.memberId(), List.of(new Chunk(header, body)));
     archived = last;
@@ -336,7 +336,7 @@ public final class ArchiveAgent implements Agent {
   private void failed(long nowNanos, Exception cause) {
     metrics.failed.inc();
     metrics.failing.set(1);
-    nextAttemptNanos = nowNanos + plan.lagNanos() / 2;
+    nextAttemptNanos = nowNanos + config.lagNanos() / 2;
     if (!failing || nowNanos - nextWarningNanos >= 0) {
       failing = true;
       nextWarningNanos = nowNanos + WARN_INTERVAL_NANOS;

@@ -40,7 +40,7 @@ public final class BackupAgent implements Agent {
 
   private static final double MILLIS_PER_SECOND = 1_000;
 
-  private final BackupPlan plan;
+  private final BackupConfig config;
   private final Environment environment;
   private final BackupMetrics metrics;
 
@@ -79,9 +79,9 @@ public final class BackupAgent implements Agent {
   /** When the running backup continues after a rest. */
   private long resumeNanos;
 
-  /** Writes into the plan's directory on the environment's disk. */
+  /** Writes into the configured directory on the environment's disk. */
   public BackupAgent(
-      BackupPlan plan,
+      BackupConfig config,
       Environment environment,
       BackupMetrics metrics,
       long memberId,
@@ -89,9 +89,11 @@ public final class BackupAgent implements Agent {
       LongSupplier revision,
       BackupCoordination coordination) {
     this(
-        plan,
+        config,
         new BackupDirectory(
-            new DirectoryStore(ArchiveDirectory.disk(environment), plan.directory()), memberId, ""),
+            new DirectoryStore(ArchiveDirectory.disk(environment), config.directory()),
+            memberId,
+            ""),
         environment,
         metrics,
         pin,
@@ -105,7 +107,7 @@ public final class BackupAgent implements Agent {
    * @param coordination shared with the agent that archives the log
    */
   public BackupAgent(
-      BackupPlan plan,
+      BackupConfig config,
       BackupDirectory directory,
       Environment environment,
       BackupMetrics metrics,
@@ -113,7 +115,7 @@ public final class BackupAgent implements Agent {
       LongSupplier revision,
       BackupCoordination coordination) {
     this.coordination = coordination;
-    this.plan = plan;
+    this.config = config;
     this.environment = environment;
     this.metrics = metrics;
 
@@ -134,7 +136,7 @@ public final class BackupAgent implements Agent {
         notBeforeNanos = nowNanos;
         dueNanos = nowNanos + Math.max(untilFirst(), coordination.isExpected() ? ARCHIVE_NANOS : 0);
         scheduled = true;
-        directory.label(plan.mount());
+        directory.label(config.mount());
       }
       if (nowNanos - deadlineNanos() < 0) {
         return 0;
@@ -157,21 +159,21 @@ public final class BackupAgent implements Agent {
     long left =
         directory
             .newest(Instant.ofEpochMilli(now))
-            .map(at -> at.toEpochMilli() + plan.intervalNanos() / NANOS_PER_MILLI - now)
+            .map(at -> at.toEpochMilli() + config.intervalNanos() / NANOS_PER_MILLI - now)
             .orElse(0L);
-    return Math.min(plan.intervalNanos(), Math.max(0, left) * NANOS_PER_MILLI);
+    return Math.min(config.intervalNanos(), Math.max(0, left) * NANOS_PER_MILLI);
   }
 
   private void work(long nowNanos) throws IOException {
     if (writer == null) {
-      dueNanos = nowNanos + plan.intervalNanos();
+      dueNanos = nowNanos + config.intervalNanos();
       // The pinned state may be newer than the revision in the name, but never older.
       Instant at = Instant.ofEpochMilli(environment.clock().wallMillis());
       name =
           directory.unusedName(
               at.truncatedTo(ChronoUnit.SECONDS),
               revision.getAsLong(),
-              !plan.recipients().isEmpty());
+              !config.recipients().isEmpty());
       begin();
     } else if (!writer.step()) {
       finished();
@@ -179,16 +181,16 @@ public final class BackupAgent implements Agent {
   }
 
   private void begin() throws IOException {
-    plan.mount().check();
-    directory.label(plan.mount());
+    config.mount().check();
+    directory.label(config.mount());
     backupLineage = coordination.id();
     BackendSnapshot snapshot = pin.get();
     backupIndex = number(snapshot, "consistent_index");
     backupTerm = number(snapshot, "term");
     removedMembers = removedMembers(snapshot);
-    StateFile state = new StateFile(snapshot, plan.version());
+    StateFile state = new StateFile(snapshot, config.version());
     try {
-      writer = directory.begin(name, state, plan.recipients());
+      writer = directory.begin(name, state, config.recipients());
     } finally {
       if (writer == null) {
         state.close();
@@ -238,10 +240,10 @@ public final class BackupAgent implements Agent {
     try {
       BackupRetention.Result result =
           new BackupRetention(
-                  directory.store(), directory.memberId(), plan.retention(), removedMembers)
+                  directory.store(), directory.memberId(), config.retention(), removedMembers)
               .run(
                   new BackupRetention.Taken(name, backupLineage, backupIndex),
-                  name.at().minusNanos(2 * plan.intervalNanos()));
+                  name.at().minusNanos(2 * config.intervalNanos()));
       coordination.unneeded(result.unneeded());
       return result.removed();
     } catch (IOException e) {
@@ -252,7 +254,7 @@ public final class BackupAgent implements Agent {
   }
 
   private void failed(long nowNanos, Exception cause) {
-    long retry = Math.min(RETRY_NANOS, plan.intervalNanos());
+    long retry = Math.min(RETRY_NANOS, config.intervalNanos());
     dueNanos = nowNanos + retry;
     notBeforeNanos = dueNanos;
     scheduled = true;

@@ -62,8 +62,8 @@ final class NewMemberDirectory implements AutoCloseable {
    *
    * @throws IOException if the directory already has one
    */
-  static NewMemberDirectory begin(RestorePlan plan) throws IOException {
-    NewMemberDirectory member = new NewMemberDirectory(plan.dataDir(), plan.walDir());
+  static NewMemberDirectory begin(RestoreConfig config) throws IOException {
+    NewMemberDirectory member = new NewMemberDirectory(config.dataDir(), config.walDir());
     member.requireAbsent();
     for (Path at = member.dataDir; at != null && !Files.exists(at); at = at.getParent()) {
       member.created = at;
@@ -73,7 +73,7 @@ final class NewMemberDirectory implements AutoCloseable {
         DirectoryLock.acquire(
             member.disk, member.building, member.walElsewhere ? member.walDir : member.buildingWal);
     try {
-      member.prepare(plan.encryption());
+      member.prepare(config.encryption());
       return member;
     } catch (IOException | RuntimeException e) {
       member.close();
@@ -81,7 +81,7 @@ final class NewMemberDirectory implements AutoCloseable {
     }
   }
 
-  private void prepare(RestorePlan.Encryption key) throws IOException {
+  private void prepare(RestoreConfig.Encryption key) throws IOException {
     requireAbsent(); // again, because another process may have been faster
     Path unused = dataDir.resolve(DataDirectories.MEMBER);
     DirectoryLock.acquireExisting(disk, unused, unused).close();

@@ -98,15 +98,16 @@ public record NewestState(List<RestorePath> paths) {
    * @param bumpBy how far to advance the revision
    */
   public RestoredMemberWriter.Result restore(
-      BackupStore store, Identities identities, RestorePlan plan, long bumpBy) throws IOException {
+      BackupStore store, Identities identities, RestoreConfig config, long bumpBy)
+      throws IOException {
     ArchiveDirectory archive = new ArchiveDirectory(store, identities);
     for (int i = 0; ; i++) {
       RestorePath path = paths.get(i);
       try (BackupFile backup =
-          BackupFile.open(store, path.backup(), identities, plan.dataDir().toAbsolutePath())) {
+          BackupFile.open(store, path.backup(), identities, config.dataDir().toAbsolutePath())) {
         backup.verifyChecksum(RestoreProgress.NONE);
         backup.checkPages(RestoreProgress.NONE);
-        return new RestoredMemberWriter(plan, RestoreProgress.NONE, 0)
+        return new RestoredMemberWriter(config, RestoreProgress.NONE, 0)
             .run(new BoltBackend(backup.bolt()), bumpBy, state -> replay(archive, path, state));
       } catch (IOException | MvccException | IllegalStateException e) {
         if (i + 1 == paths.size()) {

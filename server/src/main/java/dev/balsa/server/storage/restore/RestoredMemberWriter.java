@@ -29,7 +29,7 @@ import java.util.List;
  * @param estimatedRecords estimated number of records to import
  */
 public record RestoredMemberWriter(
-    RestorePlan plan, RestoreProgress progress, long estimatedRecords) {
+    RestoreConfig config, RestoreProgress progress, long estimatedRecords) {
 
   /** Changes the imported state before the members are written to it. */
   @FunctionalInterface
@@ -47,8 +47,8 @@ public record RestoredMemberWriter(
    * @param records number of imported history records
    */
   public record Result(
-      RestorePlan plan,
-      RestorePlan.Membership membership,
+      RestoreConfig config,
+      RestoreConfig.Membership membership,
       long revision,
       long compactRevision,
       long keys,
@@ -62,7 +62,7 @@ public record RestoredMemberWriter(
    * @throws dev.balsa.mvcc.MvccException if the state is inconsistent
    */
   public Result run(Backend state, long bumpBy, Finish finish) throws IOException {
-    try (NewMemberDirectory member = NewMemberDirectory.begin(plan)) {
+    try (NewMemberDirectory member = NewMemberDirectory.begin(config)) {
       Result result = makeStore(member, state, bumpBy, finish);
       makeLog(member, result.membership());
       member.complete();
@@ -75,7 +75,7 @@ public record RestoredMemberWriter(
    * observes.
    */
   public void dryRun(Backend state, Finish finish) throws IOException {
-    try (NewMemberDirectory member = NewMemberDirectory.begin(plan)) {
+    try (NewMemberDirectory member = NewMemberDirectory.begin(config)) {
       makeStore(member, state, 0, finish);
     }
   }
@@ -92,12 +92,12 @@ public record RestoredMemberWriter(
         StateImport.bump(backend, store.revision() + bumpBy);
         store = check(backend, store.view().keyCount());
       }
-      RestorePlan.Membership identified = plan.membership(store.revision());
+      RestoreConfig.Membership identified = config.membership(store.revision());
       putMembers(store, identified.members());
       store.flush();
       StoreDirectory.saveIndex(member.disk(), member.storeDirectory(), store);
       return new Result(
-          plan,
+          config,
           identified,
           store.view().revision(),
           store.view().compactRevision(),
@@ -135,7 +135,7 @@ public record RestoredMemberWriter(
     store.commitBatch(members.size(), FirstEntries.TERM);
   }
 
-  private static void makeLog(NewMemberDirectory member, RestorePlan.Membership identified)
+  private static void makeLog(NewMemberDirectory member, RestoreConfig.Membership identified)
       throws IOException {
     byte[] metadata = new WalMetadata(identified.self().id(), identified.clusterId()).encode();
     List<Entry> entries = FirstEntries.of(identified.members());

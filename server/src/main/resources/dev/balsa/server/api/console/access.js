@@ -2,7 +2,7 @@
 /** Users, their roles, and the permissions of the roles. */
 import { call, user as self } from './api.js';
 import { decode, encode, fromField, prefixEnd } from './bytes.js';
-import { ask, button, complain, field, fill, h, icon, keyText, tell } from './dom.js';
+import { ask, button, complain, field, fill, h, icon, keyText, notify } from './dom.js';
 import { problem } from './trouble.js';
 
 const auth = (/** @type {string} */ what, /** @type {object} */ body = {}) => call('/v3/auth/' + what, body);
@@ -99,7 +99,7 @@ export default function access(_, leaving) {
 
   /** @param {string} name */
   async function password(name) {
-    if (await ask('New password for ' + name, secret(), { ok: 'Change', act: form => auth('user/changepw', { name, password: form.get('password') }) })) tell('Password changed');
+    if (await ask('New password for ' + name, secret(), { ok: 'Change', act: form => auth('user/changepw', { name, password: form.get('password') }) })) notify('Password changed');
   }
 
   async function addUser() {

@@ -158,7 +158,7 @@ export async function* stream(path, body, signal) {
  * @returns {AsyncGenerator<any>} the gateway's answers; the first confirms the watch
  */
 export async function* watch(range, signal) {
-  const question = { create_request: range };
+  const query = { create_request: range };
   const token = sessionStorage.getItem(TOKEN);
   const socket = new WebSocket(location.origin.replace(/^http/, 'ws') + BASE + '/v3/watch', token ? ['Bearer', token] : []);
   /** @type {string[]} */
@@ -170,7 +170,7 @@ export async function* watch(range, signal) {
     over = true;
     wake();
   };
-  socket.onopen = () => socket.send(JSON.stringify(question));
+  socket.onopen = () => socket.send(JSON.stringify(query));
   socket.onmessage = event => {
     arrived.push(event.data);
     wake();
@@ -199,5 +199,5 @@ export async function* watch(range, signal) {
   } finally {
     socket.close();
   }
-  if (!any && !signal.aborted) yield* stream('/v3/watch', question, signal);
+  if (!any && !signal.aborted) yield* stream('/v3/watch', query, signal);
 }

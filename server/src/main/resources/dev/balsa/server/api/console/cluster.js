@@ -4,7 +4,7 @@ import { call } from './api.js';
 import { button, complain, count, fill, h, icon, refill, size, some, span } from './dom.js';
 import { plot } from './plot.js';
 import { problem } from './trouble.js';
-import { addMember, compact, defragment, moveLeader, promote, remedy, remove, snapshot } from './upkeep.js';
+import { addMember, compact, defragment, moveLeader, promote, remedy, remove, snapshot } from './maintenance.js';
 
 /**
  * @typedef {{ID: string, name?: string, peerURLs?: string[], clientURLs?: string[], isLearner?: boolean}} Member

@@ -146,7 +146,7 @@ function toasts() {
  * @param {Child} text
  * @param {string} [kind]
  */
-export function tell(text, kind = '') {
+export function notify(text, kind = '') {
   const toast = h('div', { class: 'toast ' + kind }, text);
   toasts().append(toast);
   setTimeout(() => toast.remove(), kind === 'bad' ? 9000 : 3500);
@@ -155,7 +155,7 @@ export function tell(text, kind = '') {
 /** @param {any} e */
 export function complain(e) {
   if (e?.name === 'AbortError') return;
-  tell(e?.message || String(e), 'bad');
+  notify(e?.message || String(e), 'bad');
 }
 
 /**
@@ -234,7 +234,7 @@ export async function copy(text, what) {
     document.execCommand('copy');
     area.remove();
   }
-  tell(what + ' copied');
+  notify(what + ' copied');
 }
 
 /** @param {number|string|bigint} number */

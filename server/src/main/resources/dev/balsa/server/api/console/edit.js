@@ -2,7 +2,7 @@
 /** Writing values: a new key, a new value, an old version restored. */
 import { call } from './api.js';
 import { decode, encode, fromField, fromText, toField, toText } from './bytes.js';
-import { ask, button, complain, count, discard, field, fill, h, keyText, tell } from './dom.js';
+import { ask, button, complain, count, discard, field, fill, h, keyText, notify } from './dom.js';
 import { protect } from './route.js';
 import { showChange } from './values.js';
 
@@ -88,7 +88,7 @@ export async function editNew(prefix, changed, value = '') {
     },
   });
   if (key !== undefined) {
-    tell('Created');
+    notify('Created');
     changed(key);
   }
 }
@@ -110,7 +110,7 @@ export async function restore(key, old) {
       if (!await putIfUnchanged(key, value, latest)) throw new Error('Another client has just changed this key. Close this window and compare again.');
     },
   });
-  if (done) tell('Restored');
+  if (done) notify('Restored');
   return !!done;
 }
 
@@ -153,7 +153,7 @@ export function editor(key, base, signal, closed) {
       },
     });
     if (done) {
-      tell('Saved');
+      notify('Saved');
       close(true);
     }
   }

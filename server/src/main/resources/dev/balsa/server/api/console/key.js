@@ -2,7 +2,7 @@
 /** One key: its value now or at a moment of the past, its versions, and changing it. */
 import { call, watch } from './api.js';
 import { decode, encode, fromText, toAddress, toField } from './bytes.js';
-import { ask, button, complain, copy, count, fill, h, icon, keyText, save, size, span, tell, when } from './dom.js';
+import { ask, button, complain, copy, count, fill, h, icon, keyText, save, size, span, notify, when } from './dom.js';
 import { editNew, editor, read, restore } from './edit.js';
 import { before } from './moment.js';
 import { address } from './route.js';
@@ -148,7 +148,7 @@ export function showKey(key, params, changed, signal, past) {
       },
     });
     if (done) {
-      tell('Deleted');
+      notify('Deleted');
       changed();
     }
   }

@@ -72,8 +72,8 @@ export default function keys(first, leaving) {
       summary, tree.element),
     detail);
 
-  /** @param {object} question */
-  const readTree = question => call('/balsa/tree', { separator: encode(separator()), revision: past?.revision, ...question }, options);
+  /** @param {object} query */
+  const readTree = query => call('/balsa/tree', { separator: encode(separator()), revision: past?.revision, ...query }, options);
 
   /** @param {Bytes} [key] to be shown now; none if the key was deleted */
   function changed(key) {

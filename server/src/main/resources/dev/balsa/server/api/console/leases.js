@@ -2,7 +2,7 @@
 /** Leases: their remaining time and the keys that expire with them. */
 import { call } from './api.js';
 import { decode, fromText, toLooseText } from './bytes.js';
-import { ask, button, fill, h, icon, keyText, some, span, tell } from './dom.js';
+import { ask, button, fill, h, icon, keyText, some, span, notify } from './dom.js';
 import { address } from './route.js';
 import { problem } from './trouble.js';
 
@@ -23,7 +23,7 @@ export async function revoke(lease) {
     h('ul', { class: 'few' }, keys.slice(0, 10).map((/** @type {string} */ key) => h('li', null, keyText(decode(key)))), keys.length > 10 && h('li', null, '…')),
     h('p', null, 'The client that holds it is told so at its next keep-alive.'),
   ], { ok: 'Revoke', danger: true, act: () => call('/v3/lease/revoke', { ID: lease.ID }) });
-  if (done) tell('Revoked');
+  if (done) notify('Revoked');
   return done;
 }
 
@@ -72,7 +72,7 @@ export default function leases(params, leaving) {
       h('td', null, left >= 0 && [
         button('Renew', async () => {
           await call('/v3/lease/keepalive', { ID: lease.ID }, options);
-          tell('Renewed');
+          notify('Renewed');
           await load();
         }, { kind: 'writes', title: 'Restart its time once' }),
         button('Revoke…', () => revoke(lease).then(load), { kind: 'danger writes' }),

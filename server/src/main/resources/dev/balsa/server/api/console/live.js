@@ -37,10 +37,10 @@ export default function live(first, leaving) {
       held.forEach(show);
       held = [];
     }
-    tellState();
+    showState();
   } });
 
-  function tellState(/** @type {string} */ trouble = '') {
+  function showState(/** @type {string} */ trouble = '') {
     fill(pause, icon(paused ? 'play' : 'pause'), h('span', null, paused ? 'Resume' : 'Pause'));
     state.textContent = trouble || (paused ? 'Paused. ' + some(held.length, 'new change') + '.' : seen ? some(seen, 'change') + '.' : there ? 'Waiting for changes…' : 'Connecting…');
   }
@@ -87,7 +87,7 @@ export default function live(first, leaving) {
     seen = 0;
     there = false;
     fill(list, empty);
-    tellState();
+    showState();
     let from = 0n;
     while (!signal.aborted) {
       try {
@@ -99,7 +99,7 @@ export default function live(first, leaving) {
               fill(list, h('li', null, await ownRanges('live')));
               return;
             }
-            tellState(answer.compact_revision ? 'Some changes were compacted before they could be shown.' : answer.cancel_reason || 'The server has ended the watch.');
+            showState(answer.compact_revision ? 'Some changes were compacted before they could be shown.' : answer.cancel_reason || 'The server has ended the watch.');
             break;
           }
           there = true;
@@ -110,7 +110,7 @@ export default function live(first, leaving) {
             arrived(event);
             from = BigInt(event.kv.mod_revision) + 1n;
           }
-          tellState();
+          showState();
         }
       } catch (e) {
         if (signal.aborted) return;
@@ -119,7 +119,7 @@ export default function live(first, leaving) {
           fill(list, h('li', null, problem(e, follow)));
           return;
         }
-        tellState('This member does not answer. Reconnecting…');
+        showState('This member does not answer. Reconnecting…');
       }
       await new Promise(resolve => setTimeout(resolve, 1000));
     }

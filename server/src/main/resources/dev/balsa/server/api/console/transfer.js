@@ -7,7 +7,7 @@
  */
 import { call } from './api.js';
 import { decode, encode, fromField, fromText, prefixRange, toAddress, toField, toText } from './bytes.js';
-import { ask, complain, count, field, fill, h, icon, keyText, save, some, tell } from './dom.js';
+import { ask, complain, count, field, fill, h, icon, keyText, save, some, notify } from './dom.js';
 import { go } from './route.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -98,7 +98,7 @@ async function exportAll(prefix, revision) {
     lines.push(...page.map(({ key, value }) => JSON.stringify({ ...named(key, 'key'), ...named(value, 'value') }) + '\n'));
   }
   save((toAddress(prefix).replace(/[^\w.-]+/g, '_').replace(/^_|_$/g, '') || 'keys') + '.jsonl', lines, 'application/jsonl');
-  tell(some(lines.length, 'key') + ' exported');
+  notify(some(lines.length, 'key') + ' exported');
 }
 
 const keepExisting = () => h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'keep', checked: true }), 'Keep the current value of keys that exist');
@@ -116,7 +116,7 @@ async function importAll(changed) {
     },
   });
   if (done) {
-    tell(count(done[0]) + ' of ' + some(done[1], 'key') + ' imported');
+    notify(count(done[0]) + ' of ' + some(done[1], 'key') + ' imported');
     changed();
   }
 }
@@ -136,7 +136,7 @@ async function copyAll(prefix, changed) {
     },
   });
   if (done) {
-    tell(some(done.copied, 'key') + ' copied');
+    notify(some(done.copied, 'key') + ' copied');
     changed();
     go('keys', { at: done.to });
   }
@@ -158,7 +158,7 @@ export async function restoreAll(prefix, revision) {
     },
   });
   if (done) {
-    tell(some(done.put, 'key') + ' restored');
+    notify(some(done.put, 'key') + ' restored');
     go('keys', { at: prefix });
   }
 }
@@ -177,7 +177,7 @@ async function deleteAll(prefix, changed) {
     },
   });
   if (done) {
-    tell(some(done.deleted || 0, 'key') + ' deleted');
+    notify(some(done.deleted || 0, 'key') + ' deleted');
     changed();
   }
 }

@@ -282,7 +282,7 @@ final class Browser implements AutoCloseable {
   }
 
   /** Sends a command of the Chrome DevTools Protocol, such as setting the screen size. */
-  JsonElement tell(String command, Map<String, ?> parameters) throws IOException {
+  JsonElement devTools(String command, Map<String, ?> parameters) throws IOException {
     return send(
         "POST", session + "/goog/cdp/execute", Map.of("cmd", command, "params", parameters));
   }

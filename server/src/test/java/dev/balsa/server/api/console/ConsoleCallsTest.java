@@ -10,7 +10,7 @@ import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.api.transport.TestKeys;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -157,8 +157,8 @@ class ConsoleCallsTest {
       throws Exception {
     Path log = directory.resolve("audit.log");
     TestAuthority authority = TestAuthority.in(directory, "known");
-    TlsPlan.KeyFiles server = authority.issue("server", Wish.of("server", "localhost"));
-    TlsPlan.KeyFiles alice = authority.issue("alice", Wish.of("alice", "client.test"));
+    TlsConfig.KeyFiles server = authority.issue("server", Wish.of("server", "localhost"));
+    TlsConfig.KeyFiles alice = authority.issue("alice", Wish.of("alice", "client.test"));
     try (EmbeddedBalsa audited =
         EmbeddedBalsa.builder()
             .listen()

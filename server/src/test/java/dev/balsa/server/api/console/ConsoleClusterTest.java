@@ -205,7 +205,7 @@ class ConsoleClusterTest {
   void aSnapshotIsSavedAsAFile() throws Exception {
     Path folder = Files.createTempDirectory("balsa-snapshot");
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
-      browser.tell(
+      browser.devTools(
           "Browser.setDownloadBehavior",
           Map.of("behavior", "allow", "downloadPath", folder.toString()));
       open(balsa);

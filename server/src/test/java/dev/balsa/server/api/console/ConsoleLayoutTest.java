@@ -18,7 +18,7 @@ class ConsoleLayoutTest extends ConsoleFixture {
 
   @AfterEach
   void restoreWindow() throws IOException {
-    browser.tell("Emulation.clearDeviceMetricsOverride", Map.of());
+    browser.devTools("Emulation.clearDeviceMetricsOverride", Map.of());
   }
 
   @ParameterizedTest
@@ -48,7 +48,7 @@ class ConsoleLayoutTest extends ConsoleFixture {
   }
 
   private void resize(int width) throws IOException {
-    browser.tell(
+    browser.devTools(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
   }

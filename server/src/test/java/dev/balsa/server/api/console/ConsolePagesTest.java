@@ -338,7 +338,7 @@ class ConsolePagesTest extends ConsoleFixture {
     balsa.client().kv().put("x/text", "grüße\n\"<b>\u2028").await();
     balsa.client().kv().put(Bytes.of(bytes), Bytes.of(bytes)).await();
     Path folder = Files.createTempDirectory("balsa-export");
-    browser.tell(
+    browser.devTools(
         "Browser.setDownloadBehavior",
         Map.of("behavior", "allow", "downloadPath", folder.toString()));
     open("keys");
@@ -444,7 +444,7 @@ class ConsolePagesTest extends ConsoleFixture {
     browser.press(Browser.ENTER);
     browser.see("[role=group] .row", "c");
     try {
-      browser.tell(
+      browser.devTools(
           "Emulation.setDeviceMetricsOverride",
           Map.of("width", 360, "height", 740, "deviceScaleFactor", 1, "mobile", true));
       for (String page :
@@ -467,7 +467,7 @@ class ConsolePagesTest extends ConsoleFixture {
             page + " is wider than the screen");
       }
     } finally {
-      browser.tell("Emulation.clearDeviceMetricsOverride", Map.of());
+      browser.devTools("Emulation.clearDeviceMetricsOverride", Map.of());
     }
   }
 }

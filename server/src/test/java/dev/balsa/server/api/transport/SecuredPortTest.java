@@ -17,7 +17,7 @@ import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import dev.balsa.server.platform.tls.TlsServer;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -54,9 +54,9 @@ class SecuredPortTest {
 
   private static TestAuthority authority;
   private static TestAuthority stranger;
-  private static TlsPlan.KeyFiles server;
-  private static TlsPlan.KeyFiles alice;
-  private static TlsPlan.KeyFiles revoked;
+  private static TlsConfig.KeyFiles server;
+  private static TlsConfig.KeyFiles alice;
+  private static TlsConfig.KeyFiles revoked;
   private static DirectReplica replica;
   private static ClientPort port;
   private static InetSocketAddress mutual;
@@ -76,7 +76,7 @@ class SecuredPortTest {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     port =
         open(
-            plan(BOTH_VERSIONS, List.of()),
+            config(BOTH_VERSIONS, List.of()),
             new Listener(any, false, true),
             new Listener(any, true, true),
             new Listener(UnixDomainSocketAddress.of(socket), true, false));
@@ -91,8 +91,8 @@ class SecuredPortTest {
     assertTrue(Files.notExists(socket), "the socket is gone with its server");
   }
 
-  private static TlsPlan plan(List<String> versions, List<String> suites) {
-    return new TlsPlan(
+  private static TlsConfig config(List<String> versions, List<String> suites) {
+    return new TlsConfig(
         "client",
         server,
         server,
@@ -107,18 +107,18 @@ class SecuredPortTest {
         false);
   }
 
-  private static ClientPort open(TlsPlan plan, Listener... listeners) throws IOException {
+  private static ClientPort open(TlsConfig config, Listener... listeners) throws IOException {
     Metrics metrics = new Metrics();
     ApiServices api =
         new ApiServices(
             replica.api(), ApiSettings.DEFAULT, metrics, SystemEnvironment.SYSTEM_CLOCK);
     return ClientPort.open(
-        new ListenSettings(List.of(listeners), TlsServer.open(plan), BalsaConfig.defaults()),
+        new ListenSettings(List.of(listeners), TlsServer.open(config), BalsaConfig.defaults()),
         api,
         new HttpPages(replica.api(), ApiSettings.DEFAULT, metrics));
   }
 
-  private static void put(InetSocketAddress address, TlsPlan.KeyFiles shown) throws IOException {
+  private static void put(InetSocketAddress address, TlsConfig.KeyFiles shown) throws IOException {
     TlsChannelCredentials.Builder tls =
         TlsChannelCredentials.newBuilder().trustManager(authority.certificate().toFile());
     if (shown != null) {
@@ -133,7 +133,7 @@ class SecuredPortTest {
   }
 
   /** The private key in the only format that gRPC reads. */
-  private static java.io.InputStream pkcs8(TlsPlan.KeyFiles files) throws IOException {
+  private static java.io.InputStream pkcs8(TlsConfig.KeyFiles files) throws IOException {
     return new java.io.ByteArrayInputStream(TestKeys.pkcs8(files).getBytes(StandardCharsets.UTF_8));
   }
 
@@ -163,17 +163,17 @@ class SecuredPortTest {
     refuses(revoked);
   }
 
-  private static void refuses(TlsPlan.KeyFiles shown) {
+  private static void refuses(TlsConfig.KeyFiles shown) {
     assertEquals(Status.Code.UNAVAILABLE, failureOf(() -> put(mutual, shown)).getCode());
   }
 
   @Test
   void reloadsCertificatesAtTheNextHandshakeAndKeepsTheOldOnesIfInvalid() throws Exception {
     TestAuthority own = TestAuthority.in(directory.resolve("renewed"), "renewed");
-    TlsPlan.KeyFiles files = own.issue("server", Wish.of("first", "localhost"));
+    TlsConfig.KeyFiles files = own.issue("server", Wish.of("first", "localhost"));
     try (ClientPort renewed =
         open(
-            TestAuthority.plan(files, null),
+            TestAuthority.config(files, null),
             Listener.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .and(new Listener(null, false, true)))) {
       int at = renewed.addresses().get(0).getPort();
@@ -226,7 +226,7 @@ class SecuredPortTest {
   void logsOnceForEachClientWhyItIsRejected() throws IOException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (LogTap log = new LogTap("dev.balsa.server.platform.tls");
-        ClientPort fresh = open(plan(BOTH_VERSIONS, List.of()), new Listener(any, false, true))) {
+        ClientPort fresh = open(config(BOTH_VERSIONS, List.of()), new Listener(any, false, true))) {
       InetSocketAddress address = fresh.addresses().get(0);
       for (int attempt = 0; attempt < 3; attempt++) {
         assertEquals(400, answerTo(address, "GET /health HTTP/1.1\r\n\r\n").status());
@@ -283,7 +283,7 @@ class SecuredPortTest {
             IOException.class,
             () ->
                 open(
-                    plan(BOTH_VERSIONS, List.of()),
+                    config(BOTH_VERSIONS, List.of()),
                     new Listener(UnixDomainSocketAddress.of(socket), true, false)));
     assertTrue(taken.getMessage().contains("Address already in use"), taken.getMessage());
   }
@@ -307,8 +307,8 @@ class SecuredPortTest {
     String suite = "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384";
     Listener listener =
         new Listener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), false, true);
-    try (ClientPort newest = open(plan(List.of("TLSv1.3"), List.of()), listener);
-        ClientPort chosen = open(plan(List.of("TLSv1.2"), List.of(suite)), listener)) {
+    try (ClientPort newest = open(config(List.of("TLSv1.3"), List.of()), listener);
+        ClientPort chosen = open(config(List.of("TLSv1.2"), List.of(suite)), listener)) {
       assertThrows(SSLException.class, () -> handshake(newest, "TLSv1.2", suite));
       assertEquals(suite, handshake(chosen, "TLSv1.2", suite));
       assertThrows(

@@ -1,7 +1,7 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.server.platform.tls.TestAuthority;
-import dev.balsa.server.platform.tls.TlsPlan;
+import dev.balsa.server.platform.tls.TlsConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -33,7 +33,7 @@ public final class TestKeys {
    *
    * @param shown the client's certificate; null for none
    */
-  public static SSLContext context(TestAuthority authority, TlsPlan.KeyFiles shown)
+  public static SSLContext context(TestAuthority authority, TlsConfig.KeyFiles shown)
       throws Exception {
     KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
     trusted.load(null, null);
@@ -55,7 +55,7 @@ public final class TestKeys {
   }
 
   static HttpResponse<String> get(
-      TestAuthority authority, TlsPlan.KeyFiles shown, HttpClient.Version version, String url)
+      TestAuthority authority, TlsConfig.KeyFiles shown, HttpClient.Version version, String url)
       throws Exception {
     HttpClient client =
         HttpClient.newBuilder().sslContext(context(authority, shown)).version(version).build();
@@ -64,13 +64,13 @@ public final class TestKeys {
   }
 
   /** The private key in the only format that gRPC reads. */
-  static String pkcs8(TlsPlan.KeyFiles files) throws IOException {
+  static String pkcs8(TlsConfig.KeyFiles files) throws IOException {
     return "-----BEGIN PRIVATE KEY-----\n"
         + Base64.getMimeEncoder().encodeToString(key(files).getEncoded())
         + "\n-----END PRIVATE KEY-----\n";
   }
 
-  private static PrivateKey key(TlsPlan.KeyFiles files) throws IOException {
+  private static PrivateKey key(TlsConfig.KeyFiles files) throws IOException {
     try (PEMParser parser = new PEMParser(Files.newBufferedReader(files.key()))) {
       Object read = parser.readObject();
       JcaPEMKeyConverter converter = new JcaPEMKeyConverter();

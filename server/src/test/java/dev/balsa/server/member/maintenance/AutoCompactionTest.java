@@ -139,7 +139,8 @@ class AutoCompactionTest {
   void byDefaultNothingIsForgotten() {
     NodeConfig config = NodeConfig.of(100, 1_000, 50, 20, 1 << 20, 0);
     assertEquals(
-        List.of(), Upkeep.tasks(null, null, "3.7.0", config, SystemEnvironment.SYSTEM_CLOCK));
+        List.of(),
+        MaintenanceTasks.tasks(null, null, "3.7.0", config, SystemEnvironment.SYSTEM_CLOCK));
   }
 
   @Test

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.server.member.membership.Observation.Health;
-import dev.balsa.server.member.membership.Observation.Observed;
+import dev.balsa.server.member.membership.ClusterObservation.Health;
+import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberProfile;
@@ -111,7 +111,7 @@ class VoterPolicyTest {
         members.append(other[random.nextInt(other.length)]);
         members.append(random.nextBoolean() ? ":ephemeral" : "");
       }
-      Observation cluster = observe(1 + random.nextInt(5), members.toString());
+      ClusterObservation cluster = observe(1 + random.nextInt(5), members.toString());
       Step step = VoterPolicy.INSTANCE.next(cluster);
       String context = "seed " + seed + ", " + members + ": " + step;
       if (step instanceof Step.Remove remove) {
@@ -127,11 +127,11 @@ class VoterPolicyTest {
     }
   }
 
-  private static Observed member(Observation cluster, long id) {
+  private static Observed member(ClusterObservation cluster, long id) {
     return cluster.members().get((int) id - 0xa);
   }
 
-  private static Observation observe(int voters, String text) {
+  private static ClusterObservation observe(int voters, String text) {
     List<Observed> members = new ArrayList<>();
     TreeMap<Long, MemberProfile> profiles = new TreeMap<>();
     for (String word : text.split(" +", -1)) {
@@ -157,7 +157,7 @@ class VoterPolicyTest {
     var state =
         new AutopilotState(
             true, voters, text.contains(":paused"), profiles, AutopilotState.Swap.NONE, Set.of());
-    return new Observation(0xa, state, members, VOTER_TIMEOUT, OBSERVER_TIMEOUT);
+    return new ClusterObservation(0xa, state, members, VOTER_TIMEOUT, OBSERVER_TIMEOUT);
   }
 
   private static String text(Step step) {

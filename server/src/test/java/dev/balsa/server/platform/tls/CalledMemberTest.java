@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,9 +15,9 @@ class CalledMemberTest {
 
   @TempDir Path directory;
 
-  private static TlsPlan plan(
+  private static TlsConfig config(
       KeyFiles own, TestAuthority authority, List<String> commonNames, List<String> hostNames) {
-    return new TlsPlan(
+    return new TlsConfig(
         "peer",
         own,
         own,
@@ -37,9 +37,9 @@ class CalledMemberTest {
     TestAuthority authority = TestAuthority.in(directory, "known");
     KeyFiles member = authority.issue("member", Wish.of("member", "127.0.0.1", "m.test"));
     KeyFiles guest = authority.issue("guest", Wish.of("guest", "127.0.0.1", "guest.test"));
-    TlsPlan byName = plan(member, authority, List.of("x", "member"), List.of());
-    TlsPlan byHost = plan(member, authority, List.of(), List.of("m.test"));
-    TlsPlan anyName = plan(guest, authority, List.of(), List.of());
+    TlsConfig byName = config(member, authority, List.of("x", "member"), List.of());
+    TlsConfig byHost = config(member, authority, List.of(), List.of("m.test"));
+    TlsConfig anyName = config(guest, authority, List.of(), List.of());
     try (TlsGreeter other = new TlsGreeter(TlsServer.open(byName));
         TlsGreeter stranger = new TlsGreeter(TlsServer.open(anyName))) {
       assertEquals("member", other.greets(TlsClient.open(byName).context()));

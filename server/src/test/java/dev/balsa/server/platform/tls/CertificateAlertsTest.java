@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +19,8 @@ class CertificateAlertsTest {
   private TestAuthority authority;
   private KeyFiles member;
 
-  private TlsPlan plan(KeyFiles own, Path revocations, List<String> commonNames) {
-    return new TlsPlan(
+  private TlsConfig config(KeyFiles own, Path revocations, List<String> commonNames) {
+    return new TlsConfig(
         "peer",
         own,
         own,
@@ -36,7 +36,7 @@ class CertificateAlertsTest {
   }
 
   private String told(KeyFiles caller, TlsGreeter greeter) throws IOException {
-    return greeter.answers(TlsClient.open(plan(caller, null, List.of())).context());
+    return greeter.answers(TlsClient.open(config(caller, null, List.of())).context());
   }
 
   @Test
@@ -50,7 +50,7 @@ class CertificateAlertsTest {
     KeyFiles stranger =
         TestAuthority.in(directory.resolve("unknown"), "unknown")
             .issue("stranger", Wish.of("member", "127.0.0.1"));
-    TlsPlan strict = plan(member, revocations, List.of("member"));
+    TlsConfig strict = config(member, revocations, List.of("member"));
     try (TlsGreeter greeter = new TlsGreeter(TlsServer.open(strict))) {
       assertEquals("member", told(member, greeter));
       assertEquals("remote error: tls: bad certificate", told(guest, greeter));

@@ -1,6 +1,6 @@
 package dev.balsa.server.platform.tls;
 
-import static dev.balsa.server.platform.tls.TestAuthority.plan;
+import static dev.balsa.server.platform.tls.TestAuthority.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +13,7 @@ import dev.balsa.client.tls.OutgoingTrust;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.platform.tls.CertificateShapes.Change;
 import dev.balsa.server.platform.tls.CertificateShapes.Shape;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,7 +111,7 @@ class CertificateRulesTest {
         Shape::asClient,
         row -> {
           SSLContext client = EtcdVerdicts.presenting(row.chain());
-          try (TlsGreeter server = serverOrNull(plan(own, row.trusted()))) {
+          try (TlsGreeter server = serverOrNull(config(own, row.trusted()))) {
             return server != null && succeeds(row.shape().asClient(), () -> server.greets(client));
           }
         });
@@ -131,7 +131,7 @@ class CertificateRulesTest {
           } catch (IOException refusedAtStart) {
             return false;
           }
-          try (TlsGreeter server = serverOrNull(plan(row.own(), null))) {
+          try (TlsGreeter server = serverOrNull(config(row.own(), null))) {
             return server != null
                 && succeeds(row.shape().asServer(), () -> server.greets(client, row.chain().host));
           }
@@ -159,17 +159,17 @@ class CertificateRulesTest {
         rows.stream().filter(row -> row.shape().asClient() || row.shape().asServer()).toList(),
         shape -> shape.asClient() && shape.asServer(),
         row -> {
-          TlsPlan plan = plan(row.own(), row.trusted());
-          try (TlsGreeter server = serverOrNull(plan)) {
+          TlsConfig config = config(row.own(), row.trusted());
+          try (TlsGreeter server = serverOrNull(config)) {
             return server != null
-                && !server.greets(TlsClient.open(plan).context(), row.chain().host).isEmpty();
+                && !server.greets(TlsClient.open(config).context(), row.chain().host).isEmpty();
           }
         });
   }
 
-  private static TlsGreeter serverOrNull(TlsPlan plan) {
+  private static TlsGreeter serverOrNull(TlsConfig config) {
     try {
-      return new TlsGreeter(TlsServer.open(plan));
+      return new TlsGreeter(TlsServer.open(config));
     } catch (IOException refusedAtStart) {
       return null;
     }
@@ -189,7 +189,7 @@ class CertificateRulesTest {
       all.add(chain);
       SslContext client = TlsClient.forCalls(chain.writeTrusted(directory), null, false).context();
       try (TlsGreeter server =
-          new TlsGreeter(TlsServer.open(plan(chain.writeOwn(directory), null)))) {
+          new TlsGreeter(TlsServer.open(config(chain.writeOwn(directory), null)))) {
         ours.add(!server.greets(client, host).isEmpty());
       }
     }
@@ -206,9 +206,9 @@ class CertificateRulesTest {
               CertificateShapes.certManager(c);
               c.leaf.key = c.key(KeyKind.ED25519, "leaf");
             });
-    TlsPlan plan = plan(chain.writeOwn(directory), chain.writeTrusted(directory));
-    String message = assertThrows(IOException.class, () -> TlsClient.open(plan)).getMessage();
-    assertTrue(message.contains(plan.server().certificate().toString()), message);
+    TlsConfig config = config(chain.writeOwn(directory), chain.writeTrusted(directory));
+    String message = assertThrows(IOException.class, () -> TlsClient.open(config)).getMessage();
+    assertTrue(message.contains(config.server().certificate().toString()), message);
     assertTrue(message.endsWith("with a subject such as CN=etcd"), message);
   }
 
@@ -218,7 +218,7 @@ class CertificateRulesTest {
     DraftChain usual = chain(c -> {});
     DraftChain odd = chain(CertificateShapes::kubernetes);
     Path both = DraftChain.write(directory.resolve("both.pem"), List.of(usual.root, odd.root));
-    try (TlsGreeter server = new TlsGreeter(TlsServer.open(plan(ordinary, both)))) {
+    try (TlsGreeter server = new TlsGreeter(TlsServer.open(config(ordinary, both)))) {
       server.greets(EtcdVerdicts.presenting(odd));
       for (DraftChain next : List.of(usual, odd, usual, odd)) {
         assertEquals(

@@ -19,7 +19,7 @@ public enum CommonRecipe {
     } else {
       CertificateShapes.certManager(chain);
     }
-    TlsPlan.KeyFiles own = chain.writeOwn(directory);
+    TlsConfig.KeyFiles own = chain.writeOwn(directory);
     return new Issued(own.certificate(), own.key(), chain.writeTrusted(directory));
   }
 }

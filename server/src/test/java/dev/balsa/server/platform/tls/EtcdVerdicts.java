@@ -9,7 +9,7 @@ import dev.balsa.client.x509.ParsedCertificate;
 import dev.balsa.programs.OnPath;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.InetAddress;

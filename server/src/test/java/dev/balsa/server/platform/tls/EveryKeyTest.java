@@ -1,6 +1,6 @@
 package dev.balsa.server.platform.tls;
 
-import static dev.balsa.server.platform.tls.TestAuthority.plan;
+import static dev.balsa.server.platform.tls.TestAuthority.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.client.BalsaClient;
@@ -14,7 +14,7 @@ import dev.balsa.server.api.transport.ServerFixture;
 import dev.balsa.server.api.transport.TestKeys;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -126,7 +126,7 @@ class EveryKeyTest {
         ALL_AT_ONCE,
         table(
             (authority, files) -> {
-              try (TlsGreeter greeter = new TlsGreeter(TlsServer.open(plan(files, null)))) {
+              try (TlsGreeter greeter = new TlsGreeter(TlsServer.open(config(files, null)))) {
                 return callThatHears(
                     "stranger", () -> greeter.greets(TestKeys.context(authority, null)));
               }
@@ -141,7 +141,7 @@ class EveryKeyTest {
         ODD_ONES_AT_THE_SECOND_CALL,
         table(
             (authority, files) -> {
-              TlsServer server = TlsServer.open(plan(own, authority.certificate()));
+              TlsServer server = TlsServer.open(config(own, authority.certificate()));
               try (TlsGreeter greeter = new TlsGreeter(server)) {
                 return callThatHears(NAME, () -> greeter.greets(TestKeys.context(other, files)));
               }
@@ -154,7 +154,7 @@ class EveryKeyTest {
         ODD_ONES_AT_THE_SECOND_CALL,
         table(
             (authority, files) -> {
-              try (TlsGreeter greeter = new TlsGreeter(TlsServer.open(plan(files, null)))) {
+              try (TlsGreeter greeter = new TlsGreeter(TlsServer.open(config(files, null)))) {
                 TlsClient client = TlsClient.forCalls(authority.certificate(), null, false);
                 return callThatHears("stranger", () -> greeter.greets(client.context()));
               }
@@ -167,9 +167,9 @@ class EveryKeyTest {
         ALL_AT_ONCE,
         table(
             (authority, files) -> {
-              TlsPlan plan = plan(files, authority.certificate());
-              try (TlsGreeter greeter = new TlsGreeter(TlsServer.open(plan))) {
-                TlsClient client = TlsClient.open(plan);
+              TlsConfig config = config(files, authority.certificate());
+              try (TlsGreeter greeter = new TlsGreeter(TlsServer.open(config))) {
+                TlsClient client = TlsClient.open(config);
                 return callThatHears(NAME, () -> greeter.greets(client.context()));
               }
             }));
@@ -193,7 +193,7 @@ class EveryKeyTest {
                               new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                               false,
                               true)),
-                      TlsServer.open(plan(files, null)),
+                      TlsServer.open(config(files, null)),
                       BalsaConfig.defaults());
               try (ClientPort port = ClientPort.open(settings, api, null);
                   BalsaClient client =

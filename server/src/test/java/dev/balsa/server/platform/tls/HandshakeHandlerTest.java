@@ -21,15 +21,15 @@ class HandshakeHandlerTest {
   @Test
   void timesOutAHandshakeAfterTenSeconds() throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "known");
-    TlsPlan.KeyFiles own = authority.issue("server", Wish.of("server", "localhost"));
-    TlsPlan plan = TestAuthority.plan(own, null);
+    TlsConfig.KeyFiles own = authority.issue("server", Wish.of("server", "localhost"));
+    TlsConfig config = TestAuthority.config(own, null);
     EmbeddedChannel connection = new EmbeddedChannel();
     connection.freezeTime();
     connection
         .pipeline()
         .addLast(
             new HandshakeHandler(
-                TlsServer.open(plan),
+                TlsServer.open(config),
                 Runnable::run,
                 (ctx, session, event) -> {
                   throw new AssertionError("nobody has shaken hands");

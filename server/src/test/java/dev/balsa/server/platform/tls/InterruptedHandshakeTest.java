@@ -11,7 +11,7 @@ import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
-import dev.balsa.server.platform.tls.TlsPlan.KeyFiles;
+import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -42,7 +42,7 @@ class InterruptedHandshakeTest {
     server =
         new EmbeddedChannel(
             new HandshakeHandler(
-                TlsServer.open(TestAuthority.plan(own, authority.certificate())),
+                TlsServer.open(TestAuthority.config(own, authority.certificate())),
                 Runnable::run,
                 (ctx, session, event) -> new ChannelInboundHandlerAdapter(),
                 null,

@@ -107,7 +107,7 @@ public final class TestAuthority {
   }
 
   /** Signs a certificate and writes it and its key; replaces existing files. */
-  public TlsPlan.KeyFiles issue(String file, Wish wish) {
+  public TlsConfig.KeyFiles issue(String file, Wish wish) {
     try {
       KeyPair pair = wish.kind().make();
       byte[] made =
@@ -123,8 +123,9 @@ public final class TestAuthority {
               .addExtension(Extension.subjectAlternativeName, false, names(wish.names()))
               .build(signer())
               .getEncoded();
-      TlsPlan.KeyFiles files =
-          new TlsPlan.KeyFiles(directory.resolve(file + ".pem"), directory.resolve(file + ".key"));
+      TlsConfig.KeyFiles files =
+          new TlsConfig.KeyFiles(
+              directory.resolve(file + ".pem"), directory.resolve(file + ".key"));
       if (wish.form() == Form.OLD) {
         write(files.key(), TestPem.oldForm(pair));
       } else {
@@ -163,8 +164,8 @@ public final class TestAuthority {
    * @param authorities the authorities that must have signed all certificates; null for the JVM's
    *     trust store, and clients then need no certificate
    */
-  public static TlsPlan plan(TlsPlan.KeyFiles own, Path authorities) {
-    return new TlsPlan(
+  public static TlsConfig config(TlsConfig.KeyFiles own, Path authorities) {
+    return new TlsConfig(
         "peer",
         own,
         own,

@@ -24,13 +24,13 @@ class TlsServerTest {
   @Test
   void aKeyIsNotEncryptedAndDecryptedOnItsWayToTheConnections() throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "known");
-    TlsPlan.KeyFiles own = authority.issue("server", Wish.of("server", "localhost"));
-    TlsPlan plan = TestAuthority.plan(own, authority.certificate());
+    TlsConfig.KeyFiles own = authority.issue("server", Wish.of("server", "localhost"));
+    TlsConfig config = TestAuthority.config(own, authority.certificate());
     String rounds = Security.getProperty(ROUNDS);
     Security.setProperty(ROUNDS, "none");
     try {
-      assertNotNull(TlsServer.open(plan));
-      assertNotNull(TlsClient.open(plan));
+      assertNotNull(TlsServer.open(config));
+      assertNotNull(TlsClient.open(config));
     } finally {
       Security.setProperty(ROUNDS, rounds == null ? "10000" : rounds);
     }
@@ -41,9 +41,10 @@ class TlsServerTest {
       throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "known");
     for (Wish wish : List.of(Wish.of("server", "localhost"), Wish.of("server").expired())) {
-      TlsPlan plan = TestAuthority.plan(authority.issue("server", wish), authority.certificate());
+      TlsConfig config =
+          TestAuthority.config(authority.issue("server", wish), authority.certificate());
       try (LogTap log = new LogTap("dev.balsa.server.platform.tls")) {
-        assertNotNull(TlsServer.open(plan));
+        assertNotNull(TlsServer.open(config));
         assertEquals(wish.days() < 0 ? 1 : 0, log.lines.size(), log.lines::toString);
       }
     }

@@ -78,7 +78,7 @@ class ArchiveAgentTest {
       coordination = new BackupCoordination();
       agent =
           new ArchiveAgent(
-              new ArchivePlan(BACKUPS, LOG, LAG_NANOS, Recipients.NONE, this::findDrive),
+              new ArchiveConfig(BACKUPS, LOG, LAG_NANOS, Recipients.NONE, this::findDrive),
               environment,
               new Metrics().archive,
               this,

@@ -98,7 +98,7 @@ class BackupAgentTest {
   private BackupAgent agent(long retention) {
     put();
     return new BackupAgent(
-        new BackupPlan(
+        new BackupConfig(
             DIRECTORY, INTERVAL_NANOS, retention, "3.7.0", Recipients.NONE, () -> mount.check()),
         environment,
         metrics,

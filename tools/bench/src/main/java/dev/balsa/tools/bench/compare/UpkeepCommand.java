@@ -109,27 +109,27 @@ public final class UpkeepCommand implements Callable<Integer> {
       for (int i = 0; i < versions; i++) {
         fill(server);
       }
-      for (Upkeep upkeep : Upkeep.values()) {
+      for (MaintenanceOperation operation : MaintenanceOperation.values()) {
         CompletableFuture<Double> done =
             CompletableFuture.supplyAsync(
-                () -> seconds(upkeep, client),
+                () -> seconds(operation, client),
                 CompletableFuture.delayedExecutor(
                     (long) (warmup() * 1_000), TimeUnit.MILLISECONDS));
         LoadFigures puts = puts(server, load(IN_FLIGHT, perSecond));
-        String beside = "put beside " + upkeep.words() + ", ";
+        String beside = "put beside " + operation.words() + ", ";
         readings.add(new ServerTurn.Reading(beside + "p50", "ms", puts.millisAt(50)));
         readings.add(new ServerTurn.Reading(beside + "p99", "ms", puts.millisAt(99)));
         readings.add(new ServerTurn.Reading(beside + "worst", "ms", puts.millisAt(100)));
-        readings.add(new ServerTurn.Reading(upkeep.words() + " takes", "s", done.join()));
+        readings.add(new ServerTurn.Reading(operation.words() + " takes", "s", done.join()));
         readings.add(new ServerTurn.Reading(beside + "failed", "requests", puts.failed()));
       }
     }
     return new ServerTurn(List.of(), readings);
   }
 
-  private static double seconds(Upkeep upkeep, BalsaClient client) {
+  private static double seconds(MaintenanceOperation operation, BalsaClient client) {
     long begin = System.nanoTime();
-    upkeep.run(client);
+    operation.run(client);
     return (System.nanoTime() - begin) / 1e9;
   }
 

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * undisturbed run. Afterwards the member must serve the same with its saved key index as after
  * reading its whole history.
  */
-enum UpkeepWork {
+enum MaintenanceWork {
   /** A compaction; ends when the data has been removed. */
   COMPACTION,
   /** A snapshot, streamed to a client. */

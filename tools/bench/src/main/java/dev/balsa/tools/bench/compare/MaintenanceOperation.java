@@ -5,7 +5,7 @@ import dev.balsa.client.Get;
 import java.io.OutputStream;
 
 /** Maintenance operations that an operator runs while clients continue. */
-enum Upkeep {
+enum MaintenanceOperation {
   /** The baseline. */
   NOTHING("nothing else") {
     @Override
@@ -38,7 +38,7 @@ enum Upkeep {
 
   private final String words;
 
-  Upkeep(String words) {
+  MaintenanceOperation(String words) {
     this.words = words;
   }
 

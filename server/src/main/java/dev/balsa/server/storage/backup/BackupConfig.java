@@ -14,7 +14,7 @@ import java.nio.file.Path;
  * @param recipients the public keys to encrypt to; none for no encryption
  * @param mount checks that the drive of the directory is mounted
  */
-public record BackupPlan(
+public record BackupConfig(
     Path directory,
     long intervalNanos,
     long retention,
@@ -25,7 +25,7 @@ public record BackupPlan(
   private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
 
   /** Raises an interval that is too short to the shortest one. */
-  public BackupPlan {
+  public BackupConfig {
     intervalNanos = Math.max(MIN_INTERVAL_NANOS, intervalNanos);
   }
 }

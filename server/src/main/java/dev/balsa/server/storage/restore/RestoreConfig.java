@@ -15,7 +15,7 @@ import java.util.function.LongFunction;
  * @param membersAt gives all members of its cluster, sorted by ID, unsigned; their IDs may depend
  *     on the restored revision
  */
-public record RestorePlan(
+public record RestoreConfig(
     String name,
     Path dataDir,
     Path walDir,

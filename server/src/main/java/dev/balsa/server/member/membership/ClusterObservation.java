@@ -11,14 +11,14 @@ import java.util.List;
  * @param voterTimeoutNanos how long a voter may be silent before an observer takes its vote
  * @param observerTimeoutNanos how long an observer may be silent; 0 for no limit
  */
-public record Observation(
+public record ClusterObservation(
     long leaderId,
     AutopilotState state,
     List<Observed> members,
     long voterTimeoutNanos,
     long observerTimeoutNanos) {
 
-  public Observation {
+  public ClusterObservation {
     members = List.copyOf(members);
   }
 

@@ -2,7 +2,7 @@
 /** Operations on members. Each explains its effect before it starts. */
 import { call, stream } from './api.js';
 import { decode, toArray } from './bytes.js';
-import { ask, button, copy, count, field, h, icon, save, size, tell } from './dom.js';
+import { ask, button, copy, count, field, h, icon, save, size, notify } from './dom.js';
 
 /** @typedef {import('./cluster.js').Member} Member */
 
@@ -17,7 +17,7 @@ export function remedy(alarm, seen, again) {
   const name = seen?.member.name || BigInt(alarm.memberID || 0).toString(16);
   const disarm = button('Clear the alarm', async () => {
     await call('/v3/maintenance/alarm', { action: 'DEACTIVATE', memberID: alarm.memberID, alarm: alarm.alarm });
-    tell('Alarm cleared');
+    notify('Alarm cleared');
     await again();
   }, { kind: 'writes' });
   if (alarm.alarm === 'NOSPACE') {
@@ -34,7 +34,7 @@ export function remedy(alarm, seen, again) {
 export async function promote(member) {
   const done = await ask(`Promote ${member.name || 'this learner'}?`, h('p', null, 'It becomes a voting member and counts for the majority that every write needs. The server refuses this while it still lags behind. If it replaces a lost member, remove that one, too.'),
     { ok: 'Promote', act: () => call('/v3/cluster/member/promote', { ID: member.ID }) });
-  if (done) tell('Promoted');
+  if (done) notify('Promoted');
 }
 
 /** @param {Member} member @param {boolean} atLeader @param {Member|undefined} leader */
@@ -44,7 +44,7 @@ export async function moveLeader(member, atLeader, leader) {
     h('p', null, 'Writes pause for a few milliseconds and continue through the new leader. No data is lost.'),
     !atLeader && h('p', { class: 'note' }, 'Only the leader can do this. ', address && /^https?:/.test(address) ? h('a', { href: address + '/console/#/cluster' }, 'Open the console of ' + leader?.name) : 'Use its console.'),
   ], { ok: 'Transfer', act: () => call('/v3/maintenance/transfer-leadership', { targetID: member.ID }) });
-  if (done) tell(member.name + ' is the leader');
+  if (done) notify(member.name + ' is the leader');
 }
 
 /** @param {Member} member @param {boolean} runs @param {boolean} self */
@@ -61,7 +61,7 @@ export async function remove(member, runs, self) {
       return call('/v3/cluster/member/remove', { ID: member.ID });
     },
   });
-  if (done) tell(name + ' removed');
+  if (done) notify(name + ' removed');
 }
 
 /** What a new member can be. */
@@ -99,7 +99,7 @@ export async function compact(revision) {
     h('p', null, 'Removes old versions up to this revision, on all members: they can no longer be viewed or restored. Current values stay.'),
     field('Up to revision', h('input', { name: 'revision', type: 'number', min: '1', max: revision, required: true, value: revision }), 'The current one is ' + count(revision)),
   ], { ok: 'Compact', danger: true, act: form => call('/v3/kv/compaction', { revision: String(form.get('revision')), physical: true }) });
-  if (done) tell('Compacted');
+  if (done) notify('Compacted');
 }
 
 /** @param {any} own */
@@ -108,7 +108,7 @@ export async function defragment(own) {
   const done = await ask('Defragment this member?', h('p', null,
     'Returns unused space to the disk, about ', size(Math.max(0, idle)), '. Reads and writes continue; the other members are not affected.'),
   { ok: 'Defragment', act: () => call('/v3/maintenance/defragment') });
-  if (done) tell('Defragmented');
+  if (done) notify('Defragmented');
 }
 
 /** @param {any} own @param {AbortSignal} signal */
@@ -133,5 +133,5 @@ export async function snapshot(own, signal) {
       save('balsa-' + new Date().toISOString().slice(0, 19).replace(/\D/g, '') + '.db', parts, 'application/octet-stream');
     },
   });
-  if (done) tell('Saved');
+  if (done) notify('Saved');
 }

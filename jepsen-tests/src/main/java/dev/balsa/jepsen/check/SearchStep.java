@@ -10,7 +10,7 @@ import dev.balsa.jepsen.history.RecordedReply;
  * @param lease the lease that expires, or the ID that the server chose for an unanswered grant;
  *     else 0
  */
-record Step(Kind kind, SearchEntry entry, int open, long lease) {
+record SearchStep(Kind kind, SearchEntry entry, int open, long lease) {
 
   enum Kind {
     SETTLED,
@@ -26,19 +26,19 @@ record Step(Kind kind, SearchEntry entry, int open, long lease) {
     return lease == 0 ? null : new RecordedReply.Grant(0, lease, 0);
   }
 
-  static Step settled(SearchEntry entry) {
-    return new Step(Kind.SETTLED, entry, -1, 0);
+  static SearchStep settled(SearchEntry entry) {
+    return new SearchStep(Kind.SETTLED, entry, -1, 0);
   }
 
-  static Step open(SearchEntry entry, int number) {
-    return new Step(Kind.OPEN, entry, number, 0);
+  static SearchStep open(SearchEntry entry, int number) {
+    return new SearchStep(Kind.OPEN, entry, number, 0);
   }
 
-  static Step openGrant(SearchEntry entry, int number, long lease) {
-    return new Step(Kind.OPEN, entry, number, lease);
+  static SearchStep openGrant(SearchEntry entry, int number, long lease) {
+    return new SearchStep(Kind.OPEN, entry, number, lease);
   }
 
-  static Step expiry(long lease) {
-    return new Step(Kind.EXPIRY, null, -1, lease);
+  static SearchStep expiry(long lease) {
+    return new SearchStep(Kind.EXPIRY, null, -1, lease);
   }
 }

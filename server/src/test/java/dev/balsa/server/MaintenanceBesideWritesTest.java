@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A storage engine that frees space as slowly as the test wants: no request waits for it. */
-class UpkeepBesideWritesTest {
+class MaintenanceBesideWritesTest {
 
   private static final String ENTRANCE = "upkeep-beside-writes";
   private static final int TIMEOUT_SECONDS = 60;

@@ -15,7 +15,7 @@ import dev.balsa.client.KeyRange;
  * @param firstRevision if positive, a new mirror copies no keys and begins with the changes of this
  *     revision
  */
-public record MirrorPlan(
+public record MirrorConfig(
     Bytes prefix,
     Bytes destPrefix,
     int maxTxnOps,
@@ -31,7 +31,7 @@ public record MirrorPlan(
   static final long MAX_TXN_BYTES = 1 << 20;
 
   /** Rejects a transaction limit without room for data beside the position. */
-  public MirrorPlan {
+  public MirrorConfig {
     if (maxTxnOps < 2) {
       throw new IllegalArgumentException("a transaction must allow at least two operations");
     }

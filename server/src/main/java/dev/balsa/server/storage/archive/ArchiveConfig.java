@@ -11,13 +11,13 @@ import java.nio.file.Path;
  * @param recipients the public keys to encrypt to; none for no encryption
  * @param mount checks that the drive of the directory is mounted
  */
-public record ArchivePlan(
+public record ArchiveConfig(
     Path directory, Path log, long lagNanos, Recipients recipients, BackupMount mount) {
 
   private static final long MIN_LAG_NANOS = 1_000_000_000L;
 
   /** Raises a lag that is too short to the shortest one. */
-  public ArchivePlan {
+  public ArchiveConfig {
     lagNanos = Math.max(MIN_LAG_NANOS, lagNanos);
   }
 }

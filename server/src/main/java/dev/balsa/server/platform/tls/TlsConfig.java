@@ -22,7 +22,7 @@ import java.util.List;
  * @param selfSigned whether {@code server} is a self-signed certificate of the member: then no
  *     client certificates are requested, and the certificates of other members are not verified
  */
-public record TlsPlan(
+public record TlsConfig(
     String endpoint,
     KeyFiles server,
     KeyFiles outgoing,
@@ -44,7 +44,7 @@ public record TlsPlan(
    */
   public record KeyFiles(Path certificate, Path key) {}
 
-  public TlsPlan {
+  public TlsConfig {
     commonNames = List.copyOf(commonNames);
     hostNames = List.copyOf(hostNames);
     protocols = List.copyOf(protocols);

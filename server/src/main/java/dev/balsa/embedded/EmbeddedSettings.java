@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  * @param startTimeout how long a start may wait for other members; empty for no limit
  * @param login adds the application's user to a client
  */
-record EmbeddedPlan(
+record EmbeddedSettings(
     int size,
     Optional<ObservedCluster> observed,
     Optional<Path> directory,
@@ -73,7 +73,7 @@ record EmbeddedPlan(
           "initial-cluster",
           "initial-cluster-state");
 
-  EmbeddedPlan {
+  EmbeddedSettings {
     ports = List.copyOf(ports);
     // Not Map.copyOf, whose order differs from run to run.
     flags = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(flags));

@@ -12,15 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates the periodic maintenance tasks of a member. */
-public final class Upkeep {
+public final class MaintenanceTasks {
 
-  private Upkeep() {}
+  private MaintenanceTasks() {}
 
-  /** See {@link PeriodicTask.Plan}. Only the tasks that the settings ask for. */
+  /** See {@link PeriodicTask.Factory}. Only the tasks that the settings ask for. */
   public static List<PeriodicTask> tasks(
       MemberApi memberApi, PeerLink peers, String version, NodeConfig config, Clock clock) {
     long nowNanos = clock.nanoTime();
-    MaintenanceConfig upkeep = config.upkeep();
+    MaintenanceConfig maintenance = config.maintenance();
     List<PeriodicTask> tasks = new ArrayList<>();
     if (!config.autoCompaction().equals(new AutoCompaction.Off())) {
       HistoryAge past = new HistoryAge(memberApi.reads().times(), clock);
@@ -33,7 +33,7 @@ public final class Upkeep {
     if (config.corruptCheckNanos() > 0) {
       tasks.add(new CorruptionGuard(memberApi, peers, config.corruptCheckNanos(), nowNanos));
     }
-    if (upkeep.autoDisarm() && config.quotaBytes() > 0) {
+    if (maintenance.autoDisarm() && config.quotaBytes() > 0) {
       tasks.add(
           new NoSpaceAlarmReset(
               memberApi.cluster(),
@@ -42,15 +42,18 @@ public final class Upkeep {
               config.quotaBytes(),
               nowNanos));
     }
-    if (upkeep.compactHashCheckNanos() > 0) {
-      tasks.add(new CompactHashCheck(memberApi, peers, upkeep.compactHashCheckNanos(), nowNanos));
-    }
-    if (upkeep.downgradeCheckNanos() > 0) {
+    if (maintenance.compactHashCheckNanos() > 0) {
       tasks.add(
-          new VersionMonitor(memberApi, peers, version, upkeep.downgradeCheckNanos(), nowNanos));
+          new CompactHashCheck(memberApi, peers, maintenance.compactHashCheckNanos(), nowNanos));
     }
-    if (upkeep.observerTimeoutNanos() > 0) {
-      tasks.add(new ObserverRemoval(memberApi, peers, upkeep.observerTimeoutNanos(), nowNanos));
+    if (maintenance.downgradeCheckNanos() > 0) {
+      tasks.add(
+          new VersionMonitor(
+              memberApi, peers, version, maintenance.downgradeCheckNanos(), nowNanos));
+    }
+    if (maintenance.observerTimeoutNanos() > 0) {
+      tasks.add(
+          new ObserverRemoval(memberApi, peers, maintenance.observerTimeoutNanos(), nowNanos));
     }
     return tasks;
   }
