@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -84,6 +85,7 @@ class GrowingClusterTest extends ServerTrio {
   }
 
   @Test
+  @Tag("extended")
   void oneMemberGrowsToThreeAndTheFirstLeaves() throws Exception {
     start(0, config(0, "new", 0));
     put(0, "a", "a");

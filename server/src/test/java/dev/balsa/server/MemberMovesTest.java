@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class MemberMovesTest {
   }
 
   @Test
+  @Tag("extended")
   void otherMembersAndClientsFindAMemberThatCameBackAtAnotherAddress() throws Exception {
     Path names = Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
     List<String> isolated =

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -87,6 +88,7 @@ class FailingDiskTest {
   private int acknowledged;
 
   @Test
+  @Tag("extended")
   void aReadOnlyOrFullDiskStopsItsMemberWithoutLosingAcknowledgedWrites(@TempDir Path scratch)
       throws IOException, InterruptedException {
     Path program = PROGRAM.toAbsolutePath().normalize();

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -41,6 +42,7 @@ class FullEncryptedDiskTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("extended")
   void aFullDiskExposesClientDataOnlyWithoutEncryption(boolean encrypted, @TempDir Path scratch)
       throws IOException, InterruptedException {
     String obstacle = LoopDisk.obstacle(scratch);

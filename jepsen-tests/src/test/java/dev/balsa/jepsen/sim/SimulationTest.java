@@ -117,6 +117,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void aClusterWithEncryptedDataKeepsItsPromisesAndWritesNothingInPlainText() {
     PlainTextDetector detector = new PlainTextDetector();
     EncryptedData data = new EncryptedData(detector.points());

@@ -9,6 +9,7 @@ import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.embedded.Faults;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member that clients reach, but not the other members, disturbs clients only once. */
@@ -23,6 +24,7 @@ class IsolatedMemberTest {
   }
 
   @Test
+  @Tag("extended")
   void afterTheFirstFailureWritesGoToTheOtherMembers(
       BalsaClient client, EmbeddedBalsa balsa, Faults faults) {
     EmbeddedMember follower =

@@ -166,6 +166,7 @@ class ObserverCommandsTest {
   }
 
   @Test
+  @Tag("extended")
   void observersDoNotAffectClusterHealthAndCanReplaceLostVoters() {
     startVoters();
     String first = addObserver("o1");

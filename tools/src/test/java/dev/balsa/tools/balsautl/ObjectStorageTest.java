@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -130,6 +131,7 @@ class ObjectStorageTest extends OwnDirectory {
   }
 
   @Test
+  @Tag("extended")
   void aListingContinuesBeyondAPageOfAThousandObjects() throws Exception {
     try (BackupStore store = open(s3.newBucket("pages"))) {
       List<String> names = new ArrayList<>();
@@ -143,6 +145,7 @@ class ObjectStorageTest extends OwnDirectory {
   }
 
   @Test
+  @Tag("extended")
   void aLargeFileSurvivesThrottlingALostResponseAndABrokenDownload() throws Exception {
     s3.newBucket("large");
     byte[] content = new byte[PART_BYTES + 1_000];

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -222,6 +223,7 @@ class WithoutTmpTest {
 
   /** The server uses a Unix domain socket, so it needs no free port. */
   @Test
+  @Tag("extended")
   void theLaunchedServerIsReachedWhereItIsMissing() throws Exception {
     String script =
         """

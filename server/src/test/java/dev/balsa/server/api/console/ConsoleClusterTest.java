@@ -24,6 +24,7 @@ class ConsoleClusterTest {
   private final Browser browser = BROWSERS.get();
 
   @Test
+  @Tag("extended")
   void showsOneOfThreeMembersFailingWhileTheOthersContinue() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(3).listen().breakable().start()) {
       EmbeddedMember leader = balsa.leader().orElseThrow();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
@@ -19,6 +20,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 class MicrobenchTest {
 
   @Test
+  @Tag("extended")
   void everyBenchmarkRuns() throws RunnerException {
     Options once =
         new OptionsBuilder()
