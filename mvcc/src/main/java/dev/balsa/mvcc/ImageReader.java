@@ -33,10 +33,10 @@ final class ImageReader {
   private long blocks;
 
   private byte[] block = {};
-  private IndexDecoder payload;
+  private final IndexDecoder payload = new IndexDecoder(block, 0, 0);
 
-  /** The last key so far; null before the first key. */
-  private byte[] greatestKey;
+  /** How many bytes the current key has in common with the last one that was added, at least. */
+  private int shared;
 
   private ImageReader(ReadableByteChannel in, long finishedCompactRevision) {
     this.in = in;
@@ -64,10 +64,10 @@ final class ImageReader {
   private void blocks() throws IOException {
     for (byte kind = nextBlock(); kind != ImageFormat.END; kind = nextBlock()) {
       while (payload.hasMore()) {
-        payload.nextKey();
         if (kind == ImageFormat.KEYS) {
-          add(payload.key(), payload.history());
+          readKey();
         } else {
+          payload.nextKey(false);
           attachments.add(new LeaseTable.Attachment(payload.key(), payload.number()));
         }
       }
@@ -117,7 +117,7 @@ final class ImageReader {
       throw damaged("block " + blocks);
     }
     following += (long) ImageFormat.BLOCK_HEADER_BYTES + length + Integer.BYTES;
-    payload = new IndexDecoder(block, 0, length);
+    payload.continueWith(block, length);
     return kind;
   }
 
@@ -133,18 +133,18 @@ final class ImageReader {
     }
   }
 
-  private void add(byte[] key, KeyHistory history) throws IOException {
-    if (greatestKey != null && Arrays.compareUnsigned(greatestKey, key) >= 0) {
-      throw damaged("the key order in block " + blocks);
-    }
+  /** Neither copies nor compares whole keys, which would take most of the time. */
+  private void readKey() throws IOException {
+    shared = Math.min(shared, payload.nextKey(keys > 0));
+    KeyHistory history = payload.history();
     if (history.main(0) < 1 || history.main(history.last()) > revision) {
       throw damaged("a key history in block " + blocks);
     }
-    greatestKey = key;
     keys++;
     KeyHistory kept = history.withoutOldest(history.removableAt(finishedCompactRevision));
     if (kept != null) {
-      index.add(key, kept);
+      index.add(payload.keyBuffer(), payload.keyLength(), shared, kept);
+      shared = payload.keyLength();
     }
   }
 

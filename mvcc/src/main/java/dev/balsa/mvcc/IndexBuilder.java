@@ -10,27 +10,30 @@ final class IndexBuilder {
   private static final int KEYS_FILLED = IndexNode.MAX_SIZE * 7 / 8;
 
   private final List<IndexNode> leaves = new ArrayList<>();
-  private final List<IndexEntry> waiting = new ArrayList<>();
+  private LeafRecords records = new LeafRecords();
   private long entries;
   private long liveSum;
 
-  void add(byte[] key, KeyHistory history) {
+  /** Adds a key; see {@link LeafRecords#add}. */
+  void add(byte[] key, int length, int shared, KeyHistory history) {
+    if (records.size == KEYS_FILLED || records.keyBytes + length > IndexLeaf.MAX_KEY_BYTES) {
+      finishLeaf();
+    }
+    records.add(key, length, shared, history);
     entries += history.size();
     liveSum += history.liveHash();
-    waiting.add(new IndexEntry(key, history));
-    if (waiting.size() == KEYS_FILLED) {
-      pack();
-    }
   }
 
-  private void pack() {
-    leaves.addAll(IndexLeaf.pack(waiting));
-    waiting.clear();
+  private void finishLeaf() {
+    if (records.size > 0) {
+      leaves.add(new IndexLeaf(records));
+      records = new LeafRecords();
+    }
   }
 
   /** The complete index; nothing may be added afterwards. */
   KeyIndex build() {
-    pack();
+    finishLeaf();
     return new KeyIndex(leaves, entries, liveSum);
   }
 }

@@ -16,8 +16,8 @@ final class IndexDecoder {
 
   private static final byte[] NO_KEY = {};
 
-  private final byte[] bytes;
-  private final int end;
+  private byte[] bytes;
+  private int end;
   private int at;
 
   private byte[] key = NO_KEY;
@@ -41,12 +41,26 @@ final class IndexDecoder {
     return bytes[at++] & 0xff;
   }
 
-  /** Reads a key, which becomes the current one. */
-  void nextKey() {
+  /** Continues with other bytes, after the current key. */
+  void continueWith(byte[] next, int length) {
+    bytes = next;
+    at = 0;
+    end = length;
+  }
+
+  /**
+   * Reads a key, which becomes the current one.
+   *
+   * @param mustAscend whether it is an error if the key is not greater than the one before
+   * @return how many bytes it has taken from the key before
+   */
+  int nextKey(boolean mustAscend) {
     long shared = number();
     long own = number();
     if (shared < 0 || shared > keyLength || own < 0 || own > end - at) {
       throw new MalformedException("a key");
+    } else if (mustAscend && !ascends((int) shared, (int) own)) {
+      throw new MalformedException("the key order");
     }
     keyLength = (int) (shared + own);
     if (key.length < keyLength) {
@@ -54,6 +68,20 @@ final class IndexDecoder {
     }
     System.arraycopy(bytes, at, key, (int) shared, (int) own);
     at += (int) own;
+    return (int) shared;
+  }
+
+  private boolean ascends(int shared, int own) {
+    return Arrays.compareUnsigned(key, shared, keyLength, bytes, at, at + own) < 0;
+  }
+
+  /** An array that begins with the current key, until the next one is read. */
+  byte[] keyBuffer() {
+    return key;
+  }
+
+  int keyLength() {
+    return keyLength;
   }
 
   /** A copy of the current key. */

@@ -57,17 +57,17 @@ final class IndexEncoder {
 
   void key(byte[] key) {
     int mismatch = Arrays.mismatch(lastKey, key);
-    key(key, mismatch < 0 ? key.length : mismatch);
+    key(key, key.length, mismatch < 0 ? key.length : mismatch);
+    lastKey = key;
   }
 
-  /** A key that has {@code shared} bytes in common with the key before it. */
-  void key(byte[] key, int shared) {
-    int own = key.length - shared;
+  /** The key at the start of an array, with {@code shared} bytes in common with the one before. */
+  void key(byte[] key, int keyLength, int shared) {
+    int own = keyLength - shared;
     number(shared);
     number(own);
     skip(own);
     System.arraycopy(key, shared, bytes, length - own, own);
-    lastKey = key;
   }
 
   /** The first {@code size} entries of a history. */

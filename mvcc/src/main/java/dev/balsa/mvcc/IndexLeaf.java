@@ -27,11 +27,8 @@ import java.util.List;
  */
 final class IndexLeaf extends IndexNode {
 
-  /** A longer history stays an object, so that reading a busy key does not decode all of it. */
-  private static final int MAX_PACKED_ENTRIES = 12;
-
   /** Leaves with very long keys hold fewer of them, which bounds the cost of packing. */
-  private static final int MAX_KEY_BYTES = 32 << 10;
+  static final int MAX_KEY_BYTES = 32 << 10;
 
   /** The free space of a new leaf is a quarter of its records, within these limits. */
   private static final int MIN_FREE_BYTES = 256;
@@ -70,53 +67,44 @@ final class IndexLeaf extends IndexNode {
 
   /** Packs entries that are in key order and fit into one leaf. */
   IndexLeaf(List<IndexEntry> entries) {
-    super(entries.isEmpty() ? new byte[0] : entries.get(0).key().clone());
-    IndexEncoder out = new IndexEncoder(MAX_FREE_BYTES);
-    KeyHistory[] unpacked = null;
-    int liveKeys = 0;
-    long lastChange = 0;
-    long lastCountChange = 0;
-    for (IndexEntry entry : entries) {
-      KeyHistory history = entry.history();
-      int last = history.last();
-      out.key(entry.key());
-      putHistory(out, history);
-      if (history.size() > MAX_PACKED_ENTRIES) {
-        unpacked = unpacked == null ? new KeyHistory[entries.size()] : unpacked;
-        unpacked[size] = history;
-      }
+    this(recordsOf(entries));
+    for (int slot = 0; slot < size; slot++) {
+      IndexEntry entry = entries.get(slot);
+      int last = entry.history().last();
       long location = entry.location(last);
       if (location != 0) {
-        setLocation(size, history.entryHash(last), location);
+        setLocation(slot, entry.history().entryHash(last), location);
       }
-      size++;
-      liveKeys += history.isLive() ? 1 : 0;
-      unsettled += history.isSettled() ? 0 : 1;
-      lastChange = Math.max(lastChange, history.main(last));
-      lastCountChange = Math.max(lastCountChange, history.lastCreatedOrDeleted());
     }
-    sortedEnd = out.length();
+  }
+
+  private static LeafRecords recordsOf(List<IndexEntry> entries) {
+    LeafRecords records = new LeafRecords();
+    byte[] before = {};
+    for (IndexEntry entry : entries) {
+      byte[] key = entry.key();
+      records.add(key, key.length, Arrays.mismatch(before, key), entry.history());
+      before = key;
+    }
+    return records;
+  }
+
+  IndexLeaf(LeafRecords records) {
+    super(records.firstKey);
+    size = records.size;
+    sortedEnd = records.out.length();
     // A leaf of two keys usually begins a run of ascending keys.
     int free = size <= 2 ? MAX_FREE_BYTES : Math.min(MAX_FREE_BYTES, sortedEnd / 4);
     free = Math.max(MIN_FREE_BYTES, free);
-    bytes = Arrays.copyOf(out.bytes(), (sortedEnd + free) & -Long.BYTES);
-    longHistories = unpacked;
-    baseRevision = lastChange;
+    bytes = Arrays.copyOf(records.out.bytes(), (sortedEnd + free) & -Long.BYTES);
+    longHistories = records.longHistories;
+    baseRevision = records.newest;
     recordsEnd = sortedEnd;
     changesStart = bytes.length;
-    live = liveKeys;
-    newest = lastChange;
-    liveSince = lastCountChange;
-  }
-
-  /** A history after its length, which is 0 if it is too long to be packed. */
-  private static void putHistory(IndexEncoder out, KeyHistory history) {
-    int lengthAt = out.length();
-    out.skip(1);
-    if (history.size() <= MAX_PACKED_ENTRIES) {
-      out.history(history, history.size());
-    }
-    out.bytes()[lengthAt] = (byte) (out.length() - lengthAt - 1);
+    live = records.live;
+    unsettled = records.unsettled;
+    newest = records.newest;
+    liveSince = records.liveSince;
   }
 
   /** As many leaves as these entries need, which are in key order. */
@@ -192,7 +180,7 @@ final class IndexLeaf extends IndexNode {
     List<IndexEntry> entries = new ArrayList<>(MAX_SIZE + 1);
     IndexDecoder in = new IndexDecoder(bytes, 0, end);
     for (int slot = 0; in.hasMore(); slot++) {
-      in.nextKey();
+      in.nextKey(false);
       int length = in.unsignedByte();
       if ((from != null && in.compareKey(from) < 0) || (to != null && in.compareKey(to) >= 0)) {
         in.skip(length);
@@ -242,8 +230,8 @@ final class IndexLeaf extends IndexNode {
     }
     int end = recordsEnd;
     IndexEncoder out = new IndexEncoder(MAX_SIZE);
-    out.key(key, -1 - new IndexDecoder(bytes, 0, end).seek(key));
-    putHistory(out, history);
+    out.key(key, key.length, -1 - new IndexDecoder(bytes, 0, end).seek(key));
+    LeafRecords.putHistory(out, history);
     if (out.length() > changesStart - end) {
       return false;
     }
@@ -255,7 +243,7 @@ final class IndexLeaf extends IndexNode {
 
   /** Stores the entry that was just appended to the history of a slot; false if it does not fit. */
   boolean tryAppend(int slot, long main, int sub, boolean tombstone) {
-    if (longHistories != null && slot < longHistories.length && longHistories[slot] != null) {
+    if (longHistories != null && longHistories[slot] != null) {
       return true; // the leaf holds that very object
     }
     int at = changesStart - Long.BYTES;
