@@ -101,7 +101,6 @@ final class CompactionFlow {
     boolean due = pace.isDue(nowNanos, idle);
     release();
     if (isFinished()) {
-      firstRevision = 0;
       if (!hashing) {
         giveBack(nowNanos);
       }
@@ -118,6 +117,7 @@ final class CompactionFlow {
     long endNanos = meter.stepEnds(store.compactedVersions(), isFinished());
     pace.stepped(work, startNanos, endNanos, scheduled > firstRevision);
     if (isFinished()) {
+      firstRevision = 0;
       // etcd's wording: scripts wait for this line before they defragment.
       LOG.info(
           "finished scheduled compaction",

@@ -4,6 +4,7 @@ import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.logging.Log;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
@@ -26,6 +27,9 @@ final class JwtTokens implements TokenProvider {
 
   /** Longer tokens are rejected without being parsed. */
   static final int MAX_TOKEN_CHARS = 16_384;
+
+  /** jose4j skips other characters, so one token could fill the cache with its spellings. */
+  private static final Pattern SYNTAX = Pattern.compile("[\\w-]+={0,2}(\\.[\\w-]+={0,2}){2}");
 
   private static final Log LOG = Log.of(JwtTokens.class);
 
@@ -95,8 +99,10 @@ final class JwtTokens implements TokenProvider {
 
   /** The claims of a token with a valid signature; null for all others. */
   private Claims verify(String token) {
-    String json =
-        token.length() > MAX_TOKEN_CHARS ? null : algorithm.verify(keys.verifying(), token);
+    if (token.length() > MAX_TOKEN_CHARS || !SYNTAX.matcher(token).matches()) {
+      return null;
+    }
+    String json = algorithm.verify(keys.verifying(), token);
     try {
       return json == null ? null : claims(JsonUtil.parseJson(json));
     } catch (JoseException e) {

@@ -236,6 +236,7 @@ class JwtTokensTest {
     assertNull(tokens.callerOf(none + "." + claims + ".", 7));
     assertNull(tokens.callerOf(parts[0] + "." + parts[1] + ".", 7));
     assertNull(tokens.callerOf(parts[0] + "." + parts[1], 7));
+    assertNull(tokens.callerOf(token + "!!", 7));
     assertNull(tokens.callerOf("", 7));
     assertNull(tokens.callerOf("a.b.c", 7));
     assertNull(tokens.callerOf("x".repeat(100_000), 7));
