@@ -88,16 +88,13 @@ final class IndexBranch extends IndexNode {
     }
     int wanted = abbreviation(key);
     int low = 1;
-    while (low < children.length && abbreviations[low] < wanted) {
-      low++;
-    }
-    int high = low;
-    while (high < children.length && abbreviations[high] == wanted) {
-      high++;
-    }
+    int high = children.length;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (Arrays.compareUnsigned(children[middle].firstKey, key) <= 0) {
+      int found = abbreviations[middle];
+      if (found == wanted
+          ? Arrays.compareUnsigned(children[middle].firstKey, key) <= 0
+          : found < wanted) {
         low = middle + 1;
       } else {
         high = middle;

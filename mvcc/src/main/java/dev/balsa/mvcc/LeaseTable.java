@@ -128,7 +128,7 @@ public final class LeaseTable {
    * only detaches it.
    */
   void attach(byte[] key, long leaseId) {
-    if (leaseId == 0 && byKey.isEmpty()) {
+    if (leaseId == 0 && holders.isEmpty()) {
       return;
     }
     Holder before = byKey.get(key);
