@@ -24,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,6 +90,7 @@ class OtherVersionsTest {
    * version.
    */
   @Test
+  @Tag("extended")
   void clientAndServerRunWhereGrpcIsOfSeveralVersions() throws Exception {
     assertRuns(classPathWith(others("oldest"), OURS_ALONE), SecuredApplication.class.getName());
   }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -114,6 +115,7 @@ class DeploymentsTest {
 
   /** kubeadm's static pod without the certificates; probes and metrics have their own port. */
   @Test
+  @Tag("extended")
   void startsAsKubeadmStartsItAndAnswersItsProbes() throws Exception {
     CommandLine line =
         parse(

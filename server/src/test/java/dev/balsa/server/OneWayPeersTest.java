@@ -16,6 +16,7 @@ import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The third member can connect to the others, but they cannot connect to it. */
@@ -68,6 +69,7 @@ class OneWayPeersTest extends ServerTrio {
   }
 
   @Test
+  @Tag("extended")
   void aMemberThatPeersCannotDialServesLeadsAndCatchesUp() throws Exception {
     form();
     put(UNREACHABLE, "a", "1");

@@ -91,6 +91,7 @@ class SimulationTest {
    * failure loses them.
    */
   @Test
+  @Tag("extended")
   void dataLostByAFailedSyncIsNotTreatedAsDurableAfterARestart() {
     for (long seed = 1; seed <= 12; seed++) {
       SimSettings settings =
@@ -105,6 +106,7 @@ class SimulationTest {
    * leads to the end, and no client of a voter ever waits as long as an election takes.
    */
   @Test
+  @Tag("extended")
   void losingEveryObserverHasNoEffectOnTheCluster() {
     for (long seed = 1; seed <= 3; seed++) {
       SimSettings settings = new SimSettings(seed, EnumSet.of(Fault.OBSERVERS_LOST), 1_000, 0, 3);

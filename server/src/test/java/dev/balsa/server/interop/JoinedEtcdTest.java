@@ -26,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -188,6 +189,7 @@ class JoinedEtcdTest {
   }
 
   @Test
+  @Tag("extended")
   void aMemberLeadsEtcdsAndBringsAFreshOneUpToDate() throws Exception {
     try (EmbeddedBalsa balsa =
             join(

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,8 +52,19 @@ class SameAsEtcdctlTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"keys", "transactions", "leases", "users", "members", "hashes"})
+  @ValueSource(strings = {"keys", "transactions", "leases", "hashes"})
   void aScriptHasTheSameOutputInBothProgramsOnBothServers(String name) throws Exception {
+    assertSameOutput(name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"users", "members"})
+  @Tag("extended")
+  void aLongScriptHasTheSameOutputInBothProgramsOnBothServers(String name) throws Exception {
+    assertSameOutput(name);
+  }
+
+  private void assertSameOutput(String name) throws Exception {
     OnPath.assume("etcd", "etcdctl");
     List<String> script =
         Files.readAllLines(SCRIPTS.resolve(name + ".txt")).stream()

@@ -204,6 +204,7 @@ class WithoutTmpTest {
 
   /** A random one per run; all of them with {@code -Dtmp.ways=all}. */
   @Test
+  @Tag("extended")
   void anApplicationWithAServerAndTheToolsWork() throws Exception {
     List<String> ways = new ArrayList<>(WAYS.keySet());
     Collections.shuffle(ways);

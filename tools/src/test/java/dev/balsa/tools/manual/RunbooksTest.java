@@ -160,6 +160,7 @@ class RunbooksTest {
   }
 
   @Test
+  @Tag("extended")
   void etcdIsReplacedInPlaceAndTheMoveIsFinished() throws Exception {
     startWithGreeting("etcd", 1, 2, 3);
     String members = site.ctl(M1, "member list");

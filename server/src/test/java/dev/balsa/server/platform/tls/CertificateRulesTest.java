@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ class CertificateRulesTest {
   }
 
   @Test
+  @Tag("extended")
   void theTableHasEtcdsVerdicts() throws Exception {
     EtcdVerdicts etcd = new EtcdVerdicts(directory, ordinary);
     int go = etcd.goVersion();
@@ -120,6 +122,7 @@ class CertificateRulesTest {
   /** The context has no ALPN, like that for etcd's peer protocol. */
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void aClientVerifiesServersLikeEtcd(TlsLibrary first) throws Exception {
     assertVerdicts(
         rows,
