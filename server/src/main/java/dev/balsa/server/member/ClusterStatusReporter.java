@@ -2,16 +2,17 @@ package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
 import dev.balsa.api.ZoneLabel;
-import dev.balsa.raft.Members;
+import dev.balsa.server.member.health.ClusterHealth;
+import dev.balsa.server.member.health.HealthField;
+import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.member.membership.AutopilotReport;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberProfile;
-import dev.balsa.server.state.apply.MemberRegistry;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
-import java.util.List;
+import dev.balsa.server.state.command.HealthProto.HealthReport;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -78,20 +79,25 @@ final class ClusterStatusReporter {
         .filter(report -> report.otherClusterId() != 0)
         .findFirst()
         .ifPresent(report -> status.setOtherClusterId(report.otherClusterId()));
+    Map<Long, HealthReport> found = new TreeMap<>(Map.of(cluster.memberId(), healthReport()));
+    responses.forEach((id, answer) -> HealthField.of(answer).ifPresent(r -> found.put(id, r)));
+    ClusterHealth health = new ClusterHealth(now, found, this::isReachable);
     for (MemberInfo member : now.members()) {
-      status.addMembers(member(member, state, responses.get(member.id())));
+      MemberHealth own = health.of(member.id());
+      status.addMembers(
+          member(member, state, responses.get(member.id()))
+              .setHealth(own.condition().label())
+              .setHealthDetail(own.detail())
+              .setLost(own.condition().isLost()));
     }
-    Members raft = MemberRegistry.of(now).configuration();
-    int spare = spare(raft.voters());
     return status
-        .setFailuresTolerated(
-            raft.isJoint() ? Math.min(spare, spare(raft.votersOutgoing())) : spare)
+        .setFailuresTolerated(health.failuresTolerated())
+        .addAllNotices(health.notices())
         .build();
   }
 
-  /** How many of these voters are reachable beyond a majority. */
-  private int spare(List<Long> voters) {
-    return (int) voters.stream().filter(this::isReachable).count() - (voters.size() / 2 + 1);
+  HealthReport healthReport() {
+    return cluster.health().toReport(id -> true).build();
   }
 
   private boolean isReachable(long id) {
@@ -117,7 +123,7 @@ final class ClusterStatusReporter {
   /**
    * @param response null if the member was not asked, or did not respond
    */
-  private ClusterStatus.Member member(
+  private ClusterStatus.Member.Builder member(
       MemberInfo member, AutopilotState state, StatusResponse response) {
     MemberProfile profile = state.profile(member.id());
     boolean self = member.id() == cluster.memberId();
@@ -137,6 +143,6 @@ final class ClusterStatusReporter {
     } else if (response != null) {
       seen.setZone(ZoneLabel.of(response)).setAppliedIndex(response.getRaftAppliedIndex());
     }
-    return seen.build();
+    return seen;
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.Downgrade;
@@ -34,6 +35,11 @@ public interface ClusterView {
   /** The label of the zone where this member runs; empty if it has none. */
   default String zone() {
     return "";
+  }
+
+  /** Where the parts of this member report problems and add notices to the cluster's status. */
+  default HealthBoard health() {
+    return new HealthBoard();
   }
 
   /** The record of a cluster that manages its own membership. */

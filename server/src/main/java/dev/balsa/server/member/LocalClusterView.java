@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.Downgrade;
@@ -11,7 +12,12 @@ import java.util.List;
 
 /** The {@link ClusterView} of the running member. */
 record LocalClusterView(
-    long memberId, long clusterId, MemberConfig config, KvState state, RaftNode<?, ?> node)
+    long memberId,
+    long clusterId,
+    MemberConfig config,
+    KvState state,
+    RaftNode<?, ?> node,
+    HealthBoard health)
     implements ClusterView {
 
   @Override

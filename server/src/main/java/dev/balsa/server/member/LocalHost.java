@@ -6,6 +6,8 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.node.Inbound;
+import dev.balsa.server.member.health.HealthBoard;
+import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.member.leases.LocalLeases;
 import dev.balsa.server.member.membership.AutopilotReport;
@@ -64,7 +66,13 @@ final class LocalHost implements PeerHost {
   @Override
   public StatusResponse status() {
     AutopilotReport report = services.membership().report();
-    return report.addTo(MemberStatus.of(cluster, services.api().maintenance(), version()));
+    StatusResponse status = MemberStatus.of(cluster, services.api().maintenance(), version());
+    return HealthField.add(report.addTo(status), services.membership().healthReport());
+  }
+
+  @Override
+  public HealthBoard health() {
+    return cluster.health();
   }
 
   @Override

@@ -16,6 +16,7 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
+import dev.balsa.server.state.command.HealthProto.HealthReport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -113,6 +114,11 @@ final class LocalMembership implements MembershipApi {
   /** What this member tells the others about its autopilot. */
   AutopilotReport report() {
     return reporter.report();
+  }
+
+  /** What this member tells the others about health. */
+  HealthReport healthReport() {
+    return reporter.healthReport();
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.node.RaftNode;
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.leases.LocalLeases;
 import dev.balsa.server.member.membership.MembershipEntries;
 import dev.balsa.server.member.membership.MembershipPolicy;
@@ -132,7 +133,9 @@ public final class Member implements AutoCloseable {
         new KvStateMachine(state, config.node(), environment, metrics, this::revoke, this::fail);
     node = buildNode(config.node(), state.etcdMode(), environment);
     metrics.disk.walWriteBytes.from(node::walBytesWritten);
-    cluster = new LocalClusterView(start.memberId(), start.clusterId(), config, state, node);
+    cluster =
+        new LocalClusterView(
+            start.memberId(), start.clusterId(), config, state, node, new HealthBoard());
     QuotaGuard quota =
         new QuotaGuard(
             state.store(), environment.clock(), start.memberId(), config.node().quotaBytes());

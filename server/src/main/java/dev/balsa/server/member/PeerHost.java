@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Message;
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.storage.store.StoreLocation;
@@ -83,6 +84,11 @@ public interface PeerHost extends PeerQueryService {
   /** The version that this member runs, as {@code 3.6.0}; null if unknown. */
   default String version() {
     return null;
+  }
+
+  /** See {@link ClusterView#health}. */
+  default HealthBoard health() {
+    return new HealthBoard();
   }
 
   /** This member's status. */

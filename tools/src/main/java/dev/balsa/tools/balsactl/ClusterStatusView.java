@@ -33,6 +33,16 @@ record ClusterStatusView(ClusterStatus status) {
           "ALARM:       cluster %x has the same name and answers at --balsa-join; stop one of them"
               .formatted(status.getOtherClusterId()));
     }
+    for (ClusterStatus.Notice notice : status.getNoticesList()) {
+      lines.add((notice.getAlarm() ? "ALARM:       " : "Notice:      ") + notice.getText());
+    }
+    for (Member member : status.getMembersList()) {
+      if (!member.getHealthDetail().isEmpty()) {
+        lines.add(
+            "Problem:     %s is %s: %s"
+                .formatted(nameOf(member.getId()), health(member), member.getHealthDetail()));
+      }
+    }
     lines.replaceAll(ControlCharacters::escape);
     lines.addAll(members().lines());
     return lines;
@@ -49,16 +59,35 @@ record ClusterStatusView(ClusterStatus status) {
   }
 
   private List<String> row(Member member) {
-    String up = member.getStopping() ? "stopping" : "up";
-    String down = member.getStopping() ? "stopped" : "unreachable";
     return List.of(
         member.getName(),
         Long.toHexString(member.getId()),
         member.getId() == status.getLeader() ? "leader" : member.getRole(),
         member.getZone(),
-        (member.getReachable() ? up : down) + (member.getEphemeral() ? ", temporary data" : ""),
+        state(member),
         member.getAppliedIndex() == 0 ? "" : Long.toUnsignedString(member.getAppliedIndex()),
         String.join(",", member.getPeerUrlsList()));
+  }
+
+  private static String state(Member member) {
+    String state =
+        switch (health(member)) {
+          case "healthy" -> member.getStopping() ? "stopping" : "up";
+          case "unreachable" -> member.getStopping() ? "stopped" : "unreachable";
+          default -> health(member);
+        };
+    boolean hasPriority = member.hasLeaderPriority() && member.getLeaderPriority() != 1;
+    return state
+        + (member.getEphemeral() ? ", temporary data" : "")
+        + (hasPriority ? ", leader priority " + member.getLeaderPriority() : "");
+  }
+
+  /** Older releases tell only whether a member is reachable. */
+  private static String health(Member member) {
+    if (member.getHealth().isEmpty()) {
+      return member.getReachable() ? "healthy" : "unreachable";
+    }
+    return member.getHealth();
   }
 
   private String seenFrom() {
@@ -79,8 +108,14 @@ record ClusterStatusView(ClusterStatus status) {
 
   private String count(String role) {
     List<Member> members = withRole(role);
-    long lost = members.stream().filter(member -> !member.getReachable()).count();
-    return members.size() + (lost == 0 ? "" : " (" + lost + " unreachable)");
+    TreeMap<String, Integer> counts = new TreeMap<>();
+    members.forEach(member -> counts.merge(health(member), 1, Integer::sum));
+    counts.remove("healthy");
+    String problems =
+        counts.entrySet().stream()
+            .map(each -> each.getValue() + " " + each.getKey())
+            .collect(Collectors.joining(", "));
+    return members.size() + (problems.isEmpty() ? "" : " (" + problems + ")");
   }
 
   private String configured() {
