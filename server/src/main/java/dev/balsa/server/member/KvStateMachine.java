@@ -6,8 +6,10 @@ import dev.balsa.mvcc.View;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
+import dev.balsa.raft.node.ApplyHooks;
 import dev.balsa.raft.node.Reconfiguration;
 import dev.balsa.raft.node.Snapshot;
+import dev.balsa.raft.node.SnapshotHooks;
 import dev.balsa.raft.node.StateMachine;
 import dev.balsa.server.member.leases.LeaseExpiryTracker;
 import dev.balsa.server.platform.env.BackgroundTask;
@@ -35,7 +37,8 @@ import java.util.function.Consumer;
  * The key-value store as the state machine of a Raft node: applies commands and membership changes,
  * notifies watchers, expires leases and removes compacted revisions.
  */
-final class KvStateMachine implements StateMachine<CommandOutcome, View> {
+final class KvStateMachine
+    implements StateMachine<CommandOutcome, View>, ApplyHooks, SnapshotHooks {
 
   private static final Log LOG = Log.of(KvStateMachine.class);
   private static final long TICK_NANOS = 100_000_000L;

@@ -19,9 +19,7 @@ public interface PeerHost extends PeerQueryService {
   long clusterId();
 
   /** The value of this member's {@link HistoryId}. */
-  default long historyId() {
-    return HistoryId.UNKNOWN;
-  }
+  long historyId();
 
   /** The members and their URLs, as far as this member has applied the log. */
   ClusterSnapshot cluster();
@@ -68,23 +66,17 @@ public interface PeerHost extends PeerQueryService {
   void removed();
 
   /** Whether the cluster may have etcd members, and what follows from that. */
-  default EtcdMode etcdMode() {
-    return EtcdMode.OFF;
-  }
+  EtcdMode etcdMode();
 
   /**
    * Stops this member, because its data differ from those of the others.
    *
    * @param how the difference, for the operator
    */
-  default void onDataMismatch(String how) {
-    removed();
-  }
+  void onDataMismatch(String how);
 
   /** The version that this member runs, as {@code 3.6.0}; null if unknown. */
-  default String version() {
-    return null;
-  }
+  String version();
 
   /** See {@link ClusterView#health}. */
   default HealthBoard health() {
@@ -92,15 +84,17 @@ public interface PeerHost extends PeerQueryService {
   }
 
   /** This member's status. */
-  default StatusResponse status() {
-    return StatusResponse.getDefaultInstance();
-  }
+  StatusResponse status();
+
+  @Override
+  void sendSnapshot(Message request, Consumer<Message> whenOver);
 
   @Override
   default void version(Consumer<String> whenKnown) {
     whenKnown.accept(version());
   }
 
+  /** Every member of this release can apply that entry. */
   @Override
   default void moveReadiness(Consumer<MoveReadiness> whenKnown) {
     whenKnown.accept(MoveReadiness.READY);

@@ -4,6 +4,7 @@ import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.node.Snapshot;
 import dev.balsa.raft.node.Transport;
+import dev.balsa.raft.node.TransportHooks;
 import dev.balsa.server.member.leases.LeaseForwarder;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.storage.store.StoreLocation;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  * The connections to the other members: the Raft node's transport, and the queries between members.
  * No call blocks; the methods added here may be called from any thread.
  */
-public interface PeerLink extends Transport, LeaseForwarder, AutoCloseable {
+public interface PeerLink extends Transport, TransportHooks, LeaseForwarder, AutoCloseable {
 
   /**
    * Sends a snapshot of this member's store to the receiver of a SNAPSHOT message, together with

@@ -63,6 +63,7 @@ final class ApplyAgent<R, V> implements Agent {
   private static final int TASK_CHUNK = 1_024;
 
   private final StateMachine<R, V> machine;
+  private final ApplyHooks hooks;
   private final NodeEnvironment environment;
   private final NodeInbox<V> inbox;
   private final CheckpointFlow checkpoints;
@@ -90,6 +91,7 @@ final class ApplyAgent<R, V> implements Agent {
   /** Continues after the restored applied index. */
   ApplyAgent(NodeContext<R, V> node, RestoredState restored, Waker waker) {
     this.machine = node.machine();
+    this.hooks = this.machine instanceof ApplyHooks own ? own : new ApplyHooks() {};
     this.environment = node.environment();
     this.inbox = node.inbox();
     this.onFailure = node.onFailure();
@@ -146,7 +148,7 @@ final class ApplyAgent<R, V> implements Agent {
 
   /** Notifies the state machine before it gets the entries that are handed over next. */
   void leadershipChanged(long term) {
-    tasks.offer(now -> machine.onLeadershipChange(term, now));
+    tasks.offer(now -> hooks.onLeadershipChange(term, now));
   }
 
   /**
@@ -189,7 +191,7 @@ final class ApplyAgent<R, V> implements Agent {
       work += install();
     }
     work += reads.release(appliedIndex, MAX_READS_PER_TURN, view);
-    return work + machine.doWork(nowNanos, work == 0);
+    return work + hooks.doWork(nowNanos, work == 0);
   }
 
   /**
@@ -198,7 +200,7 @@ final class ApplyAgent<R, V> implements Agent {
    */
   int runTasks(long nowNanos) {
     int count = drainTasks(nowNanos);
-    machine.afterTasks();
+    hooks.afterTasks();
     return count;
   }
 
@@ -229,7 +231,7 @@ final class ApplyAgent<R, V> implements Agent {
     }
     appliedIndex = last.index();
     results.deliver(last.index());
-    machine.afterBatch();
+    hooks.afterBatch();
     inbox.applied(last.index());
     checkpoints.applied(last.index(), last.term(), bytes);
     return count;
@@ -280,7 +282,7 @@ final class ApplyAgent<R, V> implements Agent {
 
   @Override
   public long deadlineNanos() {
-    return machine.deadlineNanos();
+    return hooks.deadlineNanos();
   }
 
   @Override
@@ -295,6 +297,6 @@ final class ApplyAgent<R, V> implements Agent {
     for (LongConsumer task = tasks.poll(); task != null; task = tasks.poll()) {
       task.accept(0);
     }
-    machine.onStop();
+    hooks.onStop();
   }
 }

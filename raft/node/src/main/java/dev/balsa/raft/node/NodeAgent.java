@@ -33,6 +33,7 @@ final class NodeAgent<V> implements Agent {
   private final LogWriter log;
   private final ApplyAgent<?, V> apply;
   private final Transport peers;
+  private final TransportHooks hooks;
   private final MessageGuard guard;
   private final NodeListener listener;
   private final RemovedMemberExit removedMemberExit;
@@ -75,6 +76,7 @@ final class NodeAgent<V> implements Agent {
     this.log = log;
     this.apply = apply;
     this.peers = ports.transport();
+    this.hooks = TransportHooks.of(peers);
     this.guard = ports.guard();
     this.listener = ports.listener();
     long nowNanos = node.environment().nanoTime();
@@ -101,7 +103,7 @@ final class NodeAgent<V> implements Agent {
   }
 
   private void updatePeers(Members members) {
-    peers.setMembers(members);
+    hooks.setMembers(members);
     hasPeers =
         members.voters().size() + members.learners().size() + members.votersOutgoing().size() > 1;
   }
@@ -289,8 +291,8 @@ final class NodeAgent<V> implements Agent {
     while (nowNanos - nextTickNanos >= 0) {
       nextTickNanos += settings.tickNanos();
       core.tick();
-      peers.tick();
-      core.setPatient(peers.defersCampaign());
+      hooks.tick();
+      core.setPatient(hooks.defersCampaign());
       firstElection.tick();
       transfers.tick();
       statusRequests.tick();
@@ -381,7 +383,7 @@ final class NodeAgent<V> implements Agent {
    * up for with it, so that an idle member wakes up less often.
    */
   private long tickNanos() {
-    boolean isIdle = pending.size() == 0 && peers.isSettled();
+    boolean isIdle = pending.size() == 0 && hooks.isSettled();
     int late = isIdle ? Math.min(core.idleTicks(), settings.raft().heartbeatTicks() - 1) : 0;
     return nextTickNanos + late * settings.tickNanos();
   }

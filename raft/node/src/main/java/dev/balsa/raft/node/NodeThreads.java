@@ -88,7 +88,7 @@ final class NodeThreads implements Agent {
     applyHandle = environment.start(apply);
     wakers.wal().started(walHandle);
     wakers.apply().started(applyHandle);
-    nodeHandle = peers.start(node);
+    nodeHandle = TransportHooks.of(peers).start(node);
     if (nodeHandle != null) {
       wakers.node().started(nodeHandle);
     }

@@ -11,7 +11,10 @@ record SnapshotMaker(StateMachine<?, ?> machine, NodeListener listener) {
   Snapshot make(Message message, boolean fallback) {
     Snapshot snapshot;
     try {
-      snapshot = fallback ? machine.fallbackSnapshot() : machine.snapshot();
+      snapshot =
+          fallback && machine instanceof SnapshotHooks hooks
+              ? hooks.fallbackSnapshot()
+              : machine.snapshot();
     } catch (IOException e) {
       listener.log(
           Level.WARNING, "failed to create snapshot", e, "to", Long.toHexString(message.to()));

@@ -173,18 +173,19 @@ final class SnapshotSender {
         hex(to));
     Delegation delegation = new Delegation(providerId);
     member.delegation = delegation;
-    peers.sendSnapshotFrom(
-        providerId,
-        message,
-        sent -> {
-          if (!delegation.over.compareAndSet(false, true)) {
-            return;
-          }
-          if (sent != null) {
-            inbox.post(new NodeInbox.Event.SnapshotMade(to, sent.snapshot().index()));
-          }
-          inbox.post(new NodeInbox.Event.SnapshotEnded(to, sent != null));
-        });
+    TransportHooks.of(peers)
+        .sendSnapshotFrom(
+            providerId,
+            message,
+            sent -> {
+              if (!delegation.over.compareAndSet(false, true)) {
+                return;
+              }
+              if (sent != null) {
+                inbox.post(new NodeInbox.Event.SnapshotMade(to, sent.snapshot().index()));
+              }
+              inbox.post(new NodeInbox.Event.SnapshotEnded(to, sent != null));
+            });
   }
 
   /** Makes and sends a snapshot. Background thread. */

@@ -51,7 +51,10 @@ final class Snapshots {
   void tick() {
     sender.tick();
     retention.tick();
-    if (core.firstIndex() == 1 && core.appliedIndex() > 0 && machine.requiresSnapshot()) {
+    if (core.firstIndex() == 1
+        && core.appliedIndex() > 0
+        && machine instanceof SnapshotHooks hooks
+        && hooks.requiresSnapshot()) {
       core.compactLog(1); // without the first entry, a new member gets a snapshot
     }
   }

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
  * the same state on every member. It also keeps the list of members, so that it can judge changes
  * of it.
  *
- * <p>Five methods are required. Methods are called on the apply thread unless they say otherwise.
- * An exception stops the node, except an {@link IOException} from a snapshot.
+ * <p>Methods are called on the apply thread unless they say otherwise. An exception stops the node,
+ * except an {@link IOException} from a snapshot. A state machine that needs more can also implement
+ * {@link ApplyHooks} and {@link SnapshotHooks}.
  *
  * @param <R> the result of a command
  * @param <V> an immutable view of the state, for reads
@@ -41,50 +42,6 @@ public interface StateMachine<R, V> {
 
   /** Replaces the state with a snapshot that was passed to {@link Inbound#receiveSnapshot}. */
   void install(Snapshot snapshot);
-
-  /** As {@link #snapshot}, in a form to try after a member did not accept the usual one. */
-  default Snapshot fallbackSnapshot() throws IOException {
-    return snapshot();
-  }
-
-  /** Whether new members need a snapshot even if the whole log is there. Any thread. */
-  default boolean requiresSnapshot() {
-    return false;
-  }
-
-  /** Called after the clients of a batch were answered, for work that they need not wait for. */
-  default void afterBatch() {}
-
-  /**
-   * Called after tasks of {@link RaftNode#execute} have run, if the thread may block on the log
-   * next.
-   */
-  default void afterTasks() {}
-
-  /**
-   * Called when this member gains or loses leadership.
-   *
-   * @param term the term in which it leads; 0 if it does not
-   */
-  default void onLeadershipChange(long term, long nowNanos) {}
-
-  /**
-   * Does a bounded part of the state machine's own work, once in each turn of the apply thread.
-   *
-   * @param idle whether the turn had nothing else to do
-   * @return how much was done; 0 lets the thread sleep
-   */
-  default int doWork(long nowNanos, boolean idle) {
-    return 0;
-  }
-
-  /** When {@link #doWork} must be called at the latest; {@link Long#MAX_VALUE} for never. */
-  default long deadlineNanos() {
-    return Long.MAX_VALUE;
-  }
-
-  /** Called last, when the node is closed or the apply thread has failed. */
-  default void onStop() {}
 
   /**
    * Takes the results of a batch, in the order of its entries. The node passes them to the waiting

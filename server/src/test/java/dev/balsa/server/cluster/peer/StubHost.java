@@ -2,21 +2,25 @@ package dev.balsa.server.cluster.peer;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.balsa.api.StatusResponse;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.raft.Message;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.HashReply;
+import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 
 /** A member for tests of the transport: it only records what it receives. */
 public class StubHost implements PeerHost {
@@ -43,6 +47,36 @@ public class StubHost implements PeerHost {
   @Override
   public long clusterId() {
     return cluster;
+  }
+
+  @Override
+  public long historyId() {
+    return HistoryId.UNKNOWN;
+  }
+
+  @Override
+  public EtcdMode etcdMode() {
+    return EtcdMode.OFF;
+  }
+
+  @Override
+  public void onDataMismatch(String how) {
+    removed();
+  }
+
+  @Override
+  public String version() {
+    return null;
+  }
+
+  @Override
+  public StatusResponse status() {
+    return StatusResponse.getDefaultInstance();
+  }
+
+  @Override
+  public void sendSnapshot(Message request, Consumer<Message> whenOver) {
+    whenOver.accept(null);
   }
 
   @Override
