@@ -8,6 +8,7 @@ import dev.balsa.raft.Members;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.FirstEntries;
@@ -55,6 +56,7 @@ record Bootstrap(
    * @param store the store that has reached the log's mark
    * @param facts the cluster's state in that store
    * @param etcdRelease release of the etcd that created the log; empty if Balsa did
+   * @param foundingFormat see {@link FoundingFormat#wanted}
    * @param repairs what recovery cut off the log's end, one line each, for the operator
    */
   record Start(
@@ -66,6 +68,7 @@ record Bootstrap(
       String etcdRelease,
       RestoredState restored,
       HistoryId history,
+      int foundingFormat,
       List<String> repairs) {}
 
   /**
@@ -132,6 +135,7 @@ record Bootstrap(
               ? FirstEntries.of(firstMembers)
               : FirstEntries.selfManaging(firstMembers, membership.foundingVoters());
       state = new HardState(FirstEntries.TERM, 0, entries.size());
+      NumberedMark.founding(disk, walDirectory).write(ClusterFormat.LATEST);
       recovered.wal().append(state, entries, true);
     } else if (fresh) {
       entries = List.of(); // the leader sends all entries, again if necessary
@@ -173,6 +177,7 @@ record Bootstrap(
         metadata.etcdRelease(),
         restored,
         HistoryId.open(disk, walDirectory, restored),
+        Math.min(NumberedMark.founding(disk, walDirectory).read(), ClusterFormat.LATEST),
         repairs);
   }
 

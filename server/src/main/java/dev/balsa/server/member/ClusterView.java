@@ -3,6 +3,8 @@ package dev.balsa.server.member;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.apply.ClusterFeature;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.Downgrade;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -31,6 +33,16 @@ public interface ClusterView {
 
   /** Whether a downgrade of the cluster is under way, and to which version. */
   Downgrade downgrade();
+
+  /** The {@link ClusterFormat}, as far as this member has applied the log. */
+  default int format() {
+    return ClusterFormat.FIRST;
+  }
+
+  /** Whether a feature may be used. Once true, it stays so. */
+  default boolean has(ClusterFeature feature) {
+    return format() >= feature.format();
+  }
 
   /** The label of the zone where this member runs; empty if it has none. */
   default String zone() {

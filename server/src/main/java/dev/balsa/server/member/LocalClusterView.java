@@ -62,6 +62,11 @@ record LocalClusterView(
   }
 
   @Override
+  public int format() {
+    return state.cluster().snapshot().format();
+  }
+
+  @Override
   public String zone() {
     return config.node().zone();
   }

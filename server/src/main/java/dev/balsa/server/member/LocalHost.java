@@ -16,16 +16,19 @@ import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
+import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The running member as other members see it. */
 final class LocalHost implements PeerHost {
 
   /** The parts of the member that serve requests. */
-  record Services(MemberApi api, LocalLeases leases, LocalMembership membership) {}
+  record Services(
+      MemberApi api, LocalLeases leases, LocalMembership membership, Supplier<Release> release) {}
 
   private final LocalClusterView cluster;
   private final HistoryId history;
@@ -67,7 +70,9 @@ final class LocalHost implements PeerHost {
   public StatusResponse status() {
     AutopilotReport report = services.membership().report();
     StatusResponse status = MemberStatus.of(cluster, services.api().maintenance(), version());
-    return HealthField.add(report.addTo(status), services.membership().healthReport());
+    return ReleaseReport.add(
+        HealthField.add(report.addTo(status), services.membership().healthReport()),
+        services.release().get());
   }
 
   @Override

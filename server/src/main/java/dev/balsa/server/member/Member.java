@@ -14,12 +14,14 @@ import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.ApplyRules;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.auth.Caller;
+import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.history.EntryClock;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.watch.WatchStats;
@@ -61,6 +63,7 @@ public final class Member implements AutoCloseable {
   private final SnapshotReceiver snapshotReceiver;
   private final ProfilePublisher profile;
   private final Autopilot autopilot;
+  private final FoundingFormat founding;
 
   /** Starts a member without a listener for its own commands. */
   public static Member start(
@@ -146,6 +149,8 @@ public final class Member implements AutoCloseable {
     peers = network.join(host);
     profile = new ProfilePublisher(cluster, writes, peers, ready::isDone);
     autopilot = new Autopilot(cluster, writes, peers, profile::isRetiring);
+    NumberedMark mark = NumberedMark.founding(environment.disk(), config.walDirectory());
+    founding = new FoundingFormat(cluster, writes, peers, mark, start.foundingFormat());
     LocalHost.Services services = buildServices(config, environment, metrics, state);
     host.serve(services);
     api = services.api();
@@ -195,7 +200,14 @@ public final class Member implements AutoCloseable {
             new LocalMaintenance(node, store, environment, metrics),
             state.authority(),
             environment);
-    return new LocalHost.Services(all, leases, membership);
+    return new LocalHost.Services(all, leases, membership, this::release);
+  }
+
+  private Release release() {
+    return Release.newBuilder()
+        .setSupportedFormat(ClusterFormat.LATEST)
+        .setFoundingFormat(founding.wanted())
+        .build();
   }
 
   private void startNode(
@@ -218,7 +230,7 @@ public final class Member implements AutoCloseable {
     LongSupplier random = () -> environment.secrets("history").nextLong();
     node.start(
         peers,
-        new MemberListener(start.memberId(), metrics, publisher, tasks, this::fail),
+        new MemberListener(start.memberId(), metrics, publisher, founding, tasks, this::fail),
         core -> new HistoryGuard(start.history(), core, start.restored(), peers, random));
   }
 

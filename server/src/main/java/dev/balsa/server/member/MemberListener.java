@@ -20,6 +20,7 @@ final class MemberListener implements NodeListener {
   private final long memberId;
   private final Metrics metrics;
   private final MemberAttributesPublisher publisher;
+  private final FoundingFormat founding;
   private final List<PeriodicTask> tasks;
   private final Consumer<Throwable> stop;
   private long lastLeaderId;
@@ -32,11 +33,13 @@ final class MemberListener implements NodeListener {
       long memberId,
       Metrics metrics,
       MemberAttributesPublisher publisher,
+      FoundingFormat founding,
       List<PeriodicTask> tasks,
       Consumer<Throwable> stop) {
     this.memberId = memberId;
     this.metrics = metrics;
     this.publisher = publisher;
+    this.founding = founding;
     this.tasks = List.copyOf(tasks);
     this.stop = stop;
   }
@@ -64,11 +67,15 @@ final class MemberListener implements NodeListener {
 
   @Override
   public void onStatusChange(NodeStatus status) {
+    if (status.leader()) {
+      founding.askIfConnectionsChanged();
+    }
     publisher.step(status);
   }
 
   @Override
   public void onTick(long nowNanos, NodeStatus status) {
+    founding.tick(nowNanos, status.leader());
     publisher.tick(status);
     for (PeriodicTask task : tasks) {
       task.tick(nowNanos, status.leader());

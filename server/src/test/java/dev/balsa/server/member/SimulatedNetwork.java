@@ -1,16 +1,20 @@
 package dev.balsa.server.member;
 
+import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Links between members in one process that lose, delay and reorder what is sent, by a seed. */
 final class SimulatedNetwork {
@@ -30,6 +34,9 @@ final class SimulatedNetwork {
 
   /** Whether heartbeats and entries arrive as an older release sends them, without a history ID. */
   boolean olderLeader;
+
+  /** The members that neither send nor see a {@link ReleaseReport}. */
+  final Set<Long> olderReleases = new HashSet<>();
 
   /** The most turns that a message may take. */
   private static final int MAX_DELAY = 30;
@@ -182,7 +189,28 @@ final class SimulatedNetwork {
     @Override
     public PeerQueryService queriesTo(long memberId) {
       PeerHost member = reachable(memberId);
-      return member == null ? PeerQueryService.UNREACHABLE : member;
+      if (member == null) {
+        return PeerQueryService.UNREACHABLE;
+      }
+      boolean older = olderReleases.contains(memberId) || olderReleases.contains(self.memberId());
+      return older ? asOlderRelease(member) : member;
+    }
+
+    private static PeerQueryService asOlderRelease(PeerHost member) {
+      InvocationHandler handler =
+          (proxy, method, arguments) -> {
+            if (!method.getName().equals("status")) {
+              return method.invoke(member, arguments);
+            }
+            StatusResponse status = member.status();
+            var fields = status.getUnknownFields().toBuilder().clearField(ReleaseReport.FIELD);
+            @SuppressWarnings("unchecked") // the parameter of PeerQueryService.status
+            Consumer<StatusResponse> whenKnown = (Consumer<StatusResponse>) arguments[0];
+            whenKnown.accept(status.toBuilder().setUnknownFields(fields.build()).build());
+            return null;
+          };
+      Class<?>[] types = {PeerQueryService.class};
+      return (PeerQueryService) Proxy.newProxyInstance(types[0].getClassLoader(), types, handler);
     }
 
     private PeerHost reachable(long id) {

@@ -9,8 +9,9 @@ import com.google.protobuf.UnknownFieldSet.Field;
 import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
 import dev.balsa.server.state.apply.AutopilotCodec;
+import dev.balsa.server.state.apply.ClusterFormat;
+import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.ConfChangeCodec;
-import dev.balsa.server.state.command.AutopilotProto.Update;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import dev.balsa.server.state.history.EntryTime;
 import java.io.IOException;
@@ -98,10 +99,14 @@ public final class EntryDecoder {
         content.putAll(MessageTree.of((Message) field.getValue()));
       }
     }
-    Update update = AutopilotCodec.updateIn(request);
-    if (update != null) {
-      kind = "autopilot";
-      content.putAll(MessageTree.of(update));
+    CommandKind known = CommandKind.of(request);
+    if (known != null && known.isOwn()) {
+      kind = dashed(known.name().toLowerCase(Locale.ROOT));
+      if (known == CommandKind.AUTOPILOT) {
+        content.putAll(MessageTree.of(AutopilotCodec.updateIn(request)));
+      } else if (known == CommandKind.RAISE_FORMAT) {
+        content.putAll(MessageTree.of(ClusterFormat.commandIn(request)));
+      }
     }
     if (kind.equals("unknown")) {
       content.putAll(MessageTree.of(request));

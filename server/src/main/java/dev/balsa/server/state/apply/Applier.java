@@ -134,6 +134,7 @@ public final class Applier {
         yield done(command);
       }
       case AUTOPILOT -> updateAutopilot(command);
+      case RAISE_FORMAT -> raiseFormat(command);
       default -> result(command, authCommands.execute(index, kind, r));
     };
   }
@@ -254,6 +255,16 @@ public final class Applier {
       cluster.updateAutopilot(AutopilotCodec.updateIn(command.message()));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot decode a log entry of the autopilot", e);
+    }
+    return done(command);
+  }
+
+  /** A client's permission is checked before the command is proposed. */
+  private AppliedEntry raiseFormat(Command command) {
+    try {
+      cluster.raiseFormat(ClusterFormat.commandIn(command.message()).getFormat());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot decode the log entry of a cluster format", e);
     }
     return done(command);
   }

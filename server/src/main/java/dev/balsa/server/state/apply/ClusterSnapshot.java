@@ -13,6 +13,7 @@ import java.util.List;
  * @param downgrade whether a downgrade to an older version is under way
  * @param moveFinished whether the cluster came from etcd and has left {@link EtcdMode}
  * @param autopilot the record of a cluster that manages its own membership
+ * @param format the {@link ClusterFormat}
  */
 public record ClusterSnapshot(
     List<MemberInfo> members,
@@ -21,7 +22,8 @@ public record ClusterSnapshot(
     String version,
     Downgrade downgrade,
     boolean moveFinished,
-    AutopilotState autopilot) {
+    AutopilotState autopilot,
+    int format) {
 
   /** The state of a cluster that has not finished a move from etcd, without an autopilot. */
   public ClusterSnapshot(
@@ -30,7 +32,15 @@ public record ClusterSnapshot(
       List<Alarm> alarms,
       String version,
       Downgrade downgrade) {
-    this(members, removed, alarms, version, downgrade, false, AutopilotState.OFF);
+    this(
+        members,
+        removed,
+        alarms,
+        version,
+        downgrade,
+        false,
+        AutopilotState.OFF,
+        ClusterFormat.FIRST);
   }
 
   /** The state of a cluster without a downgrade. */
@@ -59,6 +69,11 @@ public record ClusterSnapshot(
         + ",\"storage\":"
         + JsonText.quoted(downgrade.enabled() ? downgrade.targetVersion() : release)
         + "}";
+  }
+
+  /** Whether a feature may be used. Once true, it stays so. */
+  public boolean has(ClusterFeature feature) {
+    return format >= feature.format();
   }
 
   /** Whether any member raised this alarm. */

@@ -46,6 +46,7 @@ public final class ClusterState {
   private static final byte[] REMOVED_AUTOMATICALLY =
       "removed automatically".getBytes(StandardCharsets.UTF_8);
   private static final byte[] MOVE_FINISHED_KEY = MOVE_FINISHED.getBytes(StandardCharsets.UTF_8);
+  private static final byte[] FORMAT_KEY = ClusterFormat.RECORD.getBytes(StandardCharsets.UTF_8);
   private static final byte[] CLUSTER_VERSION = "clusterVersion".getBytes(StandardCharsets.UTF_8);
   private static final byte[] DOWNGRADE = "downgrade".getBytes(StandardCharsets.UTF_8);
   private static final byte[] REMOVED = "removed".getBytes(StandardCharsets.UTF_8);
@@ -57,6 +58,7 @@ public final class ClusterState {
   private String version;
   private Downgrade downgrade = Downgrade.NONE;
   private boolean moveFinished;
+  private int format;
 
   private volatile ClusterSnapshot snapshot;
 
@@ -87,6 +89,7 @@ public final class ClusterState {
    * @throws IllegalArgumentException if a record is not in this class's format
    */
   public void reload() {
+    format = ClusterFormat.decode(store.getAux(Space.META, FORMAT_KEY));
     registry.clear();
     alarms.clear();
     store.scanAux(
@@ -152,6 +155,17 @@ public final class ClusterState {
     moveFinished = true;
     store.putAux(Space.META, MOVE_FINISHED_KEY, new byte[] {1});
     publish();
+  }
+
+  /** Raises the {@link ClusterFormat}, unless it is that high already. */
+  void raiseFormat(int next) {
+    if (next > ClusterFormat.LATEST) {
+      throw new IllegalStateException(ClusterFormat.tooNew("a log entry", next));
+    } else if (next > format) {
+      format = next;
+      store.putAux(Space.META, FORMAT_KEY, ClusterFormat.encode(next));
+      publish();
+    }
   }
 
   /** The state as of the last applied command. Any thread. */
@@ -306,7 +320,8 @@ public final class ClusterState {
             version,
             downgrade,
             moveFinished,
-            registry.autopilot());
+            registry.autopilot(),
+            format);
   }
 
   private static byte[] idKey(long id) {

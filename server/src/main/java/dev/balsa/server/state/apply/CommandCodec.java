@@ -1,5 +1,6 @@
 package dev.balsa.server.state.apply;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -8,6 +9,7 @@ import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 /**
  * Encodes client requests as log entries, and decodes them.
@@ -67,6 +69,10 @@ public final class CommandCodec {
             + CodedOutputStream.computeTagSize(HEADER_FIELD)
             + CodedOutputStream.computeUInt32SizeNoTag(headerSize)
             + headerSize;
+    List<CommandKind> companions = kind.companions();
+    for (int i = 0; i < companions.size(); i++) {
+      size += CodedOutputStream.computeTagSize(companions.get(i).fieldNumber()) + 1;
+    }
     byte[] data = new byte[size];
     CodedOutputStream out = CodedOutputStream.newInstance(data);
     try {
@@ -79,6 +85,9 @@ public final class CommandCodec {
       if (caller.revision() != 0) {
         out.writeString(HEADER_USER_FIELD, caller.user());
         out.writeUInt64(HEADER_REVISION_FIELD, caller.revision());
+      }
+      for (int i = 0; i < companions.size(); i++) {
+        out.writeBytes(companions.get(i).fieldNumber(), ByteString.EMPTY);
       }
       out.checkNoSpaceLeft();
     } catch (IOException e) {

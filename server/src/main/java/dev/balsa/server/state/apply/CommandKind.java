@@ -1,5 +1,7 @@
 package dev.balsa.server.state.apply;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import java.util.List;
@@ -43,6 +45,9 @@ public enum CommandKind {
   CLUSTER_MEMBER_ATTR_SET(1301),
   DOWNGRADE_INFO_SET(1302),
 
+  /** Raises the {@link ClusterFormat}. The field is Balsa's own. */
+  RAISE_FORMAT(2044),
+
   /** Changes the {@link AutopilotState}. The field is Balsa's own; see {@link AutopilotCodec}. */
   AUTOPILOT(2045),
 
@@ -62,6 +67,7 @@ public enum CommandKind {
           LEASE_CHECKPOINT,
           CLUSTER_MEMBER_ATTR_SET,
           CLUSTER_VERSION_SET,
+          RAISE_FORMAT,
           FINISH_MOVE,
           AUTOPILOT,
           DOWNGRADE_INFO_SET,
@@ -83,6 +89,9 @@ public enum CommandKind {
           AUTH_ROLE_GRANT_PERMISSION,
           AUTH_ROLE_REVOKE_PERMISSION);
 
+  /** Balsa's own kinds have the field numbers from here on. */
+  private static final int FIRST_OWN_FIELD = 2000;
+
   private final int fieldNumber;
 
   CommandKind(int fieldNumber) {
@@ -93,7 +102,7 @@ public enum CommandKind {
    * The kind of the request in an entry; null if this version does not know it. If an entry had
    * several requests, the first in {@link #PRECEDENCE} would count.
    */
-  static CommandKind of(InternalRaftRequest r) {
+  public static CommandKind of(InternalRaftRequest r) {
     for (CommandKind kind : PRECEDENCE) {
       if (kind.isIn(r)) {
         return kind;
@@ -115,7 +124,7 @@ public enum CommandKind {
       case LEASE_CHECKPOINT -> r.hasLeaseCheckpoint();
       case CLUSTER_MEMBER_ATTR_SET -> r.hasClusterMemberAttrSet();
       case CLUSTER_VERSION_SET -> r.hasClusterVersionSet();
-      case FINISH_MOVE, AUTOPILOT -> r.getUnknownFields().hasField(fieldNumber);
+      case RAISE_FORMAT, FINISH_MOVE, AUTOPILOT -> r.getUnknownFields().hasField(fieldNumber);
       case DOWNGRADE_INFO_SET -> r.hasDowngradeInfoSet();
       case AUTHENTICATE -> r.hasAuthenticate();
       case AUTH_ENABLE -> r.hasAuthEnable();
@@ -135,6 +144,35 @@ public enum CommandKind {
       case AUTH_ROLE_GRANT_PERMISSION -> r.hasAuthRoleGrantPermission();
       case AUTH_ROLE_REVOKE_PERMISSION -> r.hasAuthRoleRevokePermission();
     };
+  }
+
+  /** Whether etcd has no such command. */
+  public boolean isOwn() {
+    return fieldNumber >= FIRST_OWN_FIELD;
+  }
+
+  /** The request in an entry of this kind, one of Balsa's own. */
+  ByteString ownBodyIn(InternalRaftRequest r) throws InvalidProtocolBufferException {
+    List<ByteString> bodies = r.getUnknownFields().getField(fieldNumber).getLengthDelimitedList();
+    if (bodies.isEmpty()) {
+      throw new InvalidProtocolBufferException("the entry has no request of the kind " + this);
+    }
+    return bodies.get(0);
+  }
+
+  /**
+   * The empty requests that accompany one of this kind in its entry, for readers that do not know
+   * it. etcd's tools panic on an entry without a request that they know, but skip one about a
+   * downgrade. An older release of Balsa must stop instead, as it does at an autopilot command
+   * without an action. Both come after Balsa's other kinds in {@link #PRECEDENCE}.
+   */
+  List<CommandKind> companions() {
+    if (!isOwn()) {
+      return List.of();
+    }
+    return this == AUTOPILOT || this == FINISH_MOVE
+        ? List.of(DOWNGRADE_INFO_SET)
+        : List.of(DOWNGRADE_INFO_SET, AUTOPILOT);
   }
 
   /** Whether an entry that {@link CommandCodec} has made is of this kind, one of Balsa's own. */

@@ -122,7 +122,7 @@ public record EtcdRelease(
       return false;
     }
     return kind != null
-        && kind != CommandKind.AUTOPILOT
+        && (!kind.isOwn() || kind == CommandKind.FINISH_MOVE)
         && (knowsV3ClusterRequests || kind.fieldNumber() < FIRST_OWN_REQUEST);
   }
 

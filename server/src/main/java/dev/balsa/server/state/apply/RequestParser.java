@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import dev.balsa.server.state.command.FormatProto.RaiseFormat;
 import dev.balsa.server.state.command.InternalRaftRequest;
 
 /**
@@ -46,6 +47,8 @@ public final class RequestParser {
       throws InvalidProtocolBufferException {
     if (kind == CommandKind.FINISH_MOVE) {
       return new byte[0]; // has no fields, and no place in etcd's message
+    } else if (kind == CommandKind.RAISE_FORMAT) {
+      return parse(RaiseFormat.parser(), request).toByteArray();
     } else if (kind == CommandKind.AUTOPILOT) {
       return parse(Update.parser(), request).toByteArray();
     }

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
@@ -19,8 +20,9 @@ import java.util.TreeMap;
 final class EtcdMeta {
 
   /**
-   * The records that have the same name and content in etcd, and two that etcd ignores: one decides
-   * by which rules the archived log after a backup is applied, the other has the number of voters.
+   * The records that have the same name and content in etcd, and some that etcd ignores: they
+   * decide by which rules the archived log after a backup is applied, and have the number of
+   * voters.
    */
   private static final List<String> COPIED =
       List.of(
@@ -28,6 +30,7 @@ final class EtcdMeta {
           "term",
           "scheduledCompactRev",
           "finishedCompactRev",
+          ClusterFormat.RECORD,
           ClusterState.MOVE_FINISHED,
           ClusterState.AUTOPILOT);
 

@@ -5,6 +5,7 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.state.apply.AutopilotCodec;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ final class StateImport {
   private static final byte[] FINISHED = bytes("finishedCompactRev");
   private static final byte[] CLUSTER_VERSION = bytes("clusterVersion");
   private static final byte[] MOVE_FINISHED = bytes(ClusterState.MOVE_FINISHED);
+  private static final byte[] FORMAT = bytes(ClusterFormat.RECORD);
   private static final byte[] AUTOPILOT = bytes(ClusterState.AUTOPILOT);
   private static final int REVISION_BYTES = 17;
 
@@ -45,6 +47,14 @@ final class StateImport {
 
   /** Copies the state; returns the number of history records. */
   long run() {
+    byte[] format = from.get(Space.META, FORMAT);
+    try {
+      if (ClusterFormat.decode(format) > ClusterFormat.FIRST) {
+        copy(Space.META, FORMAT, format);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new MvccException(MvccException.Kind.NEWER_FORMAT, e.getMessage());
+    }
     for (Space space : COPIED_SPACES) {
       from.scan(space, null, null, (key, value) -> copy(space, key, value));
       if (space == Space.KEY) {

@@ -40,7 +40,8 @@ class CommandCodecTest {
 
   @Test
   void everyKindIsTheFieldOfItsNameExceptBalsasOwn() {
-    EnumSet<CommandKind> own = EnumSet.of(CommandKind.FINISH_MOVE, CommandKind.AUTOPILOT);
+    EnumSet<CommandKind> own = EnumSet.allOf(CommandKind.class);
+    own.removeIf(kind -> !kind.isOwn());
     for (CommandKind kind : own) {
       assertNull(InternalRaftRequest.getDescriptor().findFieldByNumber(kind.fieldNumber()));
     }
@@ -48,6 +49,18 @@ class CommandCodecTest {
       assertEquals(
           kind.name().toLowerCase(java.util.Locale.ROOT),
           InternalRaftRequest.getDescriptor().findFieldByNumber(kind.fieldNumber()).getName());
+    }
+  }
+
+  @Test
+  void etcdsToolsSeeARequestThatTheySkipInEachOfBalsasOwnEntries() throws Exception {
+    for (CommandKind kind : CommandKind.values()) {
+      InternalRaftRequest entry = CommandCodec.decode(CommandCodec.encode(7, kind, new byte[0]));
+      assertEquals(kind, CommandKind.of(entry));
+      assertEquals(
+          kind.isOwn() || kind == CommandKind.DOWNGRADE_INFO_SET,
+          entry.hasDowngradeInfoSet(),
+          kind.name());
     }
   }
 

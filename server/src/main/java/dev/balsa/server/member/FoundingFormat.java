@@ -1,0 +1,140 @@
+package dev.balsa.server.member;
+
+import dev.balsa.api.StatusResponse;
+import dev.balsa.server.state.apply.ClusterFormat;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.FormatProto.Release;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Raises the {@link ClusterFormat} of a new cluster. The first entries cannot do that, because
+ * another founder may run etcd or an older release. So each founder asks the other members:
+ *
+ * <pre>
+ *   one does not support the format       gives up; from now on this is an upgraded cluster
+ *   one does not respond                  asks again
+ *   most voters are founding, too         proposes the format
+ *   otherwise                             gives up; it has started empty in an existing cluster
+ * </pre>
+ */
+final class FoundingFormat implements PeriodicTask {
+
+  private final LocalClusterView cluster;
+  private final WriteApi writes;
+  private final PeerLink peers;
+  private final NumberedMark mark;
+
+  /** The value of the mark. */
+  private volatile int wanted;
+
+  private volatile boolean asking;
+  private volatile boolean givenUp;
+
+  // Node agent only.
+  private Long askedNanos;
+  private long connectedWhenAsked = -1;
+
+  /**
+   * @param wanted the value of the mark
+   */
+  FoundingFormat(
+      LocalClusterView cluster, WriteApi writes, PeerLink peers, NumberedMark mark, int wanted) {
+    this.cluster = cluster;
+    this.writes = writes;
+    this.peers = peers;
+    this.mark = mark;
+    this.wanted = wanted;
+  }
+
+  /** The format that this member wants for its new cluster; 0 if that is settled. Any thread. */
+  int wanted() {
+    return wanted;
+  }
+
+  /** The followers wait, so that they act only if the leader is no founder of this release. */
+  @Override
+  public void tick(long nowNanos, boolean leads) {
+    if (wanted == 0) {
+      return;
+    } else if (givenUp || cluster.format() >= wanted || cluster.etcdMode().beganWithEtcd()) {
+      settle();
+    } else if (askedNanos == null || !cluster.status().hasLeader()) {
+      askedNanos = nowNanos;
+    } else if (nowNanos - askedNanos >= cluster.config().node().electionNanos()) {
+      askedNanos = nowNanos;
+      ask();
+    } else if (leads) {
+      askIfConnectionsChanged();
+    }
+  }
+
+  /**
+   * Lets a leader act without delay. A member without peers has the format before it is ready. Node
+   * agent.
+   */
+  void askIfConnectionsChanged() {
+    if (wanted == 0 || asking || cluster.members().isEmpty() || cluster.isEtcdLog()) {
+      return;
+    }
+    long connected = cluster.members().stream().filter(m -> peers.isConnected(m.id())).count();
+    if (connected != connectedWhenAsked) {
+      connectedWhenAsked = connected;
+      ask();
+    }
+  }
+
+  private void ask() {
+    ConsensusStatus status = cluster.status();
+    boolean knowsMembers = status.leader() || status.appliedIndex() >= status.committedIndex();
+    if (!asking && knowsMembers) {
+      asking = true;
+      MemberStatus.ofOthers(
+          cluster,
+          id -> peers.isConnected(id) ? peers.queriesTo(id) : PeerQueryService.UNREACHABLE,
+          responses -> {
+            decide(responses);
+            asking = false;
+          });
+    }
+  }
+
+  private void decide(Map<Long, StatusResponse> responses) {
+    int format = wanted;
+    List<MemberInfo> members = cluster.members();
+    boolean complete = members.stream().anyMatch(member -> member.id() == cluster.memberId());
+    int margin = 0; // voters that are founding, less those that are not
+    for (MemberInfo member : members) {
+      boolean founding = member.id() == cluster.memberId();
+      StatusResponse response = responses.get(member.id());
+      if (response != null) {
+        Release release = ReleaseReport.of(response);
+        founding = release.getFoundingFormat() >= format;
+        givenUp = givenUp || release.getSupportedFormat() < format;
+      } else if (!founding) {
+        complete = false;
+      }
+      margin += member.learner() ? 0 : founding ? 1 : -1;
+    }
+    if (givenUp || !complete || cluster.format() >= format) {
+      return;
+    } else if (margin > 0) { // a lost proposal is repeated after the next round
+      writes.propose(CommandKind.RAISE_FORMAT, ClusterFormat.command(format), outcome -> {});
+    } else {
+      givenUp = true;
+    }
+  }
+
+  /** Blocks for a sync, once in the life of a founder. */
+  private void settle() {
+    try {
+      mark.write(0);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete a file in " + mark.directory(), e);
+    }
+    wanted = 0;
+  }
+}

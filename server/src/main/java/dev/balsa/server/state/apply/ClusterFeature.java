@@ -1,0 +1,40 @@
+package dev.balsa.server.state.apply;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A rule or stored form that an earlier release would misread, and that therefore waits for a
+ * {@link ClusterFormat}. Ask {@link ClusterSnapshot#has} before using it.
+ *
+ * <p>A new feature gets the format {@link ClusterFormat#LATEST}. If a release has that format
+ * already, raise the constant first.
+ */
+public enum ClusterFeature {
+  ;
+
+  private final int format;
+  private final String description;
+
+  /**
+   * @param description completes "finishing the upgrade enables" for the operator
+   */
+  @SuppressWarnings("UnusedMethod")
+  ClusterFeature(int format, String description) {
+    this.format = format;
+    this.description = description;
+  }
+
+  /** The first cluster format with this feature. */
+  public int format() {
+    return format;
+  }
+
+  /** Describes the features that a cluster with the given format lacks. */
+  public static List<String> missingIn(int format) {
+    return Arrays.stream(values())
+        .filter(feature -> feature.format > format)
+        .map(feature -> feature.description)
+        .toList();
+  }
+}
