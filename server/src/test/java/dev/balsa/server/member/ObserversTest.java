@@ -163,6 +163,7 @@ class ObserversTest {
     int second = startObserver("second");
     cluster.crash(second);
     writeManyAt(0);
+    cluster.pass(1_000_000_000L); // only an observer that has caught up is asked
     cluster.network.snapshots.clear();
     cluster.start();
     cluster.agree();
