@@ -4,6 +4,7 @@ import dev.balsa.client.x509.ParsedCertificate;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -66,7 +67,12 @@ public final class PemFile {
   public Set<BigInteger> revoked() throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      X509CRL list = (X509CRL) factory.generateCRL(new ByteArrayInputStream(bytes()));
+      byte[] content = bytes();
+      byte[] plain =
+          TextFiles.decode(content)
+              .map(text -> text.getBytes(StandardCharsets.UTF_8))
+              .orElse(content);
+      X509CRL list = (X509CRL) factory.generateCRL(new ByteArrayInputStream(plain));
       Set<BigInteger> serials = new HashSet<>();
       if (list.getRevokedCertificates() != null) {
         for (X509CRLEntry entry : list.getRevokedCertificates()) {

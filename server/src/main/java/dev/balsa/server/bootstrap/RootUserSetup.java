@@ -5,6 +5,8 @@ import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthRoleAddRequest;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.AuthUserGrantRoleRequest;
+import dev.balsa.client.pem.FileErrors;
+import dev.balsa.client.pem.TextFiles;
 import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
@@ -17,7 +19,6 @@ import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Passwords;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -65,12 +66,15 @@ final class RootUserSetup {
       throw new ConfigException(
           "the root password is longer than " + Passwords.MAX_BYTES + " bytes");
     }
+    if (!password.equals(password.strip())) {
+      LOG.warn("the root password begins or ends with white space, which counts as a part of it");
+    }
     return new RootUserSetup(password);
   }
 
   private static String read(Path file) {
     try {
-      String password = Files.readString(file).replaceFirst("\\r?\\n\\z", "");
+      String password = TextFiles.read(file).replaceFirst("(\\r?\\n|\\r)\\z", "");
       if (password.isBlank() || password.contains("\n")) {
         throw new ConfigException(
             AuthSettings.ROOT_PASSWORD_FILE + ": " + file + " must hold the password on one line");
@@ -82,7 +86,7 @@ final class RootUserSetup {
               + ": cannot read "
               + file
               + ": "
-              + (e instanceof NoSuchFileException ? "no such file" : e));
+              + (e instanceof NoSuchFileException ? "no such file" : FileErrors.say(e)));
     }
   }
 

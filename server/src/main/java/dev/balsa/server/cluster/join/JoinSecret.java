@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.join;
 
 import dev.balsa.client.pem.FileErrors;
+import dev.balsa.client.pem.TextFiles;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
@@ -10,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -17,7 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class JoinSecret {
 
   /** No secret: its proofs are empty. */
-  public static final JoinSecret NONE = new JoinSecret(null);
+  public static final JoinSecret NONE = new JoinSecret(List.of());
 
   private static final String ALGORITHM = "HmacSHA256";
   private static final int MIN_BYTES = 16;
@@ -34,15 +37,16 @@ public final class JoinSecret {
     WRONG
   }
 
-  private final SecretKeySpec key;
+  /** The first one makes this member's proofs; a proof under any of them is valid. */
+  private final List<SecretKeySpec> keys;
 
-  private JoinSecret(SecretKeySpec key) {
-    this.key = key;
+  private JoinSecret(List<byte[]> secrets) {
+    this.keys = secrets.stream().map(bytes -> new SecretKeySpec(bytes, ALGORITHM)).toList();
   }
 
   /** Returns a secret with these bytes. */
   public static JoinSecret of(byte[] bytes) {
-    return new JoinSecret(new SecretKeySpec(bytes, ALGORITHM));
+    return new JoinSecret(List.of(bytes));
   }
 
   /**
@@ -55,23 +59,48 @@ public final class JoinSecret {
     if (file.isEmpty()) {
       return NONE;
     }
-    String content;
+    byte[] content;
     try {
-      content = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1).strip();
+      content = Files.readAllBytes(Path.of(file));
     } catch (IOException e) {
       throw new ConfigException("--balsa-join-secret-file: " + FileErrors.say(e));
     }
-    if (content.length() < MIN_BYTES) {
+    if (stripped(content).length < MIN_BYTES) {
       throw new ConfigException(
           "--balsa-join-secret-file: %s must have at least %d bytes; create it with openssl rand -hex 32"
               .formatted(file, MIN_BYTES));
     }
-    return of(content.getBytes(StandardCharsets.ISO_8859_1));
+    List<byte[]> secrets = new ArrayList<>(List.of(stripped(content)));
+    TextFiles.decode(content)
+        .map(String::strip)
+        .filter(text -> text.length() >= MIN_BYTES)
+        .ifPresent(text -> secrets.addAll(encodings(text)));
+    return new JoinSecret(secrets);
+  }
+
+  /**
+   * The secrets of members whose files show this text. Each member proves with the bytes of its own
+   * file, byte order mark included, because earlier releases accept nothing else.
+   */
+  private static List<byte[]> encodings(String text) {
+    List<byte[]> all = new ArrayList<>(List.of(text.getBytes(StandardCharsets.UTF_8)));
+    all.add(("\ufeff" + text).getBytes(StandardCharsets.UTF_8));
+    for (String lineEnd : List.of("", "\n", "\r\n")) {
+      all.add(stripped(("\ufeff" + text + lineEnd).getBytes(StandardCharsets.UTF_16LE)));
+      all.add(stripped(("\ufeff" + text + lineEnd).getBytes(StandardCharsets.UTF_16BE)));
+    }
+    return all;
+  }
+
+  private static byte[] stripped(byte[] content) {
+    return new String(content, StandardCharsets.ISO_8859_1)
+        .strip()
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** Whether there is a secret. */
   public boolean isSet() {
-    return key != null;
+    return !keys.isEmpty();
   }
 
   /**
@@ -80,9 +109,10 @@ public final class JoinSecret {
    * @param purpose keeps the proof for one kind of message from being used for another
    */
   public byte[] prove(String purpose, byte[] message) {
-    if (key == null) {
-      return new byte[0];
-    }
+    return isSet() ? prove(keys.get(0), purpose, message) : new byte[0];
+  }
+
+  private static byte[] prove(SecretKeySpec key, String purpose, byte[] message) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(key);
@@ -95,11 +125,13 @@ public final class JoinSecret {
 
   /** Checks a sender's proof. */
   public Proof check(String purpose, byte[] message, byte[] proof) {
-    if (key == null) {
+    if (!isSet()) {
       return Proof.NOT_NEEDED;
     } else if (proof.length == 0) {
       return Proof.MISSING;
     }
-    return MessageDigest.isEqual(prove(purpose, message), proof) ? Proof.VALID : Proof.WRONG;
+    return keys.stream().anyMatch(key -> MessageDigest.isEqual(prove(key, purpose, message), proof))
+        ? Proof.VALID
+        : Proof.WRONG;
   }
 }

@@ -1,10 +1,10 @@
 package dev.balsa.server.storage.archive;
 
+import dev.balsa.client.pem.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +36,8 @@ public final class Identities {
    */
   public static Identities read(Path file) throws IOException {
     List<String> keys =
-        Files.readAllLines(file).stream()
+        TextFiles.read(file)
+            .lines()
             .map(line -> line.strip().toUpperCase(Locale.ROOT))
             .filter(line -> line.startsWith(PREFIX))
             .toList();

@@ -1,11 +1,11 @@
 package dev.balsa.server.storage.archive;
 
+import dev.balsa.client.pem.TextFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ public record Recipients(List<String> keys) {
 
   private static List<String> read(Path file) throws IOException {
     List<String> keys = new ArrayList<>();
-    for (String line : Files.readAllLines(file)) {
+    for (String line : TextFiles.read(file).lines().toList()) {
       String text = line.strip();
       if (text.toUpperCase(Locale.ROOT).startsWith(Identities.ANY_PREFIX)) {
         throw new IOException(
