@@ -70,6 +70,9 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
     /** The one exception to the rule that a config file overrides all else: no open server. */
     private final Map<String, String> rootPassword = new TreeMap<>();
 
+    /** The last value of each flag that takes a list. */
+    private final Map<String, String> lists = new TreeMap<>();
+
     private boolean help;
     private boolean version;
     private String file = "";
@@ -168,6 +171,19 @@ public record CommandLine(Request request, BalsaConfig config, List<String> warn
       } else {
         give(name, value, "--" + name);
         flagged.add(reader.find(name));
+        warnIfListIsReplaced(reader.find(name), value);
+      }
+    }
+
+    /** As in etcd, the last value counts; but many programs add up a repeated flag. */
+    private void warnIfListIsReplaced(Setting<?> setting, String value) {
+      if (setting != null && setting.placeholder().endsWith(",...")) {
+        String earlier = lists.put(setting.name(), value);
+        if (earlier != null && !earlier.isBlank() && !earlier.equals(value)) {
+          reader.warn(
+              "ignoring %s=%s: the flag is repeated, and only its last value counts; separate several values with commas"
+                  .formatted(setting, earlier));
+        }
       }
     }
 

@@ -33,6 +33,15 @@ class JoinSettingsTest {
   }
 
   @Test
+  void aRepeatedListDrawsAWarningThatNamesWhatIsIgnored() {
+    for (String flag : List.of("--balsa-join", "--listen-peer-urls", "--cors")) {
+      List<String> args = List.of(flag + "=http://127.0.0.1:7", flag + "=http://127.0.0.1:8");
+      String warnings = CommandLine.parse(args, Map.of()).warnings().toString();
+      assertTrue(warnings.contains("ignoring " + args.get(0) + ": the flag is repeated"), warnings);
+    }
+  }
+
+  @Test
   void contradictionsNameTheirCause() {
     assertRefused("\"a=http://a:2380\" is not an address", "--balsa-join=a=http://a:2380");
     assertRefused("\"a:99999\" is not an address", "--balsa-join=a:99999");
