@@ -7,6 +7,7 @@ import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.api.wire.AuthWarning;
+import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority;
 import dev.balsa.server.platform.tls.TestAuthority.Wish;
 import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
@@ -113,6 +114,17 @@ class SecuredJoinTest extends JoiningServers {
     assertTrue(
         cluster("c").members().stream()
             .allMatch(each -> each.peerUrls().get(0).startsWith("https://localhost:")));
+  }
+
+  @Test
+  void membersWithTheSameNameAreWarned() {
+    try (LogTap log = new LogTap("dev.balsa.server.bootstrap.AddressCheck")) {
+      flags.addAll(List.of(joinList(0), "--balsa-voters=1", "--name=twin"));
+      start("a", 0);
+      server("a");
+      start("b", 1);
+      await("the warning", () -> log.lines.toString().contains("another member has the same name"));
+    }
   }
 
   private String listen(int slot) {

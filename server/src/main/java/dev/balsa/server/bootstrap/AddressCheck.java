@@ -40,6 +40,16 @@ record AddressCheck(BalsaConfig config, ClusterView cluster) {
   /** Compares this member's own URLs, once its member list is up to date. */
   void whenReady() {
     for (MemberInfo member : cluster.members()) {
+      if (isNamesake(member)) {
+        LOG.warn(
+            "another member has the same name, and may be removed as this one's predecessor if it is"
+                + " unreachable for --balsa-voter-timeout; if it is another machine, give each its"
+                + " own --name",
+            "name",
+            member.name(),
+            "peer-urls",
+            String.join(",", member.peerUrls()));
+      }
       if (member.id() == cluster.memberId() && differ(configured(member), member)) {
         LOG.warn(
             (config.get(UnsafeSettings.FORCE_NEW_CLUSTER)
@@ -54,6 +64,14 @@ record AddressCheck(BalsaConfig config, ClusterView cluster) {
                 .formatted(member.id(), String.join(",", configured(member))));
       }
     }
+  }
+
+  private boolean isNamesake(MemberInfo member) {
+    return JoinSettings.isOn(config)
+        && member.id() != cluster.memberId()
+        && member.name().equals(config.name())
+        && config.initialAdvertisePeerUrls().stream()
+            .noneMatch(url -> member.peerUrls().contains(url.toString()));
   }
 
   /** The URLs that the flags give a member; empty if they give none. */

@@ -3,6 +3,7 @@ package dev.balsa.server.member.membership;
 import dev.balsa.server.member.membership.ClusterObservation.Health;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.state.apply.MemberProfile;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -267,8 +268,29 @@ public enum VoterPolicy implements AutopilotPolicy {
       return isReplaced(voter) || isSilentFor(voter, voterTimeout());
     }
 
+    /**
+     * An address belongs to one machine, but cloned machines have the same host name. So a name
+     * alone counts only after the voter timeout, and not at all if running members share it.
+     */
     private boolean isReplaced(Observed member) {
-      return profile(member).replaced() && member.health() == Health.DOWN;
+      if (!profile(member).replaced() || member.health() != Health.DOWN) {
+        return false;
+      }
+      List<Observed> others =
+          cluster.members().stream().filter(other -> other.id() != member.id()).toList();
+      List<Observed> namesakes =
+          others.stream()
+              .filter(other -> other.info().name().equals(member.info().name()))
+              .toList();
+      boolean sameAddress =
+          others.stream()
+              .anyMatch(
+                  other ->
+                      !Collections.disjoint(other.info().peerUrls(), member.info().peerUrls()));
+      return sameAddress
+          || namesakes.isEmpty()
+          || (isSilentFor(member, voterTimeout())
+              && namesakes.stream().filter(Observed::isReachable).count() < 2);
     }
 
     private boolean isLeaving(Observed member) {

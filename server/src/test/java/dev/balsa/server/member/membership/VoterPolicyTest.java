@@ -55,6 +55,13 @@ class VoterPolicyTest {
           3 | A B C:down:replaced d                | swap c for d
           3 | A B C:replaced d                     | nothing
           3 | A B C:down:replaced                  | wait: a new member: voter c (c) does not respond, and a new member has its name or address
+          # equal host names
+          3 | A B C:down:replaced:twin d:twin      | wait: voter c (twin) to return within --balsa-voter-timeout
+          3 | A B C:lost:replaced:twin d:twin      | swap c for d
+          3 | A B C:down:replaced:twin:here d:twin:here | swap c for d
+          3 | A B c:down:replaced:twin D:twin      | nothing
+          3 | A B c:lost:replaced:twin D:twin      | remove c
+          3 | A:twin B c:lost:replaced:twin D:twin | nothing
           # zones
           3 | A:zone1 B:zone1 C:zone2 d:zone3      | swap b for d
           3 | A:zone1 B:zone1 C:zone2 d:zone2      | nothing
@@ -151,7 +158,9 @@ class VoterPolicyTest {
               word.contains(":ephemeral"),
               word.contains(":released") ? Stage.RELEASED : stage,
               word.contains(":replaced")));
-      var info = new MemberInfo(id, String.valueOf(name), List.of(), List.of(), learner);
+      String host = word.contains(":twin") ? "twin" : String.valueOf(name);
+      List<String> urls = word.contains(":here") ? List.of("http://here:2380") : List.of();
+      var info = new MemberInfo(id, host, urls, List.of(), learner);
       members.add(new Observed(info, health, silent, word.contains(":corrupt")));
     }
     var state =
