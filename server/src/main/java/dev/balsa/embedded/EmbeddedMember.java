@@ -1,14 +1,12 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.BalsaServer;
-import dev.balsa.server.ServerPlatform;
-import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.errors.StartException;
-import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.wal.Wal;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -21,19 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /**
  * One member of an {@link EmbeddedBalsa}. Thread-safe.
  *
  * <p>A member's data survive a stop, on the heap as well as on disk, until the {@link
- * EmbeddedBalsa} is closed.
+ * EmbeddedBalsa} is closed. A member that fails after a successful start is started again, with a
+ * delay that grows from a second to a minute, until the application stops it. Members with {@link
+ * Faults} are not.
  */
 public final class EmbeddedMember {
-
-  private static final String CANCELLED = "the start was cancelled";
-
-  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
 
   private final EmbeddedSettings settings;
   private final Addresses addresses;
@@ -54,6 +49,15 @@ public final class EmbeddedMember {
 
   /** Whether the member was removed, and is finding out if it may join again. */
   private volatile boolean rejoining;
+
+  /** Null unless the application wants the member to run, and it has run before. */
+  private volatile MemberSupervisor supervisor;
+
+  /** The last server whose failure has been recorded. */
+  private volatile BalsaServer recorded;
+
+  /** Whether the supervisor has started {@link #server}. Guarded by this. */
+  private boolean restarted;
 
   private volatile long id;
   private volatile List<String> fallback = List.of();
@@ -162,7 +166,7 @@ public final class EmbeddedMember {
    * Starts the member again and returns when it serves clients. Without a majority of running
    * members it waits, until it is stopped or the start timeout has passed.
    *
-   * @throws IllegalStateException if it is running
+   * @throws IllegalStateException if it is running, unless it has just restarted by itself
    * @throws java.io.UncheckedIOException if it cannot start, or is stopped before it serves
    *     clients; the message is one readable line
    */
@@ -182,19 +186,39 @@ public final class EmbeddedMember {
    * @param cancelled completes when this start is cancelled
    * @param expired completes when the start timeout has passed
    */
-  synchronized void startHere(CompletableFuture<Void> cancelled, CompletableFuture<Void> expired)
+  void startHere(CompletableFuture<Void> cancelled, CompletableFuture<Void> expired)
       throws IOException {
+    cancelSupervisor(); // its restart may wait for a majority for ever
+    synchronized (this) {
+      try {
+        startNow(cancelled, expired);
+      } finally {
+        if (supervisor != null && supervisor.isCancelled()) {
+          supervise();
+        }
+      }
+    }
+  }
+
+  private void startNow(CompletableFuture<Void> cancelled, CompletableFuture<Void> expired)
+      throws IOException {
+    boolean overtaken = restarted;
+    restarted = false;
     if (isRunning() && state() == EmbeddedState.RUNNING) {
+      if (overtaken) {
+        return;
+      }
       throw new IllegalStateException(name() + " is already running");
     }
+    rejoining = false;
     if (states.isClosed()) {
-      throw new StartException(CANCELLED);
+      throw new StartException(MemberLauncher.CANCELLED);
     }
     end(BalsaServer::close); // a server that ended by itself
     states.set(this, EmbeddedState.STARTING, Optional.empty());
     CompletableFuture<Void> stopped = lifecycleLock.startBegins();
     try {
-      run(CompletableFuture.anyOf(cancelled, stopped, expired));
+      run(currentConfig(), CompletableFuture.anyOf(cancelled, stopped, expired));
     } catch (IOException | RuntimeException | Error e) {
       if (stopped.isDone()) {
         states.set(this, EmbeddedState.STOPPED, Optional.empty());
@@ -216,75 +240,106 @@ public final class EmbeddedMember {
             .formatted(
                 name(),
                 settings.startTimeout().orElseThrow().toMillis(),
-                reason.getMessage().replace(CANCELLED + ": ", "")),
+                reason.getMessage().replace(MemberLauncher.CANCELLED + ": ", "")),
         waiting);
   }
 
-  private void run(CompletableFuture<?> cancelled) throws IOException {
-    BalsaConfig current =
-        settings.observed().isEmpty()
-            ? config
-            : settings.config(
-                addresses, List.of(addresses), settings.observed().get().join(config, storage));
-    BalsaServer started = launchUntilSettled(current, cancelled);
+  private BalsaConfig currentConfig() throws IOException {
+    return settings.observed().isEmpty()
+        ? config
+        : settings.config(
+            addresses, List.of(addresses), settings.observed().get().join(config, storage));
+  }
+
+  private void run(BalsaConfig current, CompletableFuture<?> cancelled) throws IOException {
+    BalsaServer started =
+        new MemberLauncher(storage, inProcessAddress, settings.listens())
+            .launch(current, cancelled);
     server = started;
     ending = false;
+    rejoining = false;
     id = started.memberApi().cluster().memberId();
+    if (supervisor == null && !settings.breakable()) { // a test repairs what it has broken
+      supervise();
+    }
     states.set(this, EmbeddedState.RUNNING, Optional.empty());
     var unused = started.failure().thenAccept(cause -> endedByItself(started, cause));
   }
 
-  /** A member that joins starts over after it has set outdated data aside. */
-  private BalsaServer launchUntilSettled(BalsaConfig current, CompletableFuture<?> cancelled)
-      throws IOException {
-    while (true) {
-      try {
-        return launch(current, cancelled);
-      } catch (IOException | RuntimeException | Error e) {
-        storage.release();
-        if (!(e instanceof RestartRequiredException)) {
-          throw e;
-        } else if (cancelled.isDone()) {
-          throw new StartException(CANCELLED + ": " + e.getMessage(), e);
-        }
-      }
+  private void supervise() {
+    supervisor = new MemberSupervisor(this, settings.log());
+    settings.spawn("supervisor-" + name(), supervisor);
+  }
+
+  private void cancelSupervisor() {
+    MemberSupervisor current = supervisor;
+    if (current != null) {
+      current.cancel();
     }
   }
 
-  /** Runs on a thread of the server, which the server waits for when it closes. */
+  /** Records a failure that the server could not report, for lack of a thread or of memory. */
+  synchronized void checkServer() {
+    Throwable cause = server == null || server == recorded ? null : server.checkThreads();
+    if (cause != null) {
+      endedByItself(server, cause);
+    }
+  }
+
+  /** May run on a thread of the server, which the server waits for when it closes. */
   private void endedByItself(BalsaServer ended, Throwable cause) {
-    if (ending || ended != server) {
+    if (ending || ended != server || ended == recorded) {
       return; // a member without a directory leaves its cluster when it stops
     }
     rememberOthers(ended);
     rejoining = settings.joins() && cause instanceof MemberRemovedException;
     failed(cause);
-    if (rejoining) {
-      settings.spawn("rejoin", this::rejoin);
+    recorded = ended;
+    MemberSupervisor current = supervisor;
+    if (current != null) {
+      current.wake();
     }
   }
 
-  /** Does what a service manager does for a process: only an operator's removal is final. */
-  private synchronized void rejoin() {
-    CompletableFuture<Void> stopped = lifecycleLock.startBegins();
+  /**
+   * Starts a member that has ended by itself. A removed member stays {@code REMOVED} while it finds
+   * out whether it may join again: only an operator's removal is final.
+   *
+   * @param cancelled completes when the application starts or stops the member
+   */
+  synchronized void restart(CompletableFuture<Void> cancelled) {
+    if (cancelled.isDone() || states.isClosed()) {
+      return;
+    }
     try {
-      if (server != null && state() == EmbeddedState.REMOVED && !states.isClosed()) {
-        end(BalsaServer::close);
-        run(stopped);
+      if (!rejoining) {
+        states.set(this, EmbeddedState.STARTING, Optional.empty());
       }
+      end(BalsaServer::close);
+      // The application asked for a new cluster once, not for one after each failure.
+      run(
+          currentConfig().toBuilder().set(UnsafeSettings.FORCE_NEW_CLUSTER, false).build(),
+          CompletableFuture.anyOf(cancelled, lifecycleLock.startBegins()));
+      restarted = true;
     } catch (IOException | RuntimeException | Error e) {
-      if (!stopped.isDone() && !(e instanceof MemberRemovedException)) {
-        settings.log().log(System.Logger.Level.ERROR, name() + " cannot join its cluster again", e);
-        failed(e);
-      }
-    } finally {
+      boolean staysOut = rejoining && e instanceof MemberRemovedException;
       rejoining = false;
-      states.updateClients();
+      if (cancelled.isDone() || staysOut) {
+        states.updateClients();
+      } else {
+        failed(e);
+        settings.log().log(System.Logger.Level.ERROR, name() + " cannot start again", e);
+      }
     }
   }
 
   boolean isRejoining() {
-    return rejoining;
+    return rejoining && state() == EmbeddedState.REMOVED;
+  }
+
+  /** Whether the member is started again without the application's help, if it is in this state. */
+  boolean recoversFrom(EmbeddedState state) {
+    return state == EmbeddedState.REMOVED ? rejoining : supervisor != null;
   }
 
   /** Records why the member is not running. */
@@ -295,24 +350,8 @@ public final class EmbeddedMember {
 
   private void rememberOthers(BalsaServer running) {
     if (settings.hasRemoteMembers()) {
-      fallback =
-          running.memberApi().cluster().members().stream()
-              .filter(each -> each.id() != id)
-              .flatMap(each -> each.clientUrls().stream().filter(url -> leadsTo(each, url)))
-              .toList();
+      fallback = FallbackUrls.of(running.memberApi().cluster());
     }
-  }
-
-  /** Members without a port have a placeholder, and etcd advertises localhost by default. */
-  private static boolean leadsTo(MemberInfo member, String clientUrl) {
-    return !clientUrl.contains(".balsa:")
-        && clientUrl.startsWith("http")
-        && (!isLoopback(clientUrl)
-            || member.peerUrls().stream().allMatch(EmbeddedMember::isLoopback));
-  }
-
-  private static boolean isLoopback(String url) {
-    return LOOPBACK.matcher(String.valueOf(URI.create(url).getHost())).matches();
   }
 
   /** Returns the client URLs that the other members had when this one last stopped. */
@@ -320,32 +359,8 @@ public final class EmbeddedMember {
     return fallback;
   }
 
-  private BalsaServer launch(BalsaConfig current, CompletableFuture<?> cancelled)
-      throws IOException {
-    ServerPlatform platform = storage.acquire(inProcessAddress, settings.listens());
-    CompletableFuture<String> startFailure = storage.startFailure();
-    BalsaServer started;
-    try {
-      started =
-          BalsaServer.start(
-              current,
-              platform,
-              CompletableFuture.anyOf(cancelled, startFailure).thenAccept(any -> {}));
-    } catch (IOException e) {
-      throw startFailure.isDone()
-          ? new StartException(current.dataDir() + " " + startFailure.join(), e)
-          : e;
-    }
-    try {
-      DirectoryCheck.afterStart(current, started.memberApi().cluster());
-    } catch (StartException e) {
-      started.close();
-      throw e;
-    }
-    return started;
-  }
-
   void stopHere(Ending how) {
+    cancelSupervisor();
     lifecycleLock.stopBegins();
     try {
       stopWith(() -> end(how));
@@ -356,6 +371,9 @@ public final class EmbeddedMember {
 
   /** A member that has ended by itself keeps its state, and so the cause. */
   private synchronized void stopWith(Runnable stop) {
+    cancelSupervisor();
+    supervisor = null;
+    rejoining = false;
     try {
       if (server != null) {
         ending = true;
@@ -365,6 +383,8 @@ public final class EmbeddedMember {
     } finally {
       if (failure().isEmpty()) {
         states.set(this, EmbeddedState.STOPPED, Optional.empty());
+      } else {
+        states.updateClients();
       }
     }
   }

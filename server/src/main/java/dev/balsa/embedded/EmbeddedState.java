@@ -10,7 +10,10 @@ public enum EmbeddedState {
   RUNNING,
   /** The application has stopped the member. */
   STOPPED,
-  /** The member could not start, or has stopped because of an error such as a full disk. */
+  /**
+   * The member could not start, or has stopped because of an error such as a full disk. If it has
+   * run before, it is started again after a delay.
+   */
   FAILED,
   /** The member has stopped because it was removed from its cluster. */
   REMOVED

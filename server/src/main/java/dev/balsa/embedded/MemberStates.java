@@ -68,7 +68,10 @@ final class MemberStates {
     } else {
       // A test repairs the members that it has broken, and expects its clients to continue.
       boolean permanent =
-          now.cause().isPresent() && !settings.breakable() && !now.member().isRejoining();
+          now.cause().isPresent()
+              && !settings.breakable()
+              && latest.values().stream()
+                  .noneMatch(each -> each.member().recoversFrom(each.state()));
       outage =
           Optional.of(
               new Outage("the embedded " + now, now.cause(), permanent, now.member().fallback()));

@@ -9,6 +9,8 @@ import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.node.Replica;
+import dev.balsa.server.platform.env.HeapProbe;
+import dev.balsa.server.platform.env.SupervisedEnvironment;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -21,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A running server: one member of a cluster, with its ports.
@@ -51,6 +54,8 @@ public final class BalsaServer implements AutoCloseable {
 
   /** How often a stopping member extends the grace period of calls while writes are pending. */
   private static final int MAX_DRAIN_EXTENSIONS = 10;
+
+  private static final long CHECK_SECONDS = 5;
 
   private final ServerComponents components;
   private final Member member;
@@ -123,7 +128,9 @@ public final class BalsaServer implements AutoCloseable {
       CompletableFuture<Void> cancelled,
       boolean standalone)
       throws IOException {
-    ServerComponents components = new ServerComponents(platform, cancelled);
+    SupervisedEnvironment supervised = new SupervisedEnvironment(platform.environment());
+    ServerComponents components =
+        new ServerComponents(platform.withEnvironment(supervised), supervised, cancelled);
     try {
       components.start(config, standalone);
       return new BalsaServer(components);
@@ -210,7 +217,33 @@ public final class BalsaServer implements AutoCloseable {
 
   /** Blocks until the server has stopped, through {@link #close()} or because it failed. */
   public void awaitTermination() {
-    ended.join();
+    boolean interrupted = false;
+    while (!ended.isDone()) {
+      try {
+        ended.get(CHECK_SECONDS, TimeUnit.SECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      } catch (ExecutionException | TimeoutException running) {
+        var unused = checkThreads();
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Stops the server if one of its threads has died without a report, as Netty's event loops do.
+   * For Balsa's own packages; it may change in any release.
+   *
+   * @return why the server has stopped by itself; null if it has not
+   */
+  public Throwable checkThreads() {
+    Throwable death = components.deadThread();
+    if (death != null && !closing.get()) {
+      member.failure().complete(death);
+    }
+    return member.failure().getNow(null);
   }
 
   /** Logs the removal of this member in etcd's words. */
@@ -238,9 +271,16 @@ public final class BalsaServer implements AutoCloseable {
     }
     // The failed agent reports on its own thread, which close() waits for, so another thread has to
     // close.
-    Thread closer = new Thread(this::close, "balsa-close");
+    Thread closer = new Thread(this::closeWhenThereIsMemory, "balsa-close");
     closer.setDaemon(true);
     closer.start();
+  }
+
+  private void closeWhenThereIsMemory() {
+    while (!closing.get() && !HeapProbe.hasRoom()) {
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+    }
+    close();
   }
 
   /**
@@ -334,8 +374,8 @@ public final class BalsaServer implements AutoCloseable {
       ended.join();
       return;
     }
-    components.stopping();
     try (components) {
+      components.stopping();
       beforeClose.run();
     } finally {
       ended.complete(null);

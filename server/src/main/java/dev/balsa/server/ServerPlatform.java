@@ -60,6 +60,10 @@ public record ServerPlatform(
         environment, store, log, peers, inProcessAddress, listens, calls, Optional.of(level));
   }
 
+  ServerPlatform withEnvironment(Environment other) {
+    return new ServerPlatform(other, store, log, peers, inProcessAddress, listens, calls, logLevel);
+  }
+
   /** Returns the machine itself: its clock, its disk, its ports. */
   public static ServerPlatform ofTheMachine(BalsaConfig config) {
     DataEncryption encryption = new DataEncryption(config, new FileDisk());

@@ -107,6 +107,11 @@ public final class ClientEndpoints implements AutoCloseable {
     return portDrained && inProcessDrained;
   }
 
+  /** Whether an event loop of the client port has ended. */
+  boolean hasDeadThread() {
+    return port != null && port.hasDeadThread();
+  }
+
   /** Closes all connections without sending a response. Idempotent. */
   public void abort() {
     pages.stop();

@@ -34,8 +34,8 @@ import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.maintenance.MaintenanceTasks;
-import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.NetworkLibraries;
+import dev.balsa.server.platform.env.SupervisedEnvironment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.TlsServer;
@@ -65,7 +65,7 @@ public final class ServerComponents implements AutoCloseable {
 
   private final MemberPlatform platform;
   private final CompletableFuture<Void> cancelled;
-  private final Environment environment;
+  private final SupervisedEnvironment environment;
 
   /** Whether the start is complete and the stop has not begun. */
   private volatile boolean serving;
@@ -100,10 +100,13 @@ public final class ServerComponents implements AutoCloseable {
   /** Null if auditing is off. */
   private AuditLog audit;
 
-  public ServerComponents(MemberPlatform platform, CompletableFuture<Void> cancelled) {
+  public ServerComponents(
+      MemberPlatform platform,
+      SupervisedEnvironment environment,
+      CompletableFuture<Void> cancelled) {
     this.platform = platform;
     this.cancelled = cancelled;
-    this.environment = platform.environment();
+    this.environment = environment;
   }
 
   /**
@@ -151,6 +154,7 @@ public final class ServerComponents implements AutoCloseable {
       join.begin(tls, metrics);
     }
     startMember(config, metrics);
+    var unused = environment.failure().thenAccept(member.failure()::complete);
     MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
     BootstrapDefrag.run(config, memberApi.maintenance());
@@ -188,7 +192,7 @@ public final class ServerComponents implements AutoCloseable {
               metrics,
               api.usage(),
               audit,
-              environment));
+              environment.forOptionalAgents()));
     }
     if (join != null) {
       join.closeProbes();
@@ -198,7 +202,7 @@ public final class ServerComponents implements AutoCloseable {
         ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
     startReencryption(metrics);
     if (!config.get(BackupSettings.DIRECTORY).isEmpty()) {
-      backups = BackupSetup.start(config, environment, metrics, memberApi);
+      backups = BackupSetup.start(config, environment.forOptionalAgents(), metrics, memberApi);
     }
     serving = true;
     logReady(memberApi);
@@ -356,12 +360,14 @@ public final class ServerComponents implements AutoCloseable {
             != Progress.DONE) {
       metrics.mvcc.revisionsToRewrite.set((double) directory.revision());
       AgentHandle agent =
-          environment.start(
-              new ReencryptionAgent(
-                  directory,
-                  directory::hasRoomToRewrite,
-                  metrics.mvcc.revisionsToRewrite::set,
-                  environment.clock()));
+          environment
+              .forOptionalAgents()
+              .start(
+                  new ReencryptionAgent(
+                      directory,
+                      directory::hasRoomToRewrite,
+                      metrics.mvcc.revisionsToRewrite::set,
+                      environment.clock()));
       stopReencryption =
           () -> {
             directory.stopReencryption();
@@ -401,6 +407,16 @@ public final class ServerComponents implements AutoCloseable {
   /** Whether the next start of a removed member finds out if it may join again. */
   public boolean mayRejoin() {
     return join != null;
+  }
+
+  /** Returns why a thread of the started server has died; null if none has. */
+  public Throwable deadThread() {
+    boolean loop =
+        clientEndpoints.hasDeadThread()
+            || (peerPort != null && peerPort.transport().hasDeadThread());
+    return loop && environment.failureNow() == null
+        ? new IllegalStateException("a network thread has died, usually for lack of memory")
+        : environment.failureNow();
   }
 
   public Member member() {
@@ -462,25 +478,6 @@ public final class ServerComponents implements AutoCloseable {
     if (lock != null) {
       steps.add(this::unlockDirectories);
     }
-    closeAll(steps);
-  }
-
-  /** Runs all steps, then throws the first exception. */
-  private static void closeAll(List<Runnable> steps) {
-    RuntimeException failure = null;
-    for (Runnable step : steps) {
-      try {
-        step.run();
-      } catch (RuntimeException e) {
-        if (failure == null) {
-          failure = e;
-        } else {
-          failure.addSuppressed(e);
-        }
-      }
-    }
-    if (failure != null) {
-      throw failure;
-    }
+    CloseSteps.runAll(steps);
   }
 }

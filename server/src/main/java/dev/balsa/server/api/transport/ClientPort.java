@@ -3,6 +3,7 @@ package dev.balsa.server.api.transport;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -51,6 +52,11 @@ public final class ClientPort implements AutoCloseable {
             .group()
             .next()
             .scheduleAtFixedRate(api::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Whether an event loop has ended, or the timer of the services, as they do after an error. */
+  public boolean hasDeadThread() {
+    return NettyEventLoops.hasEnded(loops.group()) || ticks.isDone();
   }
 
   /** Lists the addresses in the order of the settings, whichever gRPC server has them. */

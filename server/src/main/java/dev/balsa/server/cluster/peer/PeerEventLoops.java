@@ -163,6 +163,13 @@ public final class PeerEventLoops implements AutoCloseable {
         .withOption(ChannelOption.SO_KEEPALIVE, null); // gRPC's default, which only TCP supports
   }
 
+  /** Whether one of the event loops has ended. */
+  boolean hasDeadThread() {
+    return NettyEventLoops.hasEnded(messages)
+        || NettyEventLoops.hasEnded(copies)
+        || NettyEventLoops.hasEnded(inProcess);
+  }
+
   /** Runs an agent on the message thread. */
   public AgentHandle start(Agent agent, Clock clock) {
     LoopAgent handle = new LoopAgent(agent, clock, messages.next());
@@ -217,6 +224,9 @@ public final class PeerEventLoops implements AutoCloseable {
         } catch (RejectedExecutionException e) {
           // The event loop has shut down, so there is nothing left to do; close() follows.
           due.set(false);
+        } catch (OutOfMemoryError e) {
+          due.set(false); // otherwise no later call would schedule a run
+          throw e;
         }
       }
     }

@@ -150,6 +150,11 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     return release;
   }
 
+  /** Whether one of the event loops has ended. */
+  public synchronized boolean hasDeadThread() {
+    return loops != null && loops.hasDeadThread();
+  }
+
   /** The event loops, created on first use; a member without peers never needs them. */
   public synchronized PeerEventLoops loops() {
     if (closed) {

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 
@@ -37,6 +38,16 @@ public final class NettyEventLoops {
   @SuppressWarnings("deprecation")
   public static EventLoopGroup inProcess(String name) {
     return new DefaultEventLoopGroup(1, threads(name));
+  }
+
+  /** Whether any of the loops has ended. An {@link Error} ends a loop without a notice. */
+  public static boolean hasEnded(EventLoopGroup group) {
+    for (EventExecutor loop : group) {
+      if (loop.isShuttingDown()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns daemon threads that log where the current thread does. */

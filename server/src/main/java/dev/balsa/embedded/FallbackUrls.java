@@ -1,0 +1,35 @@
+package dev.balsa.embedded;
+
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.state.apply.MemberInfo;
+import java.net.URI;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Chooses the client URLs that the application uses while its own member is down. */
+final class FallbackUrls {
+
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
+
+  private FallbackUrls() {}
+
+  /** Returns the usable client URLs of the other members. */
+  static List<String> of(ClusterView cluster) {
+    return cluster.members().stream()
+        .filter(each -> each.id() != cluster.memberId())
+        .flatMap(each -> each.clientUrls().stream().filter(url -> leadsTo(each, url)))
+        .toList();
+  }
+
+  /** Members without a port have a placeholder, and etcd advertises localhost by default. */
+  private static boolean leadsTo(MemberInfo member, String clientUrl) {
+    return !clientUrl.contains(".balsa:")
+        && clientUrl.startsWith("http")
+        && (!isLoopback(clientUrl)
+            || member.peerUrls().stream().allMatch(FallbackUrls::isLoopback));
+  }
+
+  private static boolean isLoopback(String url) {
+    return LOOPBACK.matcher(String.valueOf(URI.create(url).getHost())).matches();
+  }
+}

@@ -1,0 +1,69 @@
+package dev.balsa.embedded;
+
+import dev.balsa.client.BalsaException;
+import dev.balsa.client.Put;
+import dev.balsa.programs.Ports;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** An application with two members that need each other, whose heap is full for a few seconds. */
+final class HeapExhauster {
+
+  private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
+
+  private HeapExhauster() {}
+
+  /** Takes a directory for the data. */
+  public static void main(String[] args) {
+    int[] ports = Ports.free(2);
+    List<EmbeddedBalsa> instances = new ArrayList<>();
+    for (int port : ports) {
+      instances.add(
+          EmbeddedBalsa.builder()
+              .directory(Path.of(args[0], String.valueOf(port)))
+              .join("127.0.0.1:" + ports[0], "127.0.0.1:" + ports[1])
+              .port(port)
+              .voters(2)
+              .startAsync());
+    }
+    instances.forEach(each -> write(each.ready().join()));
+    exhaustHeap();
+    long end = System.nanoTime() + PATIENCE_NANOS;
+    while (!instances.stream().allMatch(HeapExhauster::write)) {
+      if (System.nanoTime() - end > 0) {
+        throw new AssertionError(instances.stream().map(EmbeddedBalsa::state).toList());
+      }
+    }
+    System.out.println("both members serve again");
+    instances.forEach(EmbeddedBalsa::close);
+  }
+
+  private static boolean write(EmbeddedBalsa balsa) {
+    try {
+      var unused = balsa.client().kv().put(Put.of("a", "1").idempotent()).await();
+      return balsa.state() == EmbeddedState.RUNNING;
+    } catch (BalsaException e) {
+      System.out.println(balsa.state() + ": " + e);
+      return false;
+    }
+  }
+
+  private static void exhaustHeap() {
+    long end = System.nanoTime() + FULL_NANOS;
+    Object[] chain = null;
+    int length = 1 << 16;
+    while (length > 1 || System.nanoTime() - end < 0) {
+      try {
+        Object[] link = new Object[length];
+        link[0] = chain;
+        chain = link;
+      } catch (OutOfMemoryError full) {
+        length = Math.max(1, length / 16);
+        end = length > 1 ? System.nanoTime() + FULL_NANOS : end;
+      }
+    }
+  }
+}

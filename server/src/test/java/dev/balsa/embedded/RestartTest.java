@@ -1,0 +1,178 @@
+package dev.balsa.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.KeyRange;
+import dev.balsa.client.Put;
+import dev.balsa.client.UnavailableException;
+import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.Ports;
+import dev.balsa.raft.node.Agent;
+import dev.balsa.server.platform.env.Environment;
+import java.io.Closeable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member that loses a thread says so, and starts again by itself. */
+@Timeout(180)
+class RestartTest {
+
+  private final OutOfMemoryError passing = new OutOfMemoryError("a passing one");
+
+  @TempDir Path directory;
+
+  private EmbeddedBalsa.Builder builder() {
+    return EmbeddedBalsa.builder().directory(directory).log(new Said());
+  }
+
+  private static Environment environmentOf(EmbeddedBalsa balsa) {
+    return (Environment) balsa.member(0).memberApi().background();
+  }
+
+  private void failInTheBackground(EmbeddedBalsa balsa) {
+    Runnable task =
+        () -> {
+          Thread.currentThread().setUncaughtExceptionHandler((thread, expected) -> {});
+          throw passing;
+        };
+    assertTrue(environmentOf(balsa).execute(task));
+  }
+
+  private static long put(BalsaClient client, String value) {
+    return client.kv().put(Put.of("a", value).idempotent()).await().revision();
+  }
+
+  @Test
+  void afterAnErrorInABackgroundTaskTheMemberReturnsAndItsCachesContinue() throws Exception {
+    try (EmbeddedBalsa balsa = builder().start();
+        BalsaClient client = balsa.clientBuilder().requestTimeout(Duration.ofHours(1)).build();
+        KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("a"))) {
+      cache.awaitRevision(put(client, "1")).toCompletableFuture().join();
+      StateLog states = new StateLog(balsa);
+      failInTheBackground(balsa);
+      assertSame(passing, states.await(EmbeddedState.FAILED).cause().orElseThrow());
+      cache.awaitRevision(put(client, "2")).toCompletableFuture().join();
+      assertEquals(2, cache.get("a").orElseThrow().version());
+      assertEquals(EmbeddedState.STARTING, states.next().state());
+      assertEquals(EmbeddedState.RUNNING, states.next().state());
+      balsa.member(0).start(); // as a listener does that restarts the member after a delay
+      assertThrows(IllegalStateException.class, balsa.member(0)::start);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // the agent only has to be closed
+  void anAgentThatDiesStopsTheMemberAndStoppingItEndsTheRestarts() throws Exception {
+    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().log(new Said()).start();
+        BalsaClient client = balsa.clientBuilder().requestTimeout(Duration.ofHours(1)).build()) {
+      StateLog states = new StateLog(balsa);
+      RuntimeException bug = new IllegalStateException("a bug");
+      try (var unused = environmentOf(balsa).start(new Dying(bug))) {
+        assertSame(bug, states.await(EmbeddedState.FAILED).cause().orElseThrow());
+      }
+      balsa.member(0).stop();
+      assertFalse(balsa.member(0).recoversFrom(EmbeddedState.FAILED));
+      if (balsa.state() == EmbeddedState.FAILED) { // on a slow machine, the restart came first
+        assertThrows(UnavailableException.class, () -> client.kv().get("a").await());
+      }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @SuppressWarnings("try") // the lock only has to be held
+  void aRestartThatFailsIsTriedAgainAndForcesNoNewCluster() throws Exception {
+    builder().start().close();
+    Said log = new Said();
+    try (EmbeddedBalsa balsa = builder().flag("force-new-cluster", "true").log(log).start()) {
+      var unused = balsa.client().cluster().addLearner(Ports.url(Ports.free())).await();
+      StateLog states = new StateLog(balsa);
+      Closeable lock;
+      synchronized (balsa.member(0)) { // keeps the restart from taking the directory first
+        failInTheBackground(balsa);
+        assertSame(passing, states.await(EmbeddedState.FAILED).cause().orElseThrow());
+        while (balsa.member(0).isRunning()) {
+          LockSupport.parkNanos(1_000_000); // limited by the timeout of the test
+        }
+        lock = balsa.member(0).storage().lock();
+      }
+      try (lock) {
+        assertEquals(EmbeddedState.STARTING, states.next().state());
+        assertEquals(EmbeddedState.FAILED, states.next().state());
+      }
+      assertTrue(states.await(EmbeddedState.RUNNING).cause().isEmpty());
+      assertTrue(log.toString().contains("starting it again in 2 s"), log::toString);
+      assertEquals(2, balsa.client().cluster().members().await().size());
+    }
+  }
+
+  @Test
+  void theDelayDoublesUpToAMinute() {
+    assertEquals(
+        List.of(1L, 2L, 32L, 60L, 60L),
+        IntStream.of(0, 1, 5, 6, 1_000)
+            .mapToObj(restarts -> MemberSupervisor.delay(restarts).toSeconds())
+            .toList());
+  }
+
+  @Test
+  @Tag("extended")
+  void aClusterOutlastsAHostThatRunsOutOfMemory() throws Exception {
+    Process application =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                HeapExhauster.class.getName(),
+                directory.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("output").toFile())
+            .start();
+    try {
+      int exit = application.waitFor();
+      String output = Files.readString(directory.resolve("output"));
+      assertEquals(0, exit, output);
+      assertTrue(output.contains("both members serve again"), output);
+    } finally {
+      application.destroyForcibly();
+    }
+  }
+
+  private record Dying(RuntimeException cause) implements Agent {
+    @Override
+    public String name() {
+      return "dying";
+    }
+
+    @Override
+    public int doWork(long nowNanos) {
+      throw cause;
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void onFailure(Throwable reported) {}
+
+    @Override
+    public void onClose() {}
+  }
+}
