@@ -31,6 +31,7 @@ public final class BalsaClient implements AutoCloseable {
   private final Kv kv;
   private final Watches watches;
   private final Leases leases;
+  private final SessionPool sessions;
   private final Locks locks;
   private final Elections elections;
   private final Cluster cluster;
@@ -51,8 +52,10 @@ public final class BalsaClient implements AutoCloseable {
     kv = new Kv(calls, keys);
     watches = new Watches(watchStreams, keys);
     leases = new Leases(calls, keys, kv, leaseRenewer);
-    locks = new Locks(calls, kv, watches, leases);
-    elections = new Elections(calls, kv, watches);
+    sessions = new SessionPool(calls, kv, leases);
+    QueueWatches queues = new QueueWatches(calls, kv, watches);
+    locks = new Locks(calls, kv, watches, queues, sessions);
+    elections = new Elections(calls, kv, watches, queues);
     cluster = new Cluster(calls);
     maintenance = new Maintenance(calls);
     history = new History(calls);
@@ -163,10 +166,11 @@ public final class BalsaClient implements AutoCloseable {
   /**
    * Closes the client with its connections and threads. Pending requests and watches fail with
    * {@link ClientClosedException}. Leases are reported as lost; the server removes them when they
-   * expire.
+   * expire. So a lock that is still held is not handed over early, while its owner may be at work.
    */
   @Override
   public void close() {
+    sessions.close();
     failover.ifPresent(LocalFailover::close);
     watchStreams.close();
     leaseRenewer.close();

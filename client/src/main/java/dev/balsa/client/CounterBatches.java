@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,11 +16,18 @@ import java.util.function.Supplier;
  * next. It changes one of the counter's keys (a cell) if that is unchanged, and reads all of them.
  * After a conflict the client moves to another cell, as {@link
  * java.util.concurrent.atomic.LongAdder} does. With a single key, a busy client next to the leader
- * would win every time, and the others would starve.
+ * would win every time, and the others would starve. The client remembers the cell that it wrote
+ * last, so an addition needs no read first.
  */
 final class CounterBatches {
 
   private static final int MAX_CELLS = 64;
+
+  /** The number of idle counters whose cell is remembered. */
+  private static final int MAX_REMEMBERED = 1_024;
+
+  /** The cell that this client wrote last, and all that it has to know about that. */
+  private record LastWrite(int cell, List<KeyValue> state) {}
 
   private record Addition(long delta, Reply<Long> reply, int depth, long sinceNanos) {}
 
@@ -28,6 +36,9 @@ final class CounterBatches {
 
   /** The additions that wait, for each counter with a request in flight. Guarded by this. */
   private final Map<Bytes, List<Addition>> waiting = new HashMap<>();
+
+  /** For counters without a request in flight, oldest first. Guarded by this. */
+  private final Map<Bytes, LastWrite> lastWrites = new LinkedHashMap<>();
 
   CounterBatches(ClientRuntime calls, Kv kv) {
     this.calls = calls;
@@ -48,9 +59,29 @@ final class CounterBatches {
       waiting.computeIfAbsent(prefix, any -> new ArrayList<>()).add(addition);
     }
     if (idle) {
-      read(prefix);
+      start(prefix);
     }
     return reply;
+  }
+
+  private void start(Bytes prefix) {
+    LastWrite last = forget(prefix);
+    if (last == null) {
+      read(prefix);
+    } else {
+      write(prefix, last.state(), last.cell(), List.of());
+    }
+  }
+
+  private synchronized LastWrite forget(Bytes prefix) {
+    return lastWrites.remove(prefix);
+  }
+
+  private synchronized void remember(Bytes prefix, int cell, List<KeyValue> cells) {
+    lastWrites.put(prefix, new LastWrite(cell, find(cells, key(prefix, cell)).stream().toList()));
+    if (lastWrites.size() > MAX_REMEMBERED) {
+      lastWrites.remove(lastWrites.keySet().iterator().next());
+    }
   }
 
   private void read(Bytes prefix) {
@@ -98,8 +129,10 @@ final class CounterBatches {
               if (failure != null) {
                 fail(prefix, batch, failure);
               } else if (result.succeeded()) {
-                succeed(batch, result.get(1).kvs());
-                write(prefix, result.get(1).kvs(), cell, List.of());
+                if (succeed(batch, result.get(1).kvs())) {
+                  remember(prefix, cell, result.get(1).kvs());
+                }
+                restartIfWaiting(prefix);
               } else {
                 List<KeyValue> now = result.get(0).kvs();
                 write(prefix, now, anyCell(now.size() + 2), withTimeLeft(prefix, batch));
@@ -109,28 +142,42 @@ final class CounterBatches {
 
   private static Txn transaction(Bytes prefix, List<KeyValue> cells, int cell, long delta) {
     long ignored = sum(cells); // fails before the write if a cell holds no number
-    Bytes key = prefix.plus(Integer.toString(cell));
-    Optional<KeyValue> old = cells.stream().filter(each -> each.key().equals(key)).findFirst();
+    Bytes key = key(prefix, cell);
+    Optional<KeyValue> old = find(cells, key);
     long value = old.map(CounterBatches::number).orElse(0L) + delta;
     long revision = old.map(KeyValue::modRevision).orElse(0L);
-    return Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(revision))
+    Txn unchanged = Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(revision));
+    if (old.isPresent()) { // after a restore, the same revision may hold another value
+      unchanged = unchanged.and(Compare.value(key).equalTo(old.get().value()));
+    }
+    return unchanged
         .then(Put.of(key, Bytes.of(Long.toString(value))), Get.prefix(prefix))
         .orElse(Get.prefix(prefix));
   }
 
-  private void succeed(List<Addition> batch, List<KeyValue> cells) {
+  private static Bytes key(Bytes prefix, int cell) {
+    return prefix.plus(Integer.toString(cell));
+  }
+
+  private static Optional<KeyValue> find(List<KeyValue> cells, Bytes key) {
+    return cells.stream().filter(each -> each.key().equals(key)).findFirst();
+  }
+
+  /** Returns false if a cell holds no number, so that the additions have no result. */
+  private boolean succeed(List<Addition> batch, List<KeyValue> cells) {
     long value;
     try {
       value = sum(cells) - total(batch);
     } catch (InvalidRequestException e) { // a cell was overwritten since the last read
       fail(batch, new OutcomeUnknownException(e.getMessage(), e));
-      return;
+      return false;
     }
     for (Addition each : batch) {
       value += each.delta();
       long result = value;
       calls.execute(each.depth(), each.reply(), () -> each.reply().complete(result));
     }
+    return true;
   }
 
   private List<Addition> withTimeLeft(Bytes prefix, List<Addition> batch) {
@@ -164,7 +211,7 @@ final class CounterBatches {
         return;
       }
     }
-    read(prefix);
+    start(prefix);
   }
 
   private static long total(List<Addition> batch) {

@@ -22,8 +22,10 @@ public final class Elections {
   private final ClientRuntime calls;
   private final Kv kv;
   private final Watches watches;
+  private final QueueWatches queues;
 
-  Elections(ClientRuntime calls, Kv kv, Watches watches) {
+  Elections(ClientRuntime calls, Kv kv, Watches watches, QueueWatches queues) {
+    this.queues = queues;
     this.calls = calls;
     this.kv = kv;
     this.watches = watches;
@@ -44,7 +46,7 @@ public final class Elections {
    * lease.
    */
   public Reply<Leadership> campaign(String election, Lease lease, Bytes proposal) {
-    QueueTicket ticket = new QueueTicket(kv, watches, election, lease);
+    QueueTicket ticket = queues.ticket(election, lease, QueuePolicy.exclusive());
     return ticket.tie(
         (Reply<Leadership>)
             ticket.enter(proposal, true).thenApply(first -> new Leadership(kv, first)));

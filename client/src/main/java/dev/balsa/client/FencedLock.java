@@ -2,8 +2,6 @@ package dev.balsa.client;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -38,7 +36,19 @@ public final class FencedLock implements Lock {
   private static final long FOREVER = Long.MAX_VALUE;
 
   /** A thread that holds the lock with this name. */
-  record Owner(String name, Thread thread) {}
+  record Owner(String name, Thread thread) {
+
+    // The generated methods would cost the first lock tens of milliseconds.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Owner that && name.equals(that.name) && thread == that.thread;
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * name.hashCode() + System.identityHashCode(thread);
+    }
+  }
 
   /** An acquisition, and how often its thread has locked it; used only by that thread. */
   static final class Hold {
@@ -53,18 +63,16 @@ public final class FencedLock implements Lock {
   private final String name;
   private final Duration ttl;
   private final NamedLock queue;
-  private final Leases leases;
   private final Map<Owner, Hold> holds;
 
   /**
    * @param holds shared by all locks of the client; synchronized, which also makes the writes of
    *     one owner visible to the next
    */
-  FencedLock(String name, Duration ttl, NamedLock queue, Leases leases, Map<Owner, Hold> holds) {
+  FencedLock(String name, Duration ttl, NamedLock queue, Map<Owner, Hold> holds) {
     this.name = name;
     this.ttl = ttl;
     this.queue = queue;
-    this.leases = leases;
     this.holds = holds;
   }
 
@@ -114,9 +122,11 @@ public final class FencedLock implements Lock {
     long startNanos = System.nanoTime();
     while (true) {
       try {
-        Optional<HeldLock> acquired = acquireUnderNewLease(startNanos, nanos, interruptible);
-        acquired.ifPresent(lock -> holds.put(owner(), new Hold(lock)));
-        return acquired.isPresent();
+        HeldLock acquired = acquireOnce(startNanos, nanos, interruptible);
+        if (acquired != null) {
+          holds.put(owner(), new Hold(acquired));
+        }
+        return acquired != null;
       } catch (LeaseLostException lostItsPlace) {
         if (System.nanoTime() - startNanos >= nanos) {
           return false;
@@ -125,68 +135,46 @@ public final class FencedLock implements Lock {
     }
   }
 
-  /** Revoking the lease leaves the queue, however far the acquisition has come. */
-  private Optional<HeldLock> acquireUnderNewLease(
-      long startNanos, long nanos, boolean interruptible) throws InterruptedException {
-    Reply<Lease> granting = leases.grant(ttl);
+  /** Returns null if other owners kept the lock for too long. */
+  private HeldLock acquireOnce(long startNanos, long nanos, boolean interruptible)
+      throws InterruptedException {
+    SessionAcquisition attempt = queue.acquireInSharedSession(ttl, nanos > 0);
+    Reply<HeldLock> acquired = attempt.acquired();
+    if (!interruptible) {
+      awaitUninterruptibly(acquired);
+      return acquired.await();
+    }
     try {
-      Lease lease = result(granting, interruptible);
-      if (nanos == FOREVER) {
-        return Optional.of(result(queue.acquire(lease), interruptible));
+      awaitAtMost(attempt.tried(), FOREVER);
+      awaitAtMost(acquired, nanos - (System.nanoTime() - startNanos));
+    } catch (InterruptedException e) {
+      if (!acquired.cancel(true)) {
+        var unused = acquired.thenCompose(lock -> lock == null ? Reply.of(null) : lock.unlock());
       }
-      Optional<HeldLock> acquired = result(queue.tryAcquire(lease), interruptible);
-      long leftNanos = nanos - (System.nanoTime() - startNanos);
-      if (acquired.isEmpty() && leftNanos > 0) {
-        acquired = resultWithin(queue.acquire(lease), leftNanos);
-      }
-      if (acquired.isEmpty()) {
-        revoke(lease);
-      }
-      return acquired;
-    } catch (InterruptedException | RuntimeException e) {
-      var unused = granting.thenCompose(Lease::revoke);
       throw e;
     }
-  }
-
-  private static <T> T result(Reply<T> reply, boolean interruptible) throws InterruptedException {
-    if (interruptible) {
-      return resultWithin(reply, FOREVER).orElseThrow();
+    if (acquired.isDone() || !acquired.cancel(true)) {
+      return acquired.await();
     }
-    CompletableFuture.allOf(reply).exceptionally(thrownByAwait -> null).join();
-    return reply.await();
+    awaitUninterruptibly(attempt.left()); // so that the next attempt does not find this one's key
+    return null;
   }
 
-  private static <T> Optional<T> resultWithin(Reply<T> reply, long nanos)
-      throws InterruptedException {
+  private static void awaitUninterruptibly(Reply<?> reply) {
+    reply.exceptionally(reportedByTheCaller -> null).join();
+  }
+
+  private static void awaitAtMost(Reply<?> reply, long nanos) throws InterruptedException {
     try {
-      return Optional.of(reply.get(nanos, TimeUnit.NANOSECONDS));
-    } catch (TimeoutException e) {
-      return Optional.empty();
-    } catch (ExecutionException e) {
-      return Optional.of(reply.await()); // throws the cause
+      reply.get(nanos, TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      // The caller looks at the reply.
     }
-  }
-
-  /** Waits until the lease is revoked, so that the next attempt does not find its key. */
-  private static void revoke(Lease lease) {
-    lease
-        .revoke()
-        .exceptionally(
-            failure -> {
-              System.getLogger(FencedLock.class.getName())
-                  .log(
-                      System.Logger.Level.DEBUG,
-                      "failed to release lock; it is released when its lease expires",
-                      failure);
-              return null;
-            })
-        .join();
   }
 
   /**
    * Releases the lock once it was unlocked as often as locked. If the cluster does not respond, the
-   * lock is released when its lease expires.
+   * client keeps trying until the lock is released or its lease has expired.
    *
    * @throws IllegalMonitorStateException if this thread has not locked it
    * @throws LeaseLostException from the last unlock, if the lock was lost while it was held
@@ -199,10 +187,18 @@ public final class FencedLock implements Lock {
       try {
         requireAlive(hold);
       } catch (LeaseLostException e) {
-        var unused = hold.lock.lease().revoke(); // the server may not have noticed yet
+        var unused = hold.lock.unlock(); // the server may not have noticed yet
         throw e;
       }
-      revoke(hold.lock.lease());
+      hold.lock
+          .unlock()
+          .exceptionally(
+              failure -> {
+                System.getLogger(FencedLock.class.getName())
+                    .log(System.Logger.Level.DEBUG, "failed to release lock; will retry", failure);
+                return null;
+              })
+          .join();
     }
   }
 
@@ -237,7 +233,7 @@ public final class FencedLock implements Lock {
   /** Returns whether this thread has locked it and, as far as the client knows, not lost it. */
   public boolean isHeldByCurrentThread() {
     Hold hold = holds.get(owner());
-    return hold != null && hold.lock.lease().isAlive();
+    return hold != null && hold.lock.isAlive();
   }
 
   /**
@@ -263,7 +259,7 @@ public final class FencedLock implements Lock {
   }
 
   private void requireAlive(Hold hold) {
-    if (!hold.lock.lease().isAlive()) {
+    if (!hold.lock.isAlive()) {
       Reply<LeaseLostException> lost = hold.lock.lost();
       throw new LeaseLostException(
           "the lock " + name + " was lost, because its lease has ended",

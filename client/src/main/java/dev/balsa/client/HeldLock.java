@@ -17,11 +17,13 @@ public final class HeldLock implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final QueueTicket ticket;
-  private final boolean ownsLease;
 
-  HeldLock(QueueTicket ticket, boolean ownsLease) {
+  /** Null if the lease is the caller's. */
+  private final SessionUse session;
+
+  HeldLock(QueueTicket ticket, SessionUse session) {
     this.ticket = ticket;
-    this.ownsLease = ownsLease;
+    this.session = session;
   }
 
   /** Returns the key that represents this owner in the lock's queue. */
@@ -31,7 +33,7 @@ public final class HeldLock implements AutoCloseable {
 
   /**
    * Returns the fencing token: a number that is greater for every later owner of the lock, unless
-   * the cluster is restored from a backup without {@code --bump-revision}.
+   * the cluster loses its data or is restored from a backup without {@code --bump-revision}.
    */
   public long fence() {
     return ticket.createRevision();
@@ -45,22 +47,31 @@ public final class HeldLock implements AutoCloseable {
     return ticket.heldCondition();
   }
 
-  /** Returns the lease that the lock depends on. */
+  /**
+   * Returns the lease that the lock depends on. If the lock was acquired with a time to live, no
+   * other lock uses this lease, and it is revoked when the lock is released; the client's next lock
+   * then has to grant a new one.
+   */
   public Lease lease() {
-    return ticket.lease();
+    return session == null ? ticket.lease() : session.disclose();
+  }
+
+  /** Whether the lease is certainly alive. */
+  boolean isAlive() {
+    return ticket.lease().isAlive();
   }
 
   /** Completes when the lock is lost because its lease ended. */
   public Reply<LeaseLostException> lost() {
-    return ticket.lease().lost();
+    return session == null ? ticket.lease().lost() : session.lost();
   }
 
   /**
-   * Releases the lock, and revokes the lease if it was granted for the lock. If the reply fails
-   * because no server answers, the client keeps trying until the lease is over.
+   * Releases the lock. If the reply fails because no server answers, the client keeps trying until
+   * the lease is over.
    */
   public Reply<@Nullable Void> unlock() {
-    return ownsLease ? ticket.lease().revoke() : ticket.leave();
+    return session == null ? ticket.leave() : session.end(ticket);
   }
 
   /**

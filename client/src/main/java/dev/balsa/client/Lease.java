@@ -62,6 +62,13 @@ public final class Lease implements AutoCloseable {
     return queueKeys;
   }
 
+  /** Returns a lease that acts like this one after a revocation: no server has granted its id. */
+  Lease endedStandIn() {
+    Lease ended = new Lease(leases, kv, renewer, -id, ttlSeconds, false);
+    ended.detach();
+    return ended;
+  }
+
   /** The epoch of {@link RestoreDetector} in which this client began to keep the lease. */
   long epoch() {
     return epoch;

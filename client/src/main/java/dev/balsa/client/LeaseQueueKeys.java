@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,8 @@ import java.util.function.Supplier;
  */
 final class LeaseQueueKeys {
 
+  static final int NO_SLOT = -1;
+
   private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ClientRuntime calls;
@@ -23,13 +26,13 @@ final class LeaseQueueKeys {
   private final Map<Bytes, CompletableFuture<Void>> pending = new HashMap<>();
   private final boolean granted;
 
-  /** By queue: the ticket that uses the key without a suffix. */
-  private final Map<Bytes, Object> plainKeys = new HashMap<>();
+  /** By queue: the slots that tickets use. */
+  private final Map<Bytes, BitSet> slots = new HashMap<>();
 
   /**
    * @param leaseOver done when the lease is over
-   * @param granted whether this client has granted the lease; only then does it use keys without a
-   *     suffix, so that clients that share a lease never choose the same key
+   * @param granted whether this client has granted the lease; only then does it use slots, so that
+   *     clients that share a lease never choose the same key
    */
   LeaseQueueKeys(ClientRuntime calls, Reply<?> leaseOver, boolean granted) {
     this.granted = granted;
@@ -37,13 +40,30 @@ final class LeaseQueueKeys {
     this.leaseOver = leaseOver;
   }
 
-  /** Reserves a queue's key without a suffix until it is removed; false if it is not available. */
-  synchronized boolean reservePlainKey(Bytes queue, Object ticket) {
-    return granted && plainKeys.putIfAbsent(queue, ticket) == null;
+  /**
+   * Reserves the lowest free slot of a queue, which is the suffix of a key; 0 stands for none. Keys
+   * are reused, because every read of the queue passes its deleted keys until they are compacted.
+   *
+   * @return {@link #NO_SLOT} if the ticket needs a random suffix
+   */
+  synchronized int reserveSlot(Bytes queue) {
+    if (!granted) {
+      return NO_SLOT;
+    }
+    BitSet used = slots.computeIfAbsent(queue, any -> new BitSet());
+    int slot = used.nextClearBit(0);
+    used.set(slot);
+    return slot;
   }
 
-  private synchronized void release(Bytes queue, Object ticket) {
-    plainKeys.remove(queue, ticket);
+  synchronized void releaseSlot(Bytes queue, int slot) {
+    if (slot != NO_SLOT) {
+      BitSet used = slots.get(queue);
+      used.clear(slot);
+      if (used.isEmpty()) {
+        slots.remove(queue);
+      }
+    }
   }
 
   /** Completes, always normally, when no earlier removal from this queue is pending. */
@@ -56,20 +76,18 @@ final class LeaseQueueKeys {
    *
    * @param after what the first removal has to wait for
    * @param removal sends a request that removes the key, and does no harm if it is repeated
-   * @return the result of the first removal
+   * @param first receives the result of the first removal
    */
-  Reply<Void> remove(
-      Bytes queue, Object ticket, CompletionStage<?> after, Supplier<Reply<?>> removal) {
+  void remove(
+      Bytes queue, CompletionStage<?> after, Supplier<Reply<?>> removal, Reply<Void> first) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     CompletableFuture<Void> all;
     synchronized (this) {
-      all = CompletableFuture.allOf(finished(queue), done.thenRun(() -> release(queue, ticket)));
+      all = CompletableFuture.allOf(finished(queue), done);
       pending.put(queue, all);
     }
     var unusedForgotten = all.thenRun(() -> forget(queue, all));
-    Reply<Void> first = new Reply<>();
     var unusedRemoval = after.thenRun(() -> attempt(removal, first, done));
-    return first;
   }
 
   private synchronized void forget(Bytes queue, CompletableFuture<Void> removed) {
@@ -83,20 +101,17 @@ final class LeaseQueueKeys {
             .get()
             .whenComplete(
                 (removed, failure) -> {
-                  if (failure == null) {
-                    first.complete(null);
-                  } else {
-                    first.completeExceptionally(failure);
-                  }
-                  if (failure == null || !isTemporary(failure) || leaseOver.isDone()) {
+                  if (!isTemporary(Reply.reason(failure)) || leaseOver.isDone()) {
                     done.complete(null);
                   } else {
                     calls.pause(RETRY_DELAY_NANOS, () -> attempt(removal, first, done));
                   }
+                  first.settle(null, failure);
                 });
   }
 
-  private static boolean isTemporary(Throwable failure) {
+  /** Whether a request may succeed if it is repeated; false if the failure is null. */
+  static boolean isTemporary(Throwable failure) {
     return failure instanceof UnavailableException
         || failure instanceof OutcomeUnknownException
         || failure instanceof RetryLaterException;

@@ -36,20 +36,22 @@ public final class Locks {
   private final ClientRuntime calls;
   private final Kv kv;
   private final Watches watches;
-  private final Leases leases;
+  private final QueueWatches queues;
+  private final SessionPool sessions;
   private final Map<FencedLock.Owner, FencedLock.Hold> holds =
       Collections.synchronizedMap(new HashMap<>());
 
-  Locks(ClientRuntime calls, Kv kv, Watches watches, Leases leases) {
+  Locks(ClientRuntime calls, Kv kv, Watches watches, QueueWatches queues, SessionPool sessions) {
     this.calls = calls;
     this.kv = kv;
     this.watches = watches;
-    this.leases = leases;
+    this.queues = queues;
+    this.sessions = sessions;
   }
 
   /**
-   * Acquires a lock, waiting for it if necessary. The lock gets a lease of its own, which is
-   * revoked when the lock is released.
+   * Acquires a lock, waiting for it if necessary. The client provides the lease, and keeps it for
+   * its next lock.
    *
    * @param ttl how long the lock stays held after its owner died
    */
@@ -94,12 +96,13 @@ public final class Locks {
 
   /**
    * Returns the lock with this name as a reentrant {@link java.util.concurrent.locks.Lock} that
-   * belongs to a thread. It excludes the holders of {@link #lock} with the same name.
+   * belongs to a thread. It excludes the holders of {@link #lock} with the same name. All of a
+   * client's reentrant locks with the same time to live share one lease.
    *
    * @param ttl how long the lock stays held after its owner's process died
    */
   public FencedLock reentrant(String name, Duration ttl) {
-    return new FencedLock(name, ttl, lock(name), leases, holds);
+    return new FencedLock(name, ttl, lock(name), holds);
   }
 
   /** Returns a mutex: a lock with one holder at a time. */
@@ -140,6 +143,6 @@ public final class Locks {
   }
 
   private NamedLock named(String name, QueuePolicy policy, Bytes value) {
-    return new NamedLock(calls, kv, watches, leases, name, policy, value);
+    return new NamedLock(calls, queues, sessions, name, policy, value);
   }
 }

@@ -20,69 +20,43 @@ import java.util.Optional;
 public final class NamedLock {
 
   private final ClientRuntime calls;
-  private final Kv kv;
-  private final Watches watches;
-  private final Leases leases;
+  private final QueueWatches queues;
+  private final SessionPool sessions;
   private final String name;
   private final QueuePolicy policy;
   private final Bytes value;
 
   NamedLock(
       ClientRuntime calls,
-      Kv kv,
-      Watches watches,
-      Leases leases,
+      QueueWatches queues,
+      SessionPool sessions,
       String name,
       QueuePolicy policy,
       Bytes value) {
     this.calls = calls;
-    this.kv = kv;
-    this.watches = watches;
-    this.leases = leases;
+    this.queues = queues;
+    this.sessions = sessions;
     this.name = name;
     this.policy = policy;
     this.value = value;
   }
 
   /**
-   * Acquires the lock, waiting for it if necessary. It gets a lease of its own, which is revoked
-   * when the lock is released.
+   * Acquires the lock, waiting for it if necessary. The client provides the lease, and keeps it for
+   * its next lock.
    *
    * @param ttl how long the lock stays held after its owner died
    */
   public Reply<HeldLock> acquire(Duration ttl) {
-    Reply<HeldLock> acquired = new Reply<>();
-    acquired.cancelHasNoEffect();
-    Reply<Lease> granting = leases.grant(ttl);
-    acquired.onCancel(() -> granting.cancel(true));
-    var unused =
-        granting.whenComplete(
-            (lease, failure) -> {
-              if (failure != null) {
-                acquired.completeExceptionally(failure);
-              } else {
-                acquireUnder(lease, acquired);
-              }
-            });
-    return acquired;
+    return new SessionAcquisition(() -> sessions.open(ttl, false), this::queued, value, true)
+        .begin()
+        .acquired();
   }
 
-  private void acquireUnder(Lease lease, Reply<HeldLock> acquired) {
-    Reply<QueueTicket> entering = queued(lease).enter(value, true);
-    acquired.onCancel(() -> entering.cancel(true));
-    if (acquired.isDone()) {
-      boolean ignored = entering.cancel(true);
-    }
-    var unused =
-        entering.whenComplete(
-            (ticket, failure) -> {
-              if (failure != null) {
-                acquired.completeExceptionally(failure);
-              }
-              if (failure != null || !acquired.complete(new HeldLock(ticket, true))) {
-                var unusedRevoked = lease.revoke();
-              }
-            });
+  /** Begins an acquisition under the lease that all of the client's reentrant locks share. */
+  SessionAcquisition acquireInSharedSession(Duration ttl, boolean wait) {
+    return new SessionAcquisition(() -> sessions.open(ttl, true), this::queued, value, wait)
+        .begin();
   }
 
   /**
@@ -92,7 +66,7 @@ public final class NamedLock {
   public Reply<HeldLock> acquire(Lease lease) {
     QueueTicket ticket = queued(lease);
     return ticket.tie(
-        (Reply<HeldLock>) ticket.enter(value, true).thenApply(it -> new HeldLock(it, false)));
+        (Reply<HeldLock>) ticket.enter(value, true).thenApply(it -> new HeldLock(it, null)));
   }
 
   /**
@@ -120,10 +94,10 @@ public final class NamedLock {
         (Reply<Optional<HeldLock>>)
             ticket
                 .enter(value, false)
-                .thenApply(got -> Optional.ofNullable(got).map(it -> new HeldLock(it, false))));
+                .thenApply(got -> Optional.ofNullable(got).map(it -> new HeldLock(it, null))));
   }
 
   private QueueTicket queued(Lease lease) {
-    return new QueueTicket(kv, watches, name, lease, policy);
+    return queues.ticket(name, lease, policy);
   }
 }

@@ -12,8 +12,12 @@ final class QueueKeys {
 
   /** Leaves out the keys of other queues. */
   static List<KeyValue> own(List<KeyValue> found, Bytes prefix) {
-    int last = prefix.utf8().length() - 1;
-    return found.stream().filter(each -> each.keyText().lastIndexOf('/') == last).toList();
+    return found.stream().filter(each -> isOwn(each, prefix)).toList();
+  }
+
+  /** Whether a key with the prefix of a queue belongs to that queue. */
+  static boolean isOwn(KeyValue found, Bytes prefix) {
+    return found.key().from(prefix.size()).utf8().indexOf('/') < 0;
   }
 
   /** Reads the first key of a queue in the order of the request. */

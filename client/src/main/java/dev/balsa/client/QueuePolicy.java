@@ -1,82 +1,52 @@
 package dev.balsa.client;
 
-import java.util.List;
-import java.util.Optional;
+import java.util.Collection;
 
 /**
  * Decides which waiters in a queue may proceed, depending on the earlier ones that are still there.
+ *
+ * @param permits a waiter may proceed if fewer earlier ones than this are in its way
+ * @param reader whether earlier readers are not in the way
  */
-interface QueuePolicy {
+record QueuePolicy(int permits, boolean reader) {
 
   /** The value under the key of a reader, which shares the lock with other readers. */
-  Bytes SHARING = Bytes.of("shared");
+  static final Bytes SHARING = Bytes.of("shared");
 
-  /**
-   * Narrows the read of the earlier waiters, which are returned latest first, to what the decision
-   * needs.
-   */
-  Get read(Get before);
-
-  /** Returns what has to change before this waiter may proceed; empty if it may proceed now. */
-  Optional<Watch> awaited(List<KeyValue> before, Bytes queue);
-
-  /**
-   * One holder at a time. Each waiter watches its direct predecessor, so that a release wakes only
-   * one.
-   */
+  /** One holder at a time. */
   static QueuePolicy exclusive() {
     return firstOf(1);
   }
 
   /** Up to {@code permits} holders at a time. */
   static QueuePolicy firstOf(int permits) {
-    return new QueuePolicy() {
-      @Override
-      public Get read(Get before) {
-        return before.limit(permits).keysOnly();
-      }
-
-      @Override
-      public Optional<Watch> awaited(List<KeyValue> before, Bytes queue) {
-        if (before.size() < permits) {
-          return Optional.empty();
-        }
-        return Optional.of(
-            permits == 1 ? Watch.key(before.get(0).key()) : Watch.range(KeyRange.prefix(queue)));
-      }
-    };
+    return new QueuePolicy(permits, false);
   }
 
   /** Shared with other readers, after all earlier writers. */
   static QueuePolicy sharing() {
-    return new QueuePolicy() {
-      @Override
-      public Get read(Get before) {
-        return before;
-      }
-
-      @Override
-      public Optional<Watch> awaited(List<KeyValue> before, Bytes queue) {
-        return before.stream()
-            .filter(each -> !each.value().equals(SHARING))
-            .findFirst()
-            .map(each -> Watch.key(each.key()));
-      }
-    };
+    return new QueuePolicy(1, true);
   }
 
   /** Any number of holders, without waiting. */
   static QueuePolicy free() {
-    return new QueuePolicy() {
-      @Override
-      public Get read(Get before) {
-        return before.limit(1).keysOnly();
-      }
+    return firstOf(Integer.MAX_VALUE);
+  }
 
-      @Override
-      public Optional<Watch> awaited(List<KeyValue> before, Bytes queue) {
-        return Optional.empty();
+  /** Returns the read of a queue that the decision needs. */
+  Get read(Bytes prefix) {
+    return reader ? Get.prefix(prefix) : Get.prefix(prefix).keysOnly();
+  }
+
+  /** Whether these keys of a queue let the waiter proceed that joined at this revision. */
+  boolean admits(long createRevision, Collection<KeyValue> queue) {
+    int inTheWay = 0;
+    for (KeyValue each : queue) {
+      boolean shares = reader && each.value().equals(SHARING);
+      if (each.createRevision() < createRevision && !shares && ++inTheWay == permits) {
+        return false;
       }
-    };
+    }
+    return true;
   }
 }

@@ -1,11 +1,9 @@
 package dev.balsa.client;
 
-import dev.balsa.client.Get.SortBy;
-import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 
 /**
  * A client's place in a queue of keys, where it waits until it may hold a lock or become leader.
@@ -13,52 +11,65 @@ import java.util.function.Consumer;
  * {@link QueuePolicy} decides which clients may proceed: the first one, several, or all readers.
  * The key layout is that of etcd's recipes, so etcd's clients can wait in the same queue.
  *
+ * <p>One transaction puts the key and reads the queue, and one deletes the key. In between, a
+ * ticket that has to wait sends nothing: a {@link QueueWatch} tells it when it is its turn.
+ *
  * <p>Each ticket has a key of its own. If another ticket or client may use the same lease in this
- * queue, a random suffix is added to the key. Other clients order keys by revision, whatever their
- * names.
+ * queue, a suffix is added to the key. Other clients order keys by revision, whatever their names.
  */
 final class QueueTicket {
 
   private static final String NO_LEASE = "etcdserver: requested lease not found";
 
+  /** Limits the read in the transaction that joins the queue, because other writes wait for it. */
+  private static final int MAX_KEYS_READ = 64;
+
+  private final ClientRuntime calls;
   private final Kv kv;
-  private final Watches watches;
+  private final QueueWatches queues;
   private final Bytes prefix;
   private final Lease lease;
   private final QueuePolicy policy;
+  private final int depth = CallbackExecutor.depthHere();
   private final Reply<QueueTicket> first = new Reply<>();
-  private volatile Bytes key;
+  private final CompletableFuture<Void> blocked = new CompletableFuture<>();
   private Bytes value;
+  private boolean waits;
+  private volatile Bytes key;
+  private volatile int slot = LeaseQueueKeys.NO_SLOT;
   private volatile long createRevision;
-
-  /** Whether a request whose response was lost may have created the key. */
-  private volatile boolean outcomeUnknown;
+  private volatile boolean inDoubt;
+  private volatile QueueWatch watch;
 
   /** Done when the latest request to take a place has been answered; null if there was none. */
   private volatile CompletableFuture<Void> enqueueDone;
 
-  private Watcher watcher;
-  private boolean released;
+  /** The latest attempt to leave; null if there was none. Guarded by this. */
+  private Reply<Void> leaving;
 
-  QueueTicket(Kv kv, Watches watches, String name, Lease lease) {
-    this(kv, watches, name, lease, QueuePolicy.exclusive());
-  }
-
-  QueueTicket(Kv kv, Watches watches, String name, Lease lease, QueuePolicy policy) {
-    this.policy = policy;
+  QueueTicket(
+      ClientRuntime calls,
+      Kv kv,
+      QueueWatches queues,
+      String name,
+      Lease lease,
+      QueuePolicy policy) {
+    this.calls = calls;
     this.kv = kv;
-    this.watches = watches;
+    this.queues = queues;
     this.lease = lease;
+    this.policy = policy;
     prefix = Bytes.of(name + "/");
-    key = plainKey();
+    key = keyWith(0);
   }
 
-  private Bytes plainKey() {
-    return prefix.plus(Long.toHexString(lease.id()));
+  private Bytes keyWith(long suffix) {
+    Bytes plain = prefix.plus(Long.toHexString(lease.id()));
+    return suffix == 0 ? plain : plain.plus("-" + Long.toHexString(suffix));
   }
 
-  private Bytes uniqueKey() {
-    return plainKey().plus("-" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
+  private Bytes randomKey() {
+    return keyWith(UUID.randomUUID().getLeastSignificantBits());
   }
 
   Bytes key() {
@@ -69,9 +80,21 @@ final class QueueTicket {
     return lease;
   }
 
-  /** The revision at which this place was taken. It increases from owner to owner. */
+  /** The revision at which this place was taken, or 0. It increases from owner to owner. */
   long createRevision() {
     return createRevision;
+  }
+
+  /**
+   * Whether a failed request may leave the key behind, or still create it, after {@link #leave}.
+   */
+  boolean isInDoubt() {
+    return inDoubt;
+  }
+
+  /** Completes when the ticket has a place and has found that it must wait. */
+  CompletionStage<Void> blocked() {
+    return blocked;
   }
 
   /** A condition that is true while this place is held. */
@@ -79,16 +102,31 @@ final class QueueTicket {
     return Compare.createRevision(KeyRange.key(key)).equalTo(createRevision);
   }
 
+  /** Whether a key, which may be null, is the one that this ticket has created. */
+  boolean isKey(KeyValue found) {
+    return found != null && found.createRevision() == createRevision && found.key().equals(key);
+  }
+
   /**
-   * Joins the queue. The reply completes when this place may proceed; cancelling it leaves the
-   * queue.
+   * Joins the queue, after the earlier tickets of this lease that are leaving it have left. The
+   * reply completes when this place may proceed; cancelling it leaves the queue.
    *
    * @param value the value to store under the key
    * @param wait false to leave the queue immediately if this place cannot proceed now; the reply is
    *     then null
    */
   Reply<QueueTicket> enter(Bytes value, boolean wait) {
+    return enterAfter(lease.queueKeys().finished(prefix), value, wait);
+  }
+
+  /** Like {@link #enter}, but regardless of other tickets: those of a session are unrelated. */
+  Reply<QueueTicket> enterAtOnce(Bytes value, boolean wait) {
+    return enterAfter(CompletableFuture.completedFuture(null), value, wait);
+  }
+
+  private Reply<QueueTicket> enterAfter(CompletableFuture<Void> ready, Bytes value, boolean wait) {
     this.value = value;
+    waits = wait;
     first.onCancel(this::leaveQuietly);
     if (!lease.lost().isCancelled()) { // a detached lease can hold the key until it expires
       // anyOf removes its callback from the lease when the waiting is over.
@@ -96,7 +134,7 @@ final class QueueTicket {
           CompletableFuture.anyOf(lease.lost(), first)
               .whenComplete((reason, ended) -> leaseEnded(reason));
     }
-    var unusedEnqueue = lease.queueKeys().finished(prefix).thenRun(() -> enqueue(wait));
+    var unusedEnqueue = ready.thenRun(this::enqueue);
     return first;
   }
 
@@ -109,61 +147,63 @@ final class QueueTicket {
     }
   }
 
-  private void enqueue(boolean wait) {
+  private void enqueue() {
     CompletableFuture<Void> response = new CompletableFuture<>();
     enqueueDone = response;
     if (first.isDone()) {
       response.complete(null);
       return;
     }
-    boolean plain = lease.queueKeys().reservePlainKey(prefix, this);
-    if (!plain) {
-      key = uniqueKey();
-    }
+    slot = lease.queueKeys().reserveSlot(prefix);
+    key = slot == LeaseQueueKeys.NO_SLOT ? randomKey() : keyWith(slot);
     createKey(
-        !plain,
-        failure -> {
+        false,
+        (queue, failure) -> {
           response.complete(null);
           if (failure != null) {
             fail(translateLeaseError(failure));
           } else {
-            checkQueue(wait);
+            decide(queue);
           }
         });
   }
 
   /**
-   * @param ownIfFound whether an existing key can only be from an earlier attempt of this ticket
-   * @param then receives the failure, or null
+   * @param again whether an attempt had an unknown outcome, so that an existing key is this one's
+   * @param then receives the queue or the failure
    */
-  private void createKey(boolean ownIfFound, Consumer<Throwable> then) {
+  private void createKey(boolean again, BiConsumer<GetResult, Throwable> then) {
+    Get queue = policy.read(prefix).limit(MAX_KEYS_READ);
     Txn create =
         Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
-            .then(Put.of(key, value).withLease(lease))
-            .orElse(Get.key(key));
+            .then(Put.of(key, value).withLease(lease), queue)
+            .orElse(Get.key(key), queue);
     var unused =
-        kv.commit(ownIfFound ? create.idempotent() : create)
-            .whenComplete((result, failure) -> created(result, failure, ownIfFound, then));
+        kv.commit(again ? create.idempotent() : create)
+            .whenComplete((result, failure) -> created(result, failure, again, then));
   }
 
   private void created(
-      TxnResult result, Throwable failure, boolean ownIfFound, Consumer<Throwable> then) {
-    if (failure instanceof OutcomeUnknownException) {
-      outcomeUnknown = true;
-    }
-    if (failure instanceof OutcomeUnknownException && !ownIfFound) {
+      TxnResult result, Throwable failure, boolean again, BiConsumer<GetResult, Throwable> then) {
+    if (failure instanceof OutcomeUnknownException && !again) {
+      inDoubt = true;
       createKey(true, then);
     } else if (failure != null) {
-      then.accept(failure);
-    } else if (result.succeeded() || ownIfFound) {
+      then.accept(null, failure);
+    } else if (lease.epoch() != calls.restores().epoch()) {
+      inDoubt = true;
+      String text = "the cluster was restored from a backup or replaced";
+      then.accept(null, new LeaseLostException(text, new ClusterRestoredException(text, null)));
+    } else if (result.succeeded() || again) {
       createRevision =
           result.succeeded()
               ? result.revision()
               : result.get(0).first().orElseThrow().createRevision();
-      then.accept(null);
+      GetResult queue = result.get(1);
+      then.accept(new GetResult(result.header(), queue.kvs(), queue.more(), queue.count()), null);
     } else { // another client uses the lease in this queue
-      key = uniqueKey();
-      createKey(true, then);
+      key = randomKey();
+      createKey(false, then);
     }
   }
 
@@ -189,88 +229,74 @@ final class QueueTicket {
     return source;
   }
 
-  private void checkQueue(boolean wait) {
-    checkQueue(wait, false);
-  }
-
   /**
-   * @param all whether to read all keys before this one, because there are keys of other queues
-   *     among them
+   * @param queue as it was at a revision at which this ticket's key existed
    */
-  private void checkQueue(boolean wait, boolean all) {
+  private void decide(GetResult queue) {
     if (first.isDone()) { // cancelled or failed, which also removes the key
       return;
     }
-    Get before = policy.read(Get.prefix(prefix).descending(SortBy.CREATE_REVISION));
-    before = before.createdWithin(0, createRevision - 1);
-    Txn checkQueue = Txn.of(Get.key(key), all ? before.limit(0) : before);
-    var unusedCheck =
-        kv.commit(checkQueue)
+    if (!policy.admits(createRevision, QueueKeys.own(queue.kvs(), prefix))) {
+      waitOrLeave(queue);
+    } else if (queue.more() && queue.count() > policy.permits()) {
+      decideAfterReading(policy.read(prefix));
+    } else {
+      first.complete(this);
+    }
+  }
+
+  private void decideAfterReading(Get keys) {
+    var unused =
+        kv.get(keys)
             .whenComplete(
-                (result, failure) -> {
+                (found, failure) -> {
                   if (failure != null) {
                     fail(failure);
+                  } else if (found.kvs().stream().noneMatch(this::isKey)) {
+                    fail(keyDeleted());
                   } else {
-                    decide(result, wait, all);
+                    decide(found);
                   }
                 });
   }
 
-  private void decide(TxnResult result, boolean wait, boolean all) {
-    List<KeyValue> read = result.get(1).kvs();
-    List<KeyValue> before = QueueKeys.own(read, prefix);
-    if (before.size() < read.size() && !all) {
-      checkQueue(wait, true);
-      return;
-    }
-    Optional<KeyValue> mine = result.get(0).first();
-    Optional<Watch> awaited = policy.awaited(before, prefix);
-    boolean kept = mine.isPresent() && mine.get().createRevision() == createRevision;
-    if (!kept) {
-      fail(new LeaseLostException("key " + key + " was deleted", null));
-    } else if (awaited.isEmpty()) {
-      first.complete(this);
-    } else if (wait) {
-      waitFor(awaited.get(), result.revision());
+  private void waitOrLeave(GetResult queue) {
+    if (waits) {
+      watch = queues.add(this, prefix, policy, queue);
+      if (first.isDone()) {
+        watch.remove(this);
+      }
+      blocked.complete(null);
     } else {
       // Complete only after the key is removed, so that the caller's next attempt does not find it.
       var unused = left().thenRun(() -> first.complete(null));
     }
   }
 
-  private synchronized void waitFor(Watch others, long seenRevision) {
-    if (released) {
-      return;
-    }
-    watcher =
-        watches.listen(
-            others.fromRevision(seenRevision + 1).deletesOnly(),
-            new WatchListener() {
-              @Override
-              public void onBatch(WatchBatch batch) {
-                recheckQueue();
-              }
-
-              @Override
-              public void onEnd(RuntimeException reason) {
-                if (reason instanceof CompactedException) {
-                  recheckQueue();
-                } else {
-                  fail(reason);
-                }
-              }
-            });
+  /** Called by the watch, which may lag: only a live lease shows that the key has not expired. */
+  void turnCame() {
+    dispatch(
+        () -> {
+          if (lease.isAlive()) {
+            first.complete(this);
+          } else {
+            decideAfterReading(Get.key(key));
+          }
+        });
   }
 
-  private void recheckQueue() {
-    synchronized (this) {
-      if (released || watcher == null) {
-        return;
-      }
-      watcher.close();
-      watcher = null;
-    }
-    checkQueue(true);
+  /** Called by the watch if the ticket cannot wait any longer. */
+  void waitFailed(Throwable reason) {
+    dispatch(() -> fail(reason));
+  }
+
+  /** Leaves the watch's thread, because the caller's callbacks may block. */
+  private void dispatch(Runnable outcome) {
+    calls.execute(Math.max(depth, CallbackExecutor.depthHere()), first, outcome);
+  }
+
+  LeaseLostException keyDeleted() {
+    return new LeaseLostException("key " + key + " was deleted", null);
   }
 
   private void fail(Throwable reason) {
@@ -302,21 +328,41 @@ final class QueueTicket {
    * and the client keeps trying until the lease is over.
    */
   Reply<Void> leave() {
-    synchronized (this) {
-      released = true;
-      if (watcher != null) {
-        watcher.close();
-        watcher = null;
-      }
+    QueueWatch waitingAt = watch;
+    if (waitingAt != null) {
+      waitingAt.remove(this);
     }
     CompletableFuture<Void> request = enqueueDone;
-    return request == null
-        ? Reply.of(null)
-        : lease.queueKeys().remove(prefix, this, request, this::removeKey);
+    if (request == null) {
+      return Reply.of(null);
+    }
+    Reply<Void> attempt = new Reply<>();
+    synchronized (this) {
+      if (leaving != null && !leaving.isCompletedExceptionally()) {
+        return leaving;
+      }
+      leaving = attempt;
+    }
+    lease.queueKeys().remove(prefix, request, this::removeKey, attempt);
+    return attempt;
   }
 
   private Reply<?> removeKey() {
-    return createRevision > 0 || outcomeUnknown ? kv.commit(removal()) : Reply.of(null);
+    Reply<?> removing = createRevision > 0 || inDoubt ? kv.commit(removal()) : Reply.of(null);
+    return (Reply<?>)
+        removing.whenComplete(
+            (removed, failure) -> {
+              if (failure != null) {
+                inDoubt = true;
+              } else if (!inDoubt) { // a request that is still under way must not meet a new owner
+                releaseSlot();
+              }
+            });
+  }
+
+  private synchronized void releaseSlot() {
+    lease.queueKeys().releaseSlot(prefix, slot);
+    slot = LeaseQueueKeys.NO_SLOT;
   }
 
   private Txn removal() {

@@ -70,6 +70,20 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     readsOnly = true;
   }
 
+  /** Completes this reply like another one; the failure is null if that succeeded. */
+  void settle(T result, Throwable failure) {
+    if (failure == null) {
+      complete(result);
+    } else {
+      completeExceptionally(reason(failure));
+    }
+  }
+
+  /** Declares that blocked callbacks may depend on this reply without waiting for it directly. */
+  void markAwaited() {
+    awaited = true;
+  }
+
   /** Whether a thread has begun to wait for this reply. */
   boolean isAwaited() {
     return awaited;

@@ -38,7 +38,7 @@ public final class Watcher implements AutoCloseable {
   private final WatchStreamPool streams;
   private final KeyPrefix keys;
   private final Watch watch;
-  private final int depth = CallbackExecutor.depthHere();
+  private final int depth;
   private final WatchListener listener;
   private final Reply<Long> started = new Reply<>();
   private final Reply<Void> ended = new Reply<>();
@@ -71,9 +71,16 @@ public final class Watcher implements AutoCloseable {
 
   /**
    * @param demand how many batches may be delivered before {@link #request} is called
+   * @param depth that of the listener's calls; see {@link CallbackExecutor#depthHere}
    */
   Watcher(
-      WatchStreamPool streams, KeyPrefix keys, Watch watch, WatchListener listener, long demand) {
+      WatchStreamPool streams,
+      KeyPrefix keys,
+      Watch watch,
+      WatchListener listener,
+      long demand,
+      int depth) {
+    this.depth = depth;
     this.streams = streams;
     this.keys = keys;
     this.watch = watch;

@@ -59,7 +59,12 @@ public final class Watches {
 
   /** Creates a watch without starting it. */
   Watcher prepare(Watch watch, WatchListener listener, long demand) {
-    return new Watcher(streams, keys, watch, listener, demand);
+    return new Watcher(streams, keys, watch, listener, demand, CallbackExecutor.depthHere());
+  }
+
+  /** Creates a watch on which any callback may depend; its listener must not block. */
+  Watcher prepareShared(Watch watch, WatchListener listener) {
+    return new Watcher(streams, keys, watch, listener, Long.MAX_VALUE, CallbackExecutor.URGENT);
   }
 
   void start(Watcher watcher) {

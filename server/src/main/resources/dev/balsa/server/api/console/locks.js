@@ -2,8 +2,8 @@
 /**
  * Locks and elections: holders and waiting clients.
  *
- * Both are keys "NAME/LEASE", the lease in hexadecimal; the oldest key is the holder's. A candidate's
- * key has the value that it proclaims, that of a lock is empty.
+ * Both are keys "NAME/LEASE", the lease in hexadecimal, with a suffix if it has several in one queue; the
+ * oldest key is the holder's. A candidate's key has the value that it proclaims, that of a lock is empty.
  */
 import { call } from './api.js';
 import { decode, encode } from './bytes.js';
@@ -32,9 +32,10 @@ export default function locks(_, leaving) {
     for (let at = 0; at < Math.min(all.length, MOST); at += AT_ONCE) {
       const some = await Promise.all(all.slice(at, at + AT_ONCE).map((/** @type {any} */ lease) => inspect(lease.ID, options)));
       for (const lease of some) {
-        const end = '/' + BigInt.asUintN(64, BigInt(lease.ID)).toString(16);
+        const end = new RegExp(`/${BigInt.asUintN(64, BigInt(lease.ID)).toString(16)}(-[0-9a-f]+)?$`);
         for (const key of (lease.keys || []).map(decode)) {
-          if (key.endsWith(end)) found.set(key.slice(0, -end.length), [...(found.get(key.slice(0, -end.length)) || []), { key, lease, kv: null }]);
+          const name = key.replace(end, '');
+          if (name !== key) found.set(name, [...(found.get(name) || []), { key, lease, kv: null }]);
         }
       }
     }
@@ -63,7 +64,7 @@ export default function locks(_, leaving) {
         h('dt', null, election ? 'Leader' : 'Holder'), h('dd', null, who(holder)),
         h('dt', null, 'Session'), h('dd', null, 'expires in ', span(Number(holder.lease.TTL)), ' unless renewed'),
         h('dt', null, election ? 'Candidates' : 'Waiting'), h('dd', null, others.length ? others.slice(0, 20).map((place, i) => [i ? ', ' : '', who(place)]) : 'none', others.length > 20 && ` and ${others.length - 20} more`)),
-      h('div', { class: 'bar' }, button(election ? 'End the leader’s session…' : 'Release…', () => revoke(holder.lease).then(load), { kind: 'danger writes', title: 'Revokes the lease of the holder; the next one in line follows' })));
+      h('div', { class: 'bar' }, button(election ? 'End the leader’s session…' : 'Release…', () => revoke(holder.lease).then(load), { kind: 'danger writes', title: 'Revokes the lease of the holder, with all locks under it; the next one in line follows' })));
   }
 
   const begin = () => load().catch(e => fill(list, problem(e, begin)));

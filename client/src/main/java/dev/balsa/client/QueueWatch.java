@@ -1,0 +1,227 @@
+package dev.balsa.client;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A copy of the queue of a lock or election, which a watch keeps current. It tells the client's
+ * waiting tickets when it is their turn, so a hand-over needs no request besides the release.
+ *
+ * <p>The copy may lag. That is safe, because no key can join ahead of a ticket: a ticket that may
+ * proceed at one revision may proceed for as long as its key exists. Thread-safe; tickets and
+ * watches are called outside the monitor.
+ */
+final class QueueWatch implements WatchListener {
+
+  /**
+   * How long the watch outlives its last waiter, so that a busy lock needs no new one each time.
+   */
+  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final ClientRuntime calls;
+  private final Kv kv;
+  private final Watches watches;
+  private final Bytes prefix;
+  private final QueuePolicy policy;
+  private final Runnable unregister;
+
+  // Guarded by this.
+  private final NavigableMap<Long, QueueTicket> waiters = new TreeMap<>();
+
+  /** The keys at {@link #revision}, oldest first. */
+  private final Map<Bytes, KeyValue> queue = new LinkedHashMap<>();
+
+  private long revision;
+  private long ticketsAdded;
+  private Watcher watcher;
+  private boolean lingering;
+  private boolean closed;
+
+  /**
+   * @param unregister runs once, before {@link #add} begins to refuse tickets
+   */
+  QueueWatch(
+      ClientRuntime calls,
+      Kv kv,
+      Watches watches,
+      Bytes prefix,
+      QueuePolicy policy,
+      Runnable unregister) {
+    this.calls = calls;
+    this.kv = kv;
+    this.watches = watches;
+    this.prefix = prefix;
+    this.policy = policy;
+    this.unregister = unregister;
+  }
+
+  /**
+   * Adds a waiter; false if this watch has ended.
+   *
+   * @param seen the queue as it was when the ticket had joined; may be incomplete
+   */
+  boolean add(QueueTicket ticket, GetResult seen) {
+    boolean first;
+    synchronized (this) {
+      if (closed) {
+        return false;
+      }
+      waiters.put(ticket.createRevision(), ticket);
+      first = ticketsAdded++ == 0;
+    }
+    if (!first) {
+      decide();
+    } else if (seen.more()) {
+      load();
+    } else {
+      follow(seen);
+    }
+    return true;
+  }
+
+  /** Removes a ticket that no longer waits. */
+  void remove(QueueTicket ticket) {
+    synchronized (this) {
+      if (!waiters.remove(ticket.createRevision(), ticket)) {
+        return;
+      }
+    }
+    lingerIfUnused();
+  }
+
+  private void load() {
+    Reply<GetResult> reading = kv.get(policy.read(prefix));
+    reading.markAwaited();
+    var unused =
+        reading.whenComplete(
+            (found, failure) -> {
+              if (failure == null) {
+                follow(found);
+              } else {
+                fail(failure);
+              }
+            });
+  }
+
+  private void follow(GetResult found) {
+    Watch changes = Watch.range(KeyRange.prefix(prefix)).fromRevision(found.revision() + 1);
+    Watcher fresh = watches.prepareShared(changes, this);
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      List<KeyValue> keys = new ArrayList<>(QueueKeys.own(found.kvs(), prefix));
+      keys.sort(Comparator.comparingLong(KeyValue::createRevision));
+      queue.clear();
+      keys.forEach(each -> queue.put(each.key(), each));
+      revision = found.revision();
+      watcher = fresh;
+    }
+    try {
+      watches.start(fresh);
+    } catch (ClientClosedException e) {
+      fail(e);
+    }
+    decide();
+  }
+
+  @Override
+  public void onBatch(WatchBatch batch) {
+    synchronized (this) {
+      for (WatchEvent each : batch.events()) {
+        if (!each.isPut()) {
+          queue.remove(each.kv().key());
+        } else if (QueueKeys.isOwn(each.kv(), prefix)) {
+          queue.put(each.kv().key(), each.kv());
+        }
+      }
+      revision = batch.revision();
+    }
+    decide();
+  }
+
+  @Override
+  public void onEnd(RuntimeException reason) {
+    if (reason instanceof CompactedException) {
+      load();
+    } else {
+      fail(reason);
+    }
+  }
+
+  /** Ends the wait of the tickets whose turn has come or whose key is gone. */
+  private void decide() {
+    List<Runnable> outcomes = new ArrayList<>();
+    synchronized (this) {
+      boolean blocked = false;
+      Iterator<QueueTicket> known = waiters.headMap(revision, true).values().iterator();
+      while (known.hasNext()) {
+        QueueTicket ticket = known.next();
+        if (!ticket.isKey(queue.get(ticket.key()))) {
+          known.remove();
+          outcomes.add(() -> ticket.waitFailed(ticket.keyDeleted()));
+        } else if (!blocked && policy.admits(ticket.createRevision(), queue.values())) {
+          known.remove();
+          outcomes.add(ticket::turnCame);
+        } else {
+          blocked = true;
+        }
+      }
+    }
+    if (!outcomes.isEmpty()) {
+      outcomes.forEach(Runnable::run);
+      lingerIfUnused();
+    }
+  }
+
+  private void fail(Throwable reason) {
+    List<QueueTicket> last;
+    synchronized (this) {
+      markClosed();
+      last = List.copyOf(waiters.values());
+      waiters.clear();
+    }
+    last.forEach(each -> each.waitFailed(reason));
+  }
+
+  private void markClosed() {
+    if (!closed) {
+      unregister.run();
+      closed = true;
+    }
+  }
+
+  private void lingerIfUnused() {
+    long added;
+    synchronized (this) {
+      if (closed || lingering || !waiters.isEmpty()) {
+        return;
+      }
+      lingering = true;
+      added = ticketsAdded;
+    }
+    ClientTimer.Alarm ignored = calls.timer().after(LINGER_NANOS, () -> closeIfUnusedSince(added));
+  }
+
+  private void closeIfUnusedSince(long added) {
+    Watcher obsolete = null;
+    synchronized (this) {
+      lingering = false;
+      if (ticketsAdded == added) {
+        markClosed();
+        obsolete = watcher;
+      }
+    }
+    if (obsolete != null) {
+      obsolete.close();
+    }
+    lingerIfUnused();
+  }
+}

@@ -1,0 +1,91 @@
+package dev.balsa.client;
+
+import dev.balsa.client.SessionPool.Session;
+
+/** The use of a session by one acquisition of a lock, until its release. Thread-safe. */
+final class SessionUse {
+
+  private final SessionPool pool;
+  private final Session session;
+  private final boolean reused;
+  private final Reply<LeaseLostException> lost = new Reply<>();
+
+  // Guarded by this.
+  private boolean disclosed;
+  private boolean ended;
+
+  SessionUse(SessionPool pool, Session session, boolean reused) {
+    this.pool = pool;
+    this.session = session;
+    this.reused = reused;
+  }
+
+  /** Completes when the session has its lease. Other users wait for it too: never cancel it. */
+  Reply<Lease> granted() {
+    return session.granted();
+  }
+
+  /** Whether the lease is older than this use, and so may have ended unnoticed. */
+  boolean isReused() {
+    return reused;
+  }
+
+  /** Completes when the lease is lost; cancelled when this use ends. */
+  Reply<LeaseLostException> lost() {
+    return lost;
+  }
+
+  /**
+   * Returns the lease for the application, which may attach keys to it or revoke it. So it ends
+   * with this use; if that is over and the lease may serve another lock, the result is a stand-in.
+   */
+  synchronized Lease disclose() {
+    Lease lease = granted().join();
+    disclosed |= !ended;
+    return disclosed ? lease : lease.endedStandIn();
+  }
+
+  /** Gives up a session whose lease the server does not know, and tells its other users. */
+  void leaseIsGone(Lease lease, Throwable cause) {
+    pool.retire(session);
+    lease.lose("it has expired or was revoked on the server", cause);
+  }
+
+  /** Ends a use that has put no key. */
+  void abandon() {
+    var unused = pool.release(session, this);
+  }
+
+  /** Removes a ticket's key and ends this use; the session is free when the reply completes. */
+  Reply<Void> end(QueueTicket ticket) {
+    boolean revoke;
+    boolean repeated;
+    synchronized (this) {
+      revoke = disclosed;
+      repeated = ended;
+      ended = true;
+    }
+    if (repeated) {
+      return revoke ? ticket.lease().revoke() : ticket.leave();
+    }
+    lost.cancel(false);
+    Reply<Void> done = new Reply<>();
+    if (revoke) {
+      pool.retire(session);
+      var unused = pool.release(session, this).whenComplete(done::settle);
+    } else {
+      var unused =
+          ticket
+              .leave()
+              .whenComplete(
+                  (left, failure) -> {
+                    if (ticket.isInDoubt()) {
+                      pool.retire(session, ticket);
+                    }
+                    abandon();
+                    done.settle(null, failure);
+                  });
+    }
+    return done;
+  }
+}

@@ -1,0 +1,105 @@
+package dev.balsa.server.client;
+
+import dev.balsa.api.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Records the requests of clients for keys and leases, and can make some of them fail. */
+final class RequestTap implements ClientInterceptor {
+
+  private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
+  private final AtomicInteger watches = new AtomicInteger();
+  private final AtomicReference<Status> lostResponse = new AtomicReference<>();
+  private volatile Status refusal;
+  private volatile BlockingQueue<Runnable> delayedWatches;
+
+  /** Returns the methods that were called since the last time, such as {@code Txn}. */
+  List<String> drain() {
+    List<String> methods = new ArrayList<>();
+    requests.drainTo(methods);
+    return methods;
+  }
+
+  int watchesCreated() {
+    return watches.get();
+  }
+
+  /** The next transaction takes effect, but ends like one whose connection broke. */
+  void loseNextTransactionResponse() {
+    lostResponse.set(Status.UNAVAILABLE);
+  }
+
+  /** Transactions fail with this status and have no effect; null ends that. */
+  void refuseTransactions(Status status) {
+    refusal = status;
+  }
+
+  /** Holds back the next request for a watch; the result receives the task that sends it. */
+  BlockingQueue<Runnable> delayNextWatch() {
+    delayedWatches = new LinkedBlockingQueue<>();
+    return delayedWatches;
+  }
+
+  @Override
+  public <Q, A> ClientCall<Q, A> interceptCall(
+      MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+    String name = method.getBareMethodName();
+    if (method.getType() == MethodDescriptor.MethodType.UNARY && !name.equals("Status")) {
+      requests.add(name);
+    }
+    Status refused = name.equals("Txn") ? refusal : null;
+    Status replaced =
+        name.equals("Txn") && refused == null ? lostResponse.getAndSet(null) : refused;
+    return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      @Override
+      public void start(Listener<A> listener, Metadata headers) {
+        super.start(
+            new SimpleForwardingClientCallListener<>(listener) {
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                super.onClose(replaced == null ? status : replaced, trailers);
+              }
+            },
+            headers);
+      }
+
+      @Override
+      public void sendMessage(Q message) {
+        if (message instanceof WatchRequest watch && watch.hasCreateRequest()) {
+          watches.incrementAndGet();
+          BlockingQueue<Runnable> delayed = delayedWatches;
+          delayedWatches = null;
+          if (delayed != null) {
+            delayed.add(() -> super.sendMessage(message));
+            return;
+          }
+        }
+        if (refused == null) {
+          super.sendMessage(message);
+        }
+      }
+
+      @Override
+      public void halfClose() {
+        if (refused == null) {
+          super.halfClose();
+        } else {
+          cancel("refused by the test", null);
+        }
+      }
+    };
+  }
+}
