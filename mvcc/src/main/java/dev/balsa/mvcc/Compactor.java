@@ -25,7 +25,7 @@ final class Compactor {
   private final Batch batch = new Batch();
 
   private long scheduled;
-  private long finished;
+  private volatile long finished;
 
   /** The compaction revision of the last removal, as stored in the backend. */
   private long removing;

@@ -435,6 +435,11 @@ public final class Store implements AutoCloseable {
     durability.runOnCurrentView(present -> present.backend().defragment(present.versionCount()));
   }
 
+  /** Like {@link #defragment}, but also if only a few versions were removed, which may be large. */
+  public void defragmentFully() {
+    durability.runOnCurrentView(present -> present.backend().defragment(0));
+  }
+
   /**
    * Reclaims space after a finished compaction if that costs little compared with what it frees.
    * For a background thread; may take a moment.

@@ -31,21 +31,35 @@ record LocalMaintenance(RaftNode<?, ?> node, Store store, Environment environmen
   }
 
   @Override
+  public boolean isCompacting() {
+    return store.view().compactRevision() > store.finishedCompactRevision();
+  }
+
+  @Override
+  public void defragmentFully(Consumer<Throwable> whenDone) {
+    defragment(store::defragmentFully, whenDone);
+  }
+
+  @Override
   public void defragment(Consumer<Throwable> whenDone) {
+    defragment(store::defragment, whenDone);
+  }
+
+  private void defragment(Runnable work, Consumer<Throwable> whenDone) {
     if (node.isStopped()) {
       whenDone.accept(EtcdError.STOPPED.asException());
     } else if (!environment.maintain(
-        BackgroundTask.MERGING, () -> whenDone.accept(runDefragmentation()))) {
+        BackgroundTask.MERGING, () -> whenDone.accept(runDefragmentation(work)))) {
       whenDone.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
     }
   }
 
   /** Runs one defragmentation at a time; returns the cause of a failure, or null. */
-  private Throwable runDefragmentation() {
+  private Throwable runDefragmentation(Runnable work) {
     long began = environment.clock().nanoTime();
     metrics.disk.defragInflight.set(1);
     try {
-      store.defragment();
+      work.run();
       return null;
     } catch (RuntimeException e) {
       return e;

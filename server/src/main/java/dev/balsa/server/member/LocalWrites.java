@@ -13,6 +13,7 @@ import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import java.util.function.LongPredicate;
 
 /** Encodes commands as log entries and proposes them; refuses those that exceed a limit. */
 final class LocalWrites implements WriteApi {
@@ -23,6 +24,7 @@ final class LocalWrites implements WriteApi {
   private final NodeConfig config;
   private final QuotaGuard quota;
   private final OwnCommandListener ownCommands;
+  private volatile LongPredicate makesRoom = costBytes -> false;
 
   LocalWrites(
       RaftNode<CommandOutcome, View> node,
@@ -45,8 +47,18 @@ final class LocalWrites implements WriteApi {
   }
 
   @Override
-  public boolean admits(long costBytes) {
-    return quota.admits(costBytes, cluster, this);
+  public EtcdError quotaError(long costBytes) {
+    if (quota.reserve(costBytes)) {
+      return null;
+    } else if (makesRoom.test(costBytes)) {
+      return EtcdError.REQUEST_TOO_MANY_REQUESTS;
+    }
+    return quota.admits(costBytes, cluster, this) ? null : EtcdError.NO_SPACE;
+  }
+
+  @Override
+  public void beforeAlarm(LongPredicate makesRoom) {
+    this.makesRoom = makesRoom;
   }
 
   @Override

@@ -27,4 +27,12 @@ public interface MaintenanceApi {
    * @param whenDone called with null when finished, else with what went wrong
    */
   void defragment(Consumer<Throwable> whenDone);
+
+  /** Like {@link #defragment}, but also rewrites a large store that seems to gain little. */
+  default void defragmentFully(Consumer<Throwable> whenDone) {
+    defragment(whenDone);
+  }
+
+  /** Whether the revisions of a compaction are still being removed. */
+  boolean isCompacting();
 }

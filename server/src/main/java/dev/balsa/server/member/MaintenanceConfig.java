@@ -14,6 +14,7 @@ package dev.balsa.server.member;
  *     never
  * @param observerTimeoutNanos how long an observer may be gone before the leader removes it; 0 for
  *     no limit
+ * @param earlyCompaction whether the history is compacted when the store nears its quota
  */
 public record MaintenanceConfig(
     long slowApplyNanos,
@@ -22,7 +23,28 @@ public record MaintenanceConfig(
     boolean autoDisarm,
     long compactHashCheckNanos,
     long downgradeCheckNanos,
-    long observerTimeoutNanos) {
+    long observerTimeoutNanos,
+    boolean earlyCompaction) {
+
+  /** Settings without early compaction. */
+  public MaintenanceConfig(
+      long slowApplyNanos,
+      int compactionBatch,
+      long compactionSleepNanos,
+      boolean autoDisarm,
+      long compactHashCheckNanos,
+      long downgradeCheckNanos,
+      long observerTimeoutNanos) {
+    this(
+        slowApplyNanos,
+        compactionBatch,
+        compactionSleepNanos,
+        autoDisarm,
+        compactHashCheckNanos,
+        downgradeCheckNanos,
+        observerTimeoutNanos,
+        false);
+  }
 
   /** Settings without periodic checks by the leader. */
   public MaintenanceConfig(

@@ -59,6 +59,15 @@ final class QuotaGuard {
    * one at a time.
    */
   boolean admits(long costBytes, ClusterView cluster, WriteApi writes) {
+    if (reserve(costBytes)) {
+      return true;
+    }
+    raise(cluster, writes);
+    return false;
+  }
+
+  /** Counts this many bytes as stored, if there is room for them. */
+  boolean reserve(long costBytes) {
     if (quotaBytes <= 0 || costBytes == 0) {
       return true;
     }
@@ -76,7 +85,6 @@ final class QuotaGuard {
       addedBytes.addAndGet(costBytes);
       return true;
     }
-    raise(cluster, writes);
     return false;
   }
 

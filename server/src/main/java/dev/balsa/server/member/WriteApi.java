@@ -1,7 +1,9 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.auth.Caller;
+import java.util.function.LongPredicate;
 
 /** Writes through the replicated log. See {@link MemberApi} for the threading rules. */
 public interface WriteApi {
@@ -27,13 +29,24 @@ public interface WriteApi {
   void propose(CommandKind kind, byte[] body, Caller caller, CommandReply reply);
 
   /**
-   * Whether a request that adds this many bytes fits into the store's quota. If it does not, the
-   * alarm that makes all members refuse more data has been proposed, and the request must be
-   * answered with "database space exceeded".
+   * Returns null if a request that adds this many bytes fits into the store's quota, and otherwise
+   * the error for its client. With "database space exceeded", the alarm that makes all members
+   * refuse more data has been proposed.
    *
    * @param costBytes what the request would add; 0 for a request that only removes
    */
-  boolean admits(long costBytes);
+  EtcdError quotaError(long costBytes);
+
+  /** Whether there is no {@link #quotaError}. */
+  default boolean admits(long costBytes) {
+    return quotaError(costBytes) == null;
+  }
+
+  /**
+   * Sets what is asked, with the request's cost, before the alarm is raised. If it answers that
+   * there will be room soon, the client is told to retry instead.
+   */
+  void beforeAlarm(LongPredicate makesRoom);
 
   /**
    * A number that is unique among the cluster's requests; its lower 63 bits serve as a lease id if

@@ -61,8 +61,7 @@ public final class WriteCall implements CommandReply {
 
   /** Whether the store's quota has room for this many bytes; otherwise fails the call. */
   public static boolean hasRoom(ApiContext context, long costBytes, UnaryCall call) {
-    return costBytes == 0
-        || call.isValid(context.writes().admits(costBytes) ? null : EtcdError.NO_SPACE);
+    return costBytes == 0 || call.isValid(context.writes().quotaError(costBytes));
   }
 
   /**

@@ -80,15 +80,13 @@ public final class ReplicaCalls {
   public CompletableFuture<OpResult.TxnResult> txn(TxnRequest request) {
     if (request.getCompareList().stream().anyMatch(compare -> compare.getKey().isEmpty())) {
       return CompletableFuture.failedFuture(EtcdError.EMPTY_KEY.asException());
-    } else if (!hasRoom(TxnCost.puts(request))) {
-      return CompletableFuture.failedFuture(EtcdError.NO_SPACE.asException());
+    }
+    EtcdError full = memberApi.writes().quotaError(TxnCost.puts(request));
+    if (full != null) {
+      return CompletableFuture.failedFuture(full.asException());
     }
     return propose(CommandKind.TXN, request.toByteArray())
         .thenApply(outcome -> (OpResult.TxnResult) ((CommandOutcome.Executed) outcome).result());
-  }
-
-  private boolean hasRoom(long costBytes) {
-    return costBytes == 0 || memberApi.writes().admits(costBytes);
   }
 
   /**
@@ -107,8 +105,9 @@ public final class ReplicaCalls {
 
   /** Grants a lease with an id chosen by the server; returns the id. */
   public CompletableFuture<Long> grantLease(long ttlSeconds) {
-    if (!hasRoom(TxnCost.LEASE_BYTES)) {
-      return CompletableFuture.failedFuture(EtcdError.NO_SPACE.asException());
+    EtcdError full = memberApi.writes().quotaError(TxnCost.LEASE_BYTES);
+    if (full != null) {
+      return CompletableFuture.failedFuture(full.asException());
     }
     long ttl = Math.max(ttlSeconds, memberApi.leases().minLeaseTtlSeconds());
     long id = Math.max(1, memberApi.writes().nextRequestId() & Long.MAX_VALUE);

@@ -39,8 +39,20 @@ public final class MaintenanceTasks {
               memberApi.cluster(),
               memberApi.writes(),
               memberApi.maintenance(),
+              peers::isConnected,
               config.quotaBytes(),
               nowNanos));
+    }
+    if (maintenance.earlyCompaction() && config.quotaBytes() > 0) {
+      EarlyCompactor early =
+          new EarlyCompactor(
+              memberApi.reads(),
+              memberApi.writes(),
+              memberApi.maintenance(),
+              clock,
+              config.quotaBytes());
+      memberApi.writes().beforeAlarm(early::makesRoomFor);
+      tasks.add(early);
     }
     if (maintenance.compactHashCheckNanos() > 0) {
       tasks.add(

@@ -9,10 +9,15 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /**
  * Disarms this member's NOSPACE alarm when a tenth of its quota is free again. The margin prevents
  * the alarm from being raised and disarmed with every write.
+ *
+ * <p>A leader that has room also disarms the alarm of a member that is gone, which cannot do so
+ * itself. If that member returns without room, it raises the alarm again.
  */
 final class NoSpaceAlarmReset implements PeriodicTask {
 
@@ -23,6 +28,7 @@ final class NoSpaceAlarmReset implements PeriodicTask {
   private final ClusterView cluster;
   private final WriteApi writes;
   private final MaintenanceApi maintenance;
+  private final LongPredicate connected;
   private final long quotaBytes;
   private long nextNanos;
 
@@ -33,13 +39,20 @@ final class NoSpaceAlarmReset implements PeriodicTask {
       ClusterView cluster,
       WriteApi writes,
       MaintenanceApi maintenance,
+      LongPredicate connected,
       long quotaBytes,
       long nowNanos) {
     this.cluster = cluster;
     this.writes = writes;
     this.maintenance = maintenance;
+    this.connected = connected;
     this.quotaBytes = quotaBytes;
     this.nextNanos = nowNanos;
+  }
+
+  /** Returns how much of the quota must be free. */
+  static long marginBytes(long quotaBytes) {
+    return quotaBytes / FREE_PART;
   }
 
   @Override
@@ -48,21 +61,27 @@ final class NoSpaceAlarmReset implements PeriodicTask {
       return;
     }
     nextNanos = nowNanos + INTERVAL_NANOS;
-    Alarm own = new Alarm(cluster.memberId(), Alarm.NOSPACE);
-    if (!cluster.alarms().contains(own)
-        || maintenance.storeSizeBytes() > quotaBytes - quotaBytes / FREE_PART) {
+    Optional<Alarm> alarm =
+        cluster.alarms().stream()
+            .filter(each -> each.type() == Alarm.NOSPACE)
+            .filter(
+                each ->
+                    each.memberId() == cluster.memberId()
+                        || (leads && !connected.test(each.memberId())))
+            .findFirst();
+    if (alarm.isEmpty() || maintenance.storeSizeBytes() > quotaBytes - marginBytes(quotaBytes)) {
       return;
     }
     inProgress = true;
     writes.propose(
-        CommandKind.ALARM, own.request(AlarmRequest.AlarmAction.DEACTIVATE), this::ended);
+        CommandKind.ALARM, alarm.get().request(AlarmRequest.AlarmAction.DEACTIVATE), this::ended);
   }
 
   private void ended(CommandOutcome outcome) {
     if (outcome instanceof CommandOutcome.Failed failed) {
       LOG.warn("failed to disarm the NOSPACE alarm; will retry", "error", failed.error().text());
     } else {
-      LOG.info("the store is below its quota again; disarmed this member's NOSPACE alarm");
+      LOG.info("the store is below its quota again; disarmed the NOSPACE alarm");
     }
     inProgress = false;
   }

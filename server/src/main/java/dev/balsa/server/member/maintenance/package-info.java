@@ -3,6 +3,7 @@
  *
  * <pre>
  *   AutoCompactor      compacts old revisions, by age or by number     --auto-compaction-mode
+ *   EarlyCompactor     compacts when the store nears its quota         --balsa-early-compaction
  *   CorruptionGuard    compares data at the current revision           --corrupt-check-time
  *   CompactHashCheck   compares data at the compacted revision         --compact-hash-check-time
  *   NoSpaceAlarmReset  disarms NOSPACE when there is free space again  --balsa-auto-disarm

@@ -58,6 +58,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * A replica without a log: one thread applies commands in order to a store in memory. Tests set its
@@ -176,8 +177,13 @@ public class DirectReplica
   }
 
   @Override
-  public boolean admits(long costBytes) {
-    return hasRoom;
+  public EtcdError quotaError(long costBytes) {
+    return hasRoom ? null : EtcdError.NO_SPACE;
+  }
+
+  @Override
+  public void beforeAlarm(LongPredicate makesRoom) {
+    throw new UnsupportedOperationException("this replica raises no alarm");
   }
 
   @Override
@@ -357,6 +363,11 @@ public class DirectReplica
         openPins.decrementAndGet();
       }
     }
+  }
+
+  @Override
+  public boolean isCompacting() {
+    return false;
   }
 
   @Override
