@@ -1,6 +1,7 @@
 package dev.balsa.mvcc;
 
 import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.DamageRecordingBackend;
 import dev.balsa.mvcc.backend.WriteBehindBackend;
 
 /**
@@ -28,7 +29,7 @@ final class StoreContents {
   boolean formatStored;
 
   StoreContents(Backend engine, StoreConfig config, SavedIndex saved) {
-    this.backend = new WriteBehindBackend(engine);
+    this.backend = new WriteBehindBackend(new DamageRecordingBackend(engine));
     Meta meta = new Meta(backend);
     this.formatStored = meta.checkFormat();
     long finished = meta.finishedCompactRevision();

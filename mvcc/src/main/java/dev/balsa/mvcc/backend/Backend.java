@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An ordered byte store with atomic batches. A batch is visible to readers when {@link #write}
@@ -108,6 +109,16 @@ public interface Backend extends AutoCloseable {
   /** Statistics of the engine under its own names; empty if it has none. */
   default Map<String, Long> statistics() {
     return Map.of();
+  }
+
+  /** Begins a pass that verifies the backend's files. Never blocks. */
+  default FileCheck checkFiles() {
+    return FileCheck.NONE;
+  }
+
+  /** The first damage that a read has met, if this backend records it. Never blocks. */
+  default Optional<MvccException> damage() {
+    return Optional.empty();
   }
 
   /** Temporary space for data that may be lost; closed with the backend. */

@@ -296,6 +296,11 @@ public final class EncryptedBackend implements Backend {
   }
 
   @Override
+  public FileCheck checkFiles() {
+    return raw.checkFiles();
+  }
+
+  @Override
   public ScratchSpace scratch() {
     return scratch;
   }

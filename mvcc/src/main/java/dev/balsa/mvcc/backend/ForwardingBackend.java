@@ -1,7 +1,9 @@
 package dev.balsa.mvcc.backend;
 
+import dev.balsa.mvcc.MvccException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** Passes every call on; subclasses change some. */
 public abstract class ForwardingBackend implements Backend {
@@ -85,6 +87,16 @@ public abstract class ForwardingBackend implements Backend {
   @Override
   public Map<String, Long> statistics() {
     return target().statistics();
+  }
+
+  @Override
+  public FileCheck checkFiles() {
+    return target().checkFiles();
+  }
+
+  @Override
+  public Optional<MvccException> damage() {
+    return target().damage();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -49,11 +50,37 @@ final class ManifestCheck {
                   directory, directory.resolve("CURRENT"), name));
         }
         new ManifestCheck(manifest).run();
+      } else if (hasTables(directory)) { // RocksDB would create a new database, and delete them
+        throw withoutManifest(directory);
       }
     } catch (IOException e) {
       throw new MvccException(
           Kind.STORAGE, "cannot read the manifest in " + directory + ": " + e.getMessage(), e);
     }
+  }
+
+  /** As {@link #check}, for a database that is known to have been created. */
+  static void checkExisting(Path directory) {
+    check(directory);
+    if (!Files.exists(directory.resolve("CURRENT"))) {
+      throw withoutManifest(directory);
+    }
+  }
+
+  private static boolean hasTables(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.anyMatch(file -> file.toString().endsWith(".sst"));
+    }
+  }
+
+  private static MvccException withoutManifest(Path directory) {
+    return new MvccException(
+        Kind.CORRUPT,
+        "cannot open %s: %s is missing, or damaged at offset 0"
+            .formatted(directory, directory.resolve("CURRENT")));
   }
 
   /**

@@ -41,6 +41,7 @@ public final class RocksBackend implements Backend {
   /** Open snapshots. Guarded by itself. */
   private final List<RocksSnapshot> pinned = new ArrayList<>();
 
+  private final Path directory;
   private final EnginePath path;
   private final RocksOptions options;
   private final RocksDB db;
@@ -61,6 +62,7 @@ public final class RocksBackend implements Backend {
       ScratchSpace.Factory scratch) {
     this.scratch = scratch.create(directory, this::sizeBytes);
     this.readOnly = readOnly;
+    this.directory = directory;
     this.path = path;
     this.options = options;
     this.db = db;
@@ -426,17 +428,16 @@ public final class RocksBackend implements Backend {
       statistics.put(name, property("rocksdb." + name));
     }
     statistics.put("scratch-file-size", scratch.sizeBytes());
-    nativeGuard.enter();
-    try {
-      for (String name : RocksProperties.SHARED) {
-        statistics.put(name, db.getLongProperty(history, "rocksdb." + name));
-      }
-    } catch (RocksDBException e) {
-      throw toMvccException("get statistics", e);
-    } finally {
-      nativeGuard.leave();
+    for (String name : RocksProperties.SHARED) {
+      String property = "rocksdb." + name;
+      statistics.put(name, guarded("get " + name, () -> db.getLongProperty(history, property)));
     }
     return statistics;
+  }
+
+  @Override
+  public FileCheck checkFiles() {
+    return new RocksFileCheck(directory, () -> guarded("list the files", db::getLiveFilesMetaData));
   }
 
   @Override

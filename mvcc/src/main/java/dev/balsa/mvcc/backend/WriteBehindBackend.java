@@ -2,6 +2,7 @@ package dev.balsa.mvcc.backend;
 
 import dev.balsa.mvcc.MvccException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Can hold one batch back, so that clients need not wait until the engine has written it. The next
@@ -84,6 +85,16 @@ public final class WriteBehindBackend extends ForwardingBackend {
   @Override
   public long sizeBytes() {
     return waitingBytes + engine.sizeBytes();
+  }
+
+  @Override
+  public FileCheck checkFiles() {
+    return engine.checkFiles();
+  }
+
+  @Override
+  public Optional<MvccException> damage() {
+    return engine.damage();
   }
 
   @Override

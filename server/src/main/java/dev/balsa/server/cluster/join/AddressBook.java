@@ -78,6 +78,7 @@ final class AddressBook {
                 Peer.newBuilder()
                     .setId(each.id())
                     .setName(each.name())
+                    .setVoter(!each.learner())
                     .addAllUrls(
                         moves.containsKey(each.id())
                             ? moves.get(each.id()).found()

@@ -54,6 +54,27 @@ final class Admission {
     }
   }
 
+  /** Tells a member that has stopped with damage whether the cluster works without it. */
+  void confirmRebuild(Request request, Proof proof, Consumer<Reply.Builder> reply) {
+    String refusal = refusal(request, proof);
+    if (!refusal.isEmpty()) {
+      reply.accept(Reply.newBuilder().setVerdict(Verdict.REFUSED).setReason(refusal));
+    } else if (!api.cluster().autopilot().enabled()) {
+      reply.accept(tryAgain(EtcdError.NOT_CAPABLE));
+    } else if (!api.cluster().status().hasLeader()) {
+      reply.accept(Reply.newBuilder()); // at once, because the caller needs the report
+    } else {
+      Consumer<Verdict> answer =
+          verdict ->
+              context.driver().post(() -> reply.accept(Reply.newBuilder().setVerdict(verdict)));
+      api.reads()
+          .linearize(
+              ReadReply.of(
+                  view -> answer.accept(Verdict.MAY_REBUILD),
+                  error -> answer.accept(Verdict.NONE)));
+    }
+  }
+
   private void propose(Request request, Proof proof, Consumer<Reply.Builder> reply) {
     if (!refusal(request, proof).isEmpty()) {
       decide(request, proof, reply);

@@ -29,6 +29,9 @@ public final class DataMoves {
   /** Takes the place of a member ID for the files of an empty member, which are not kept. */
   private static final String EMPTY = "empty";
 
+  /** Takes the place of a member ID for damaged data, of which one copy is kept. */
+  private static final String DAMAGED = "damaged";
+
   private static final int COPY_BYTES = 1 << 20;
 
   private final Disk disk;
@@ -73,6 +76,17 @@ public final class DataMoves {
     Directories.createDurably(disk, dataDir.resolve(REMOVING + Long.toHexString(memberId)));
   }
 
+  /** Deletes the previous damaged copy, so that a bad disk does not fill up. */
+  void orderSetAsideDamaged() throws IOException {
+    for (Path directory : List.of(dataDir, walDir)) {
+      if (disk.exists(directory.resolve(REMOVED + DAMAGED))) {
+        delete(directory.resolve(REMOVED + DAMAGED));
+        disk.syncDirectory(directory);
+      }
+    }
+    Directories.createDurably(disk, dataDir.resolve(REMOVING + DAMAGED));
+  }
+
   /** Returns the path for a restore, after deleting what an interrupted one has left. */
   Path prepareRestore() throws IOException {
     delete(dataDir.resolve(RESTORING));
@@ -99,7 +113,11 @@ public final class DataMoves {
       Path target = unused(dataDir.resolve(REMOVED + id));
       disk.rename(order, target);
       LOG.warn(
-          "set aside the data of a removed member; delete them when convenient", "path", target);
+          id.equals(DAMAGED)
+              ? "set aside the damaged data; the next rebuild replaces this copy"
+              : "set aside the data of a removed member; they may have writes that the cluster lacks",
+          "path",
+          target);
     }
     disk.syncDirectory(dataDir);
   }

@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.join;
 
 import dev.balsa.server.cluster.join.JoinProto.Stored;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
@@ -41,6 +42,15 @@ final class JoinFile {
     return new JoinFile(disk, directory, lostLog ? Stored.getDefaultInstance() : stored);
   }
 
+  /** Reads the file of a damaged member, which may be the damaged one. */
+  static JoinFile openDamaged(Disk disk, Path directory) throws IOException {
+    try {
+      return open(disk, directory, true);
+    } catch (StartException unreadable) {
+      return new JoinFile(disk, directory, Stored.newBuilder().setRequiresProof(true).build());
+    }
+  }
+
   private static Stored read(Disk disk, Path path) throws IOException {
     try (DiskFile file = disk.open(path, Disk.Access.READ)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.sizeBytes()));
@@ -54,7 +64,9 @@ final class JoinFile {
           return Stored.parseFrom(body);
         }
       }
-      throw new StartException(path + " is damaged: delete it, and start the member again");
+      throw new StartException(
+          path + " is damaged: delete it, and start the member again",
+          new DataDamagedException("its file \"join\" is damaged"));
     }
   }
 

@@ -12,6 +12,7 @@ import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
@@ -84,6 +85,21 @@ public final class Joiner implements AutoCloseable {
     } else {
       joiner.loop.enter(new EmptyPhase(joiner.context, backups, rules));
     }
+    joiner.handle = environment.start(joiner.loop);
+    joiner.handle.wake();
+    return joiner;
+  }
+
+  /**
+   * Starts to wait until a member with damaged data may be rebuilt. Its outcome is always a
+   * failure.
+   */
+  public static Joiner startDamaged(
+      JoinConfig config, Environment environment, JoinNetwork network, DataDamagedException damage)
+      throws IOException {
+    JoinFile file = JoinFile.openDamaged(environment.disk(), config.walDir());
+    Joiner joiner = new Joiner(config, environment, network, file);
+    joiner.loop.enter(new DamagedPhase(joiner.context, damage.getMessage()));
     joiner.handle = environment.start(joiner.loop);
     joiner.handle.wake();
     return joiner;

@@ -36,6 +36,7 @@ final class RunningPhase implements Phase {
   private final ClusterView cluster;
   private final Admission admission;
   private final AddressBook addresses;
+  private final DamagedPeers damaged;
 
   /** URLs at which other members have found members that this one cannot reach. */
   private final Set<String> hints = new TreeSet<>();
@@ -55,6 +56,7 @@ final class RunningPhase implements Phase {
     this.cluster = member.api().cluster();
     this.admission = new Admission(context, member.api());
     this.addresses = new AddressBook(context, member);
+    this.damaged = new DamagedPeers(cluster.health());
   }
 
   @Override
@@ -67,6 +69,8 @@ final class RunningPhase implements Phase {
             .setClusterId(cluster.clusterId())
             .setHasLeader(cluster.status().hasLeader() && !member.failure().isDone())
             .setRequiresProof(stored.getRequiresProof())
+            .setCommittedIndex(cluster.status().committedIndex())
+            .setDamage(damaged.own(cluster.memberId()))
             .addAllMembers(addresses.members());
     if (stored.getDecided() && Reports.clusterId(stored.getAccepted()) == cluster.clusterId()) {
       report.setFounding(stored.getAccepted());
@@ -125,7 +129,12 @@ final class RunningPhase implements Phase {
     if (context.trusts(proof)) {
       note(caller, proof);
     }
-    reply.accept(Reply.newBuilder().setVerdict(standing(caller)));
+    Verdict standing = standing(caller);
+    if (caller.getStopped() && standing != Verdict.REMOVED_BY_OPERATOR) {
+      admission.confirmRebuild(request, proof, reply);
+    } else {
+      reply.accept(Reply.newBuilder().setVerdict(standing));
+    }
   }
 
   private Verdict standing(Report caller) {
@@ -140,6 +149,9 @@ final class RunningPhase implements Phase {
 
   private void note(Report report, Proof proof) {
     long id = report.getSelf().getId();
+    if (report.getClusterId() == cluster.clusterId() || report.getClusterId() == 0) {
+      damaged.note(report, context.now());
+    }
     if (report.getClusterId() == cluster.clusterId()) {
       addresses.found(report.getSelf());
       if (proof == Proof.VALID) {
@@ -172,6 +184,7 @@ final class RunningPhase implements Phase {
   @Override
   public void tick() throws IOException {
     addresses.tick();
+    damaged.show(report(), context.now());
     admission.warnIfClosed();
     compareVoters();
     requireProofsOnceAllGiveThem();

@@ -10,6 +10,6 @@
  *                                                          // "etcdserver: mvcc: required revision has been compacted"
  * }</pre>
  *
- * <p>This package depends on gRPC's status codes and on no other package of Balsa.
+ * <p>This package depends on gRPC's status codes and on the exceptions of log and store.
  */
 package dev.balsa.server.platform.errors;

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.encryption;
 
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
@@ -128,7 +129,10 @@ record KeyRing(long generation, int current, boolean plainText, List<Wrapped> ke
       }
       KeyRing found = readIntact(disk, directory);
       if (found == null) {
-        damage = new KeyException(path + " is damaged: restore it from a copy");
+        damage =
+            new KeyException(
+                path + " is damaged: restore it from a copy",
+                new DataDamagedException("its data keys are damaged"));
       } else if (newest == null || newest.generation() < found.generation()) {
         newest = found;
       }
