@@ -48,15 +48,21 @@ class EtcdMetricsTest {
     HttpCalls.post("http://" + balsa.endpoint() + "/v3/maintenance/alarm", alarm, "");
     try (BalsaClient client = BalsaClient.connect(balsa.endpoint())) {
       client.watches().listen(Watch.key("k"), changes -> {}).started().await();
-      get(balsa, "text/plain");
-      // Figures about watchers may be a tick old.
-      while (Exposition.parse(get(balsa, "text/plain").body())
-              .total("etcd_debugging_mvcc_watcher_total")
-          < 1) {
-        Thread.onSpinWait();
-      }
-      page = Exposition.parse(get(balsa, "text/plain").body());
+      // The script hangs up on its snapshot, and only finished ones are counted.
+      HttpCalls.post("http://" + balsa.endpoint() + "/v3/maintenance/snapshot", "{}", "");
+      // Some figures follow their cause a little later. The tests below name those that never do.
+      long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+      do {
+        page = Exposition.parse(get(balsa, "text/plain").body());
+      } while (!hasCountedEverything() && System.nanoTime() - deadline < 0);
     }
+  }
+
+  private static boolean hasCountedEverything() {
+    return page.total("etcd_debugging_mvcc_watcher_total") > 0
+        && table().stream()
+            .filter(row -> row.seen().equals("above0"))
+            .allMatch(row -> page.total(row.name()) > 0);
   }
 
   record Row(String name, String type, List<String> labels, String buckets, String seen) {
