@@ -109,10 +109,11 @@ final class ImageReader {
     int checked = header.position();
     if (header.getInt() != ImageFormat.checksum(blocks, block, 0, checked)
         || length < 0
+        || length > Integer.MAX_VALUE - Integer.BYTES
         || (kind != ImageFormat.KEYS && kind != ImageFormat.LEASES && kind != ImageFormat.END)) {
       throw damaged("the header of block " + blocks);
     }
-    fill(Math.addExact(length, Integer.BYTES));
+    fill(length + Integer.BYTES);
     if (ByteBuffer.wrap(block).getInt(length) != ImageFormat.checksum(blocks, block, 0, length)) {
       throw damaged("block " + blocks);
     }
@@ -121,15 +122,18 @@ final class ImageReader {
     return kind;
   }
 
+  /** The buffer grows only as bytes arrive, so that a wrong length cannot exhaust the heap. */
   private void fill(int bytes) throws IOException {
-    if (block.length < bytes) {
-      block = new byte[Math.max(bytes, ImageFormat.BLOCK_BYTES * 2)];
-    }
-    ByteBuffer target = ByteBuffer.wrap(block, 0, bytes);
-    while (target.hasRemaining()) {
-      if (in.read(target) < 0) {
+    for (int filled = 0; filled < bytes; ) {
+      if (filled == block.length) {
+        long doubled = Math.min(2L * filled, bytes);
+        block = Arrays.copyOf(block, (int) Math.max(doubled, ImageFormat.BLOCK_BYTES * 2));
+      }
+      int count = in.read(ByteBuffer.wrap(block, filled, Math.min(bytes, block.length) - filled));
+      if (count < 0) {
         throw new EOFException("the file is truncated in block " + blocks + " at byte " + offset);
       }
+      filled += count;
     }
   }
 

@@ -4,12 +4,12 @@ package dev.balsa.mvcc;
  * Random changes of a store that depend only on the seed, one change per log index: two stores at
  * the same index have the same state.
  */
-final class RandomLife {
+public final class RandomLife {
 
   private final Scenario scenario;
   private long index;
 
-  RandomLife(long seed) {
+  public RandomLife(long seed) {
     this.scenario = new Scenario(seed);
   }
 
@@ -18,7 +18,7 @@ final class RandomLife {
   }
 
   /** Applies the next change inside an open batch. */
-  void step(Store store) {
+  public void step(Store store) {
     index++;
     try {
       switch (scenario.below(16)) {

@@ -133,7 +133,7 @@ public final class DerReader {
       return Integer.MAX_VALUE;
     }
     BigInteger value = integer(tag);
-    require(value.signum() >= 0);
+    require(value.signum() >= 0 && value.bitLength() < Long.SIZE);
     return value.min(BigInteger.valueOf(Integer.MAX_VALUE)).intValue();
   }
 
@@ -153,6 +153,13 @@ public final class DerReader {
     require(content.length > 0 && content[0] >= 0 && content[0] < Byte.SIZE);
     int padding = (1 << content[0]) - 1;
     require(content.length == 1 ? padding == 0 : (content[content.length - 1] & padding) == 0);
+    return Arrays.copyOfRange(content, 1, content.length);
+  }
+
+  /** Reads a bit string that consists of whole bytes, as signatures and keys do. */
+  byte[] wholeBytes() throws CertificateParsingException {
+    byte[] content = next(BITS);
+    require(content.length > 0 && content[0] == 0);
     return Arrays.copyOfRange(content, 1, content.length);
   }
 

@@ -116,8 +116,12 @@ final class Extensions {
           inhibitAnyPolicy =
               new DerReader(value.element(DerReader.INTEGER)).limit(DerReader.INTEGER);
       case SUBJECT_KEY_ID -> value.next(DerReader.OCTETS);
-      case AUTHORITY_KEY_ID, AUTHORITY_INFO_ACCESS, CRL_DISTRIBUTION_POINTS ->
-          value.next(DerReader.SEQUENCE);
+      case AUTHORITY_KEY_ID, AUTHORITY_INFO_ACCESS -> value.next(DerReader.SEQUENCE);
+      case CRL_DISTRIBUTION_POINTS -> {
+        for (DerReader list = value.enter(DerReader.SEQUENCE); list.hasMore(); ) {
+          list.next(DerReader.SEQUENCE);
+        }
+      }
       default -> {
         return false;
       }

@@ -54,14 +54,13 @@ public final class ParsedCertificate {
     require(!all.hasMore(), "trailing data");
     toBeSigned = certificate.element(DerReader.SEQUENCE);
     algorithm = certificate.next(DerReader.SEQUENCE);
-    signature = certificate.bits();
+    signature = certificate.wholeBytes();
 
     DerReader fields = new DerReader(toBeSigned).enter(DerReader.SEQUENCE);
-    int number =
-        fields.tag() == DerReader.CONTEXT_0
-            ? fields.enter(DerReader.CONTEXT_0).limit(DerReader.INTEGER)
-            : 0;
-    require(number <= 2, "invalid version");
+    boolean hasVersion = fields.tag() == DerReader.CONTEXT_0;
+    DerReader explicit = fields.enterIfPresent(DerReader.CONTEXT_0);
+    int number = hasVersion ? explicit.limit(DerReader.INTEGER) : 0;
+    require(number <= 2 && !explicit.hasMore(), "invalid version");
     version = number + 1;
     serial = fields.integer(DerReader.INTEGER);
     require(serial.signum() >= 0, "negative serial number; issue the certificate again");

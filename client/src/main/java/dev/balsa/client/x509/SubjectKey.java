@@ -62,7 +62,7 @@ final class SubjectKey {
     DerReader info = new DerReader(encoded).enter(DerReader.SEQUENCE);
     DerReader algorithm = info.enter(DerReader.SEQUENCE);
     type = algorithm.oid();
-    byte[] key = info.bits();
+    byte[] key = info.wholeBytes();
     defect =
         switch (type) {
           case RSA -> rsaDefect(algorithm, new DerReader(key).enter(DerReader.SEQUENCE));

@@ -83,6 +83,10 @@ public final class AutopilotCodec {
   }
 
   static MemberProfile fromWire(Profile profile) {
+    if (profile.getStage() == Profile.Stage.UNRECOGNIZED) {
+      throw new IllegalArgumentException(
+          "a member's profile has an unknown stage; it may have been written by a newer release");
+    }
     return new MemberProfile(
         profile.getZone(),
         profile.getManaged(),
