@@ -147,8 +147,13 @@
     <interop.seed>20261221</interop.seed>
     <!-- The number of random requests in those tests. -->
     <interop.requests>4000</interop.requests>
+    <!-- The fuzz tests' seed, or "random", and the factor for their number of cases. -->
+    <fuzz.seed>1</fuzz.seed>
+    <fuzz.scale>1</fuzz.scale>
     <!-- Tests that take long have this tag, and only run with -Pextended. -->
     <test.excluded.tags>extended</test.excluded.tags>
+    <!-- Whether tests that have several variants run all of them. -->
+    <test.all.variants>false</test.all.variants>
     <!-- The number of JVMs that run a module's tests. Modules raise it if they are built alone or if their tests mostly wait. -->
     <test.jvms>1</test.jvms>
     <!-- The phase in which the dependency rules are enforced. -->
@@ -447,12 +452,16 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <!-- Each test JVM needs its own file for failed seeds. -->
-            <argLine>${test.jvm.agent} ${test.jvm.compiler} ${test.jvm.args} -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
+            <!-- An assertion inside the JDK's HTTP client sometimes fails when a test hangs up on a stream. -->
+            <argLine>${test.jvm.agent} ${test.jvm.compiler} ${test.jvm.args} -da:jdk.internal.net.http... -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</argLine>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <forkCount>${test.jvms}</forkCount>
             <systemPropertyVariables>
               <interop.seed>${interop.seed}</interop.seed>
               <interop.requests>${interop.requests}</interop.requests>
+              <test.all.variants>${test.all.variants}</test.all.variants>
+              <fuzz.seed>${fuzz.seed}</fuzz.seed>
+              <fuzz.scale>${fuzz.scale}</fuzz.scale>
             </systemPropertyVariables>
             <environmentVariables>
               <BALSA_JAVA_OPTS>${test.jvm.compiler}</BALSA_JAVA_OPTS>
@@ -602,6 +611,8 @@
       <properties>
         <test.excluded.tags/>
         <interop.requests>12000</interop.requests>
+        <test.all.variants>true</test.all.variants>
+        <fuzz.scale>20</fuzz.scale>
       </properties>
     </profile>
     <profile>

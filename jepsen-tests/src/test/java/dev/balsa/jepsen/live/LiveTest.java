@@ -27,12 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Three real server processes keep their guarantees under faults; the short version.
- *
- * <p>To save time, scenarios whose faults are part of another one, and those with etcds, only run
- * with {@code jepsen-tests/bin/live --scenario all} or {@code -Dlive.all=true}.
- */
+/** Three real server processes keep their guarantees under faults; the short version. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "finds the owners of sockets in /proc")
 class LiveTest {
   private static final long SEED = Long.getLong("live.seed", 20_260_101);
@@ -40,26 +35,6 @@ class LiveTest {
   /** Any other server that accepts etcd's flags can be tested, too. */
   private static final Path PROGRAM =
       Path.of(System.getProperty("live.server", "../server/bin/balsa"));
-
-  /**
-   * A replaced member catches up by snapshot; other faults are in {@link
-   * LiveScenario#WATCH_ACROSS_ALL}.
-   */
-  private static final Set<LiveScenario> LEFT_OUT =
-      EnumSet.of(
-          LiveScenario.ALL_KILLED,
-          LiveScenario.LEADER_KILLED,
-          LiveScenario.CATCH_UP_BY_SNAPSHOT,
-          LiveScenario.LEADER_PAUSED,
-          LiveScenario.FOLLOWER_DOWN,
-          LiveScenario.LEADER_CUT_OFF,
-          LiveScenario.LEADER_STOPS,
-          LiveScenario.ROLLING_RESTARTS,
-          LiveScenario.OBSERVERS_LOST,
-          LiveScenario.ROLL_FROM_ETCD,
-          LiveScenario.ROLL_TO_ETCD,
-          LiveScenario.ROLL_AND_KILL,
-          LiveScenario.SWAP_BINARIES);
 
   /** How often the only member of a cluster is killed. */
   private static final int KILLS = Integer.getInteger("live.kills", 4);
@@ -95,9 +70,6 @@ class LiveTest {
   @Tag("extended")
   void nothingAcknowledgedIsLostAndNothingStaleIsReadWhen(
       LiveScenario scenario, @TempDir Path directory) throws IOException, InterruptedException {
-    assumeTrue(
-        Boolean.getBoolean("live.all") || !LEFT_OUT.contains(scenario),
-        "left to jepsen-tests/bin/live --scenario all");
     Setup setup = setup(directory);
     String missing = scenario.missing(setup);
     assumeTrue(missing == null, missing);

@@ -6,8 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The tests of this class always run on three members too; all others only with {@code
- * -Dclient.suite=whole}.
+ * The tests of this class always run on three members too; all others only with {@code -Pextended}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 /** Selects the kinds of servers that a test class runs on. */
 final class Servers implements ArgumentsProvider {
 
-  private static final boolean WHOLE = System.getProperty("client.suite", "usual").equals("whole");
+  private static final boolean WHOLE = Boolean.getBoolean("test.all.variants");
 
   @Override
   public Stream<? extends Arguments> provideArguments(

@@ -1,12 +1,12 @@
 /**
  * Does the Java client keep its promises? The same tests run against one member of Balsa, where it
  * is on the PATH against Debian's etcd, and against three members of Balsa: the classes marked
- * {@link dev.balsa.server.client.AlsoOnThreeMembers} always, all of them with {@code
- * -Dclient.suite=whole}. {@code Proxy} injects network faults. {@code tools/bin/client-bench}
- * compares the client with jetcd.
+ * {@link dev.balsa.server.client.AlsoOnThreeMembers} always, all of them with {@code -Pextended}.
+ * {@code Proxy} injects network faults. {@code tools/bin/client-bench} compares the client with
+ * jetcd.
  *
  * <pre>
- *    mvn -pl server -am -Dtest='dev.balsa.server.client.*Test' -Dclient.suite=whole \
+ *    mvn -pl server -am -Dtest='dev.balsa.server.client.*Test' -Pextended \
  *        -Dsurefire.failIfNoSpecifiedTests=false verify
  * </pre>
  *

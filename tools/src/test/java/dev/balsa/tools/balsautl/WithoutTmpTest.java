@@ -21,7 +21,6 @@ import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -202,14 +201,10 @@ class WithoutTmpTest {
           "is read-only", "mount -t tmpfs -o ro t /tmp; exec \"$@\"",
           "is missing", WITHOUT);
 
-  /** A random one per run; all of them with {@code -Dtmp.ways=all}. */
   @Test
   @Tag("extended")
   void anApplicationWithAServerAndTheToolsWork() throws Exception {
-    List<String> ways = new ArrayList<>(WAYS.keySet());
-    Collections.shuffle(ways);
-    for (String way :
-        System.getProperty("tmp.ways", "one").equals("all") ? ways : ways.subList(0, 1)) {
+    for (String way : WAYS.keySet()) {
       System.out.println("/tmp " + way);
       String output =
           output(WAYS.get(way), java(QUIET, Application.class.getName(), directory.toString()));

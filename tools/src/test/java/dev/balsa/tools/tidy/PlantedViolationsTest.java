@@ -7,10 +7,27 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules: each must report a violation, and accept similar valid code. */
 class PlantedViolationsTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "Helper, @Test void a() {}, 1",
+    "KvTest, @Test void a() {}, 0",
+    "KvTest, @Disabled @Test void a() {}, 1",
+    "KvTest, @DisabledOnOs(OS.WINDOWS) @Test void a() {}, 0",
+    "KvTest, @Tag(\"slow\") @Test void a() {}, 1",
+    "KvTest, @Tag(\"extended\") @Test void a() {}, 0",
+    "KvTest, boolean all = Boolean.getBoolean(\"kv.all\");, 1",
+  })
+  void detectsATestThatNoProfileRuns(String className, String member, int violations) {
+    Path path = Path.of("server/src/test/java", className + ".java");
+    SourceFile file = SourceFile.of(path, "class " + className + " {\n" + member + "\n}");
+    assertEquals(violations, new TestProfiles().check(file).size());
+  }
 
   @ParameterizedTest
   @ValueSource(

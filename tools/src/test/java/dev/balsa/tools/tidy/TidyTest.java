@@ -71,6 +71,11 @@ class TidyTest {
   }
 
   @Test
+  void everyTestRunsInTheGateOrInTheExtendedProfile() {
+    check(new TestProfiles());
+  }
+
+  @Test
   void noWorkIsDeferred() {
     check(PlainRules::nothingPutOff);
   }

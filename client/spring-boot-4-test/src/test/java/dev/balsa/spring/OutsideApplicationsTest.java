@@ -1,0 +1,55 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/**
+ * Runs the commands in {@code client/bin}, which build applications outside the checkout. They need
+ * all published jars, which this module is the first to have.
+ */
+@Tag("extended")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+class OutsideApplicationsTest {
+
+  private static final String FIRST_RELEASE = "238e671";
+
+  private record Result(int exitCode, String output) {}
+
+  @Test
+  void programsOfTheFirstReleaseStillWork() throws Exception {
+    assumeTrue(run("git", "cat-file", "-e", FIRST_RELEASE).exitCode() == 0, "needs git's history");
+    assertSucceeds("../bin/older-programs", FIRST_RELEASE);
+  }
+
+  @Test
+  void applicationsWithTheirOwnVersionsOfLibrariesWork() throws Exception {
+    assertSucceeds("../bin/other-versions");
+  }
+
+  @Test
+  void theSampleApplicationRunsAsAFatJar() throws Exception {
+    assertSucceeds("../bin/sample-application");
+  }
+
+  private static void assertSucceeds(String... command) throws IOException, InterruptedException {
+    Result result = run(command);
+    assertEquals(0, result.exitCode(), result.output());
+  }
+
+  private static Result run(String... command) throws IOException, InterruptedException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try {
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return new Result(process.waitFor(), output);
+    } finally {
+      process.destroy();
+    }
+  }
+}
