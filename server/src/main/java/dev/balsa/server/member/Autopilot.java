@@ -4,9 +4,7 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
 import dev.balsa.server.member.membership.AutopilotConfig;
-import dev.balsa.server.member.membership.ClusterObservation;
 import dev.balsa.server.member.membership.OptInPolicy;
-import dev.balsa.server.member.membership.ProgressTracker;
 import dev.balsa.server.member.membership.Step;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
@@ -31,6 +29,7 @@ final class Autopilot implements PeriodicTask {
   private final LocalClusterView cluster;
   private final LocalWrites writes;
   private final PeerLink peers;
+  private final HealthMonitor health;
   private final BooleanSupplier isRetiring;
   private final AutopilotConfig config;
   private final NodeConfig node;
@@ -42,10 +41,15 @@ final class Autopilot implements PeriodicTask {
    * @param isRetiring whether this process has begun to stop
    */
   Autopilot(
-      LocalClusterView cluster, LocalWrites writes, PeerLink peers, BooleanSupplier isRetiring) {
+      LocalClusterView cluster,
+      LocalWrites writes,
+      PeerLink peers,
+      HealthMonitor health,
+      BooleanSupplier isRetiring) {
     this.cluster = cluster;
     this.writes = writes;
     this.peers = peers;
+    this.health = health;
     this.isRetiring = isRetiring;
     config = cluster.config().membership().autopilot();
     node = cluster.config().node();
@@ -53,7 +57,7 @@ final class Autopilot implements PeriodicTask {
 
   /** Returns a reporter that knows what this autopilot waits for. */
   ClusterStatusReporter reporter() {
-    return new ClusterStatusReporter(cluster, peers, this::waitingFor);
+    return new ClusterStatusReporter(cluster, peers, health, this::waitingFor);
   }
 
   private String waitingFor() {
@@ -77,7 +81,6 @@ final class Autopilot implements PeriodicTask {
   /** The autopilot's work in one term. */
   private final class Leadership {
     private final long term;
-    private final ProgressTracker progress;
     private long nextSampleNanos;
     private long nextQueryNanos;
 
@@ -88,7 +91,6 @@ final class Autopilot implements PeriodicTask {
 
     Leadership(long term, long nowNanos) {
       this.term = term;
-      progress = new ProgressTracker(node.electionNanos(), peers::isConnected, nowNanos);
       nextSampleNanos = nowNanos;
       nextQueryNanos = nowNanos;
     }
@@ -99,7 +101,7 @@ final class Autopilot implements PeriodicTask {
       }
       nextSampleNanos = nowNanos + node.heartbeatTicks() * node.tickNanos();
       if (cluster.autopilot().enabled()) {
-        cluster.node().awaitRaftStatus(status -> true, status -> decide(status, nowNanos));
+        cluster.node().awaitRaftStatus(status -> true, this::decide);
       } else if (!busy && nowNanos - nextQueryNanos >= 0) {
         nextQueryNanos = nowNanos + node.electionNanos();
         optIn();
@@ -124,11 +126,10 @@ final class Autopilot implements PeriodicTask {
           now);
     }
 
-    private void decide(RaftStatus status, long nowNanos) {
+    private void decide(RaftStatus status) {
       if (status.role() != RaftRole.LEADER || status.term() != term) {
         return;
       }
-      progress.sample(status, nowNanos);
       if (busy) { // read before the state, which has the effect of a step that has ended
         return;
       }
@@ -136,15 +137,8 @@ final class Autopilot implements PeriodicTask {
       long self = cluster.memberId();
       // After a restart, the log says that this member is stopping until it has published.
       boolean stale = now.autopilot().profile(self).isStopping() && !isRetiring.getAsBoolean();
-      if (now.autopilot().enabled() && progress.isWarm() && !stale) {
-        var observation =
-            new ClusterObservation(
-                self,
-                now.autopilot(),
-                progress.members(now, self),
-                config.voterTimeoutNanos(),
-                node.maintenance().observerTimeoutNanos());
-        execute(config.policy().next(observation), now);
+      if (now.autopilot().enabled() && !stale) {
+        health.observe(term, now).ifPresent(seen -> execute(config.policy().next(seen), now));
       }
     }
 

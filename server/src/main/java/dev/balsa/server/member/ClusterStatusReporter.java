@@ -23,15 +23,21 @@ final class ClusterStatusReporter {
 
   private final LocalClusterView cluster;
   private final PeerLink peers;
+  private final HealthMonitor monitor;
   private final Supplier<String> waitingFor;
   private volatile long otherClusterId;
 
   /**
    * @param waitingFor see {@link MembershipApi#waitingFor}
    */
-  ClusterStatusReporter(LocalClusterView cluster, PeerLink peers, Supplier<String> waitingFor) {
+  ClusterStatusReporter(
+      LocalClusterView cluster,
+      PeerLink peers,
+      HealthMonitor monitor,
+      Supplier<String> waitingFor) {
     this.cluster = cluster;
     this.peers = peers;
+    this.monitor = monitor;
     this.waitingFor = waitingFor;
   }
 
@@ -79,14 +85,18 @@ final class ClusterStatusReporter {
         .filter(report -> report.otherClusterId() != 0)
         .findFirst()
         .ifPresent(report -> status.setOtherClusterId(report.otherClusterId()));
-    Map<Long, HealthReport> found = new TreeMap<>(Map.of(cluster.memberId(), healthReport()));
-    responses.forEach((id, answer) -> HealthField.of(answer).ifPresent(r -> found.put(id, r)));
+    Map<Long, HealthReport> fresh = new TreeMap<>();
+    responses.forEach((id, answer) -> HealthField.of(answer).ifPresent(r -> fresh.put(id, r)));
+    Map<Long, HealthReport> found = monitor.reports(fresh);
     ClusterHealth health = new ClusterHealth(now, found, this::isReachable);
     for (MemberInfo member : now.members()) {
       MemberHealth own = health.of(member.id());
+      ClusterStatus.Member.Builder seen = member(member, state, responses.get(member.id()));
+      if (found.containsKey(member.id())) {
+        seen.setLeaderPriority(found.get(member.id()).getLeaderPriority());
+      }
       status.addMembers(
-          member(member, state, responses.get(member.id()))
-              .setHealth(own.condition().label())
+          seen.setHealth(own.condition().label())
               .setHealthDetail(own.detail())
               .setLost(own.condition().isLost()));
     }
@@ -97,7 +107,7 @@ final class ClusterStatusReporter {
   }
 
   HealthReport healthReport() {
-    return cluster.health().toReport(id -> true).build();
+    return monitor.report();
   }
 
   private boolean isReachable(long id) {

@@ -76,6 +76,16 @@ final class LocalHost implements PeerHost {
   }
 
   @Override
+  public void health(Consumer<StatusResponse> whenKnown) {
+    Services self = services;
+    whenKnown.accept(
+        self == null
+            ? null
+            : HealthField.add(
+                StatusResponse.getDefaultInstance(), self.membership().healthReport()));
+  }
+
+  @Override
   public HealthBoard health() {
     return cluster.health();
   }

@@ -62,6 +62,7 @@ public final class Member implements AutoCloseable {
   private final PeerLink peers;
   private final SnapshotReceiver snapshotReceiver;
   private final ProfilePublisher profile;
+  private final HealthMonitor health;
   private final Autopilot autopilot;
   private final FoundingFormat founding;
 
@@ -148,7 +149,8 @@ public final class Member implements AutoCloseable {
     LocalHost host = new LocalHost(cluster, start.history(), snapshotReceiver);
     peers = network.join(host);
     profile = new ProfilePublisher(cluster, writes, peers, ready::isDone);
-    autopilot = new Autopilot(cluster, writes, peers, profile::isRetiring);
+    health = new HealthMonitor(cluster, peers, environment.clock().nanoTime());
+    autopilot = new Autopilot(cluster, writes, peers, health, profile::isRetiring);
     NumberedMark mark = NumberedMark.founding(environment.disk(), config.walDirectory());
     founding = new FoundingFormat(cluster, writes, peers, mark, start.foundingFormat());
     LocalHost.Services services = buildServices(config, environment, metrics, state);
@@ -220,6 +222,7 @@ public final class Member implements AutoCloseable {
         new ArrayList<>(periodicTasks.of(api, peers, version, config.node(), environment.clock()));
     tasks.add((nowNanos, leads) -> snapshotReceiver.tick());
     tasks.add(profile);
+    tasks.add(health);
     tasks.add(autopilot);
     MemberAttributesPublisher publisher =
         new MemberAttributesPublisher(
@@ -362,7 +365,7 @@ public final class Member implements AutoCloseable {
    */
   public CompletableFuture<Void> transferLeadership() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    node.transferLeadership(0, outcome -> done.complete(null));
+    node.transferLeadership(health.beginStop(), outcome -> done.complete(null));
     return done;
   }
 

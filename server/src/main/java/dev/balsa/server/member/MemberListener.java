@@ -87,6 +87,12 @@ final class MemberListener implements NodeListener {
     metrics.server.heartbeatSendFailures.inc();
   }
 
+  /** The {@link HealthMonitor} knows which successor is better off. */
+  @Override
+  public boolean handlesStalls() {
+    return true;
+  }
+
   @Override
   public void onRemoved() {
     stop.accept(new MemberRemovedException());

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.node.Snapshot;
@@ -111,6 +112,11 @@ public interface PeerLink extends Transport, TransportHooks, LeaseForwarder, Aut
   /** Calls {@link PeerQueryService#hashKv} on a member. */
   default void hashKv(long memberId, long revision, HashReply reply) {
     queriesTo(memberId).hashKv(revision, reply);
+  }
+
+  /** Calls {@link PeerQueryService#health} on a member. */
+  default void health(long memberId, Consumer<StatusResponse> whenKnown) {
+    queriesTo(memberId).health(whenKnown);
   }
 
   /** Closes all connections. */

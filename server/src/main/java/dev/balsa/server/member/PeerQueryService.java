@@ -98,4 +98,9 @@ public interface PeerQueryService {
   default void status(Consumer<StatusResponse> whenKnown) {
     whenKnown.accept(null);
   }
+
+  /** As {@link #status}, but the answer need have nothing but the member's health report. */
+  default void health(Consumer<StatusResponse> whenKnown) {
+    status(whenKnown);
+  }
 }

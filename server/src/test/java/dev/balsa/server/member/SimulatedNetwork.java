@@ -4,6 +4,7 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
+import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -35,7 +36,7 @@ final class SimulatedNetwork {
   /** Whether heartbeats and entries arrive as an older release sends them, without a history ID. */
   boolean olderLeader;
 
-  /** The members that neither send nor see a {@link ReleaseReport}. */
+  /** The members that neither send nor see a {@link ReleaseReport} or a health report. */
   final Set<Long> olderReleases = new HashSet<>();
 
   /** The most turns that a message may take. */
@@ -199,11 +200,14 @@ final class SimulatedNetwork {
     private static PeerQueryService asOlderRelease(PeerHost member) {
       InvocationHandler handler =
           (proxy, method, arguments) -> {
-            if (!method.getName().equals("status")) {
+            if (!Set.of("status", "health").contains(method.getName())) {
               return method.invoke(member, arguments);
             }
             StatusResponse status = member.status();
-            var fields = status.getUnknownFields().toBuilder().clearField(ReleaseReport.FIELD);
+            var fields =
+                status.getUnknownFields().toBuilder()
+                    .clearField(ReleaseReport.FIELD)
+                    .clearField(HealthField.NUMBER);
             @SuppressWarnings("unchecked") // the parameter of PeerQueryService.status
             Consumer<StatusResponse> whenKnown = (Consumer<StatusResponse>) arguments[0];
             whenKnown.accept(status.toBuilder().setUnknownFields(fields.build()).build());

@@ -23,6 +23,14 @@ public interface NodeListener {
   default void onHeartbeatsLate() {}
 
   /**
+   * Whether the listener transfers leadership when this member's log or state machine is stalled.
+   * Otherwise the node does, to the most up-to-date voter.
+   */
+  default boolean handlesStalls() {
+    return false;
+  }
+
+  /**
    * Called a second after this member was removed from its cluster; the others know of the removal
    * by then, and the node may be stopped.
    */

@@ -246,6 +246,11 @@ public final class RaftNode<R, V> implements AutoCloseable {
     return wal.writtenBytes();
   }
 
+  /** How long this member has waited for its log. */
+  public LogWrites logWrites() {
+    return wal.writes();
+  }
+
   /** Whether the node has failed or is closed, and refuses requests. */
   public boolean isStopped() {
     return stopped;

@@ -54,7 +54,7 @@ final class StallDetector {
     applyTicks = applying && core.appliedIndex() == lastApplied ? applyTicks + 1 : 0;
     lastApplied = core.appliedIndex();
     boolean stalled = logTicks >= timeoutTicks || applyTicks >= timeoutTicks;
-    if (stalled && core.isLeader() && backoffTicks == 0) {
+    if (stalled && core.isLeader() && backoffTicks == 0 && !listener.handlesStalls()) {
       backoffTicks = BACKOFF * timeoutTicks;
       listener.log(
           Level.WARNING,

@@ -74,6 +74,12 @@ final class WalAgent implements Agent {
   /** Sampled for metrics. */
   private volatile long writtenBytes;
 
+  /** When the batch in flight was handed over. */
+  private volatile long handedOverNanos;
+
+  /** The batches that were synced; written by this agent alone. */
+  private volatile LogWrites synced = new LogWrites(0, 0, 0);
+
   /** The store has everything up to this index on disk. */
   private long markedIndex;
 
@@ -101,6 +107,7 @@ final class WalAgent implements Agent {
    */
   void write(Batch batch, boolean awaited) {
     isAwaited = awaited;
+    handedOverNanos = environment.nanoTime();
     if (!next.compareAndSet(null, batch)) {
       throw new IllegalStateException("a second log batch while one is in flight");
     }
@@ -122,6 +129,14 @@ final class WalAgent implements Agent {
   /** Bytes written since the log was opened. Any thread. */
   long writtenBytes() {
     return writtenBytes;
+  }
+
+  /** How long batches have taken. Any thread. */
+  LogWrites writes() {
+    long nowNanos = environment.nanoTime();
+    long pending = next.get() == null ? 0 : Math.max(0, nowNanos - handedOverNanos);
+    LogWrites done = synced;
+    return new LogWrites(done.count(), done.totalNanos(), pending);
   }
 
   @Override
@@ -153,6 +168,11 @@ final class WalAgent implements Agent {
     writtenBytes = wal.writtenBytes();
     if (writtenBytes - bytesAtDeletion >= wal.segmentBytes() / 2) {
       deleteOldest();
+    }
+    if (batch.sync()) {
+      LogWrites before = synced;
+      long nanos = environment.nanoTime() - handedOverNanos;
+      synced = new LogWrites(before.count() + 1, before.totalNanos() + nanos, 0);
     }
     next.set(null);
     // Set before isAwaited is read, just as await() sets isAwaited before the node agent checks

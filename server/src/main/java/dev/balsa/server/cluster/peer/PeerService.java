@@ -19,6 +19,7 @@ import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.cluster.peer.PeerMethods.Pong;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -95,8 +96,22 @@ record PeerService(PeerTransport transport) {
   }
 
   private void version(StatusRequest request, StreamObserver<StatusResponse> observer) {
-    observer.onNext(transport.host().status());
-    observer.onCompleted();
+    if (!HealthField.isReportOnly(request)) {
+      observer.onNext(transport.host().status());
+      observer.onCompleted();
+      return;
+    }
+    transport
+        .host()
+        .health(
+            status -> {
+              if (status == null) {
+                observer.onError(Status.UNAVAILABLE.asException());
+              } else {
+                observer.onNext(status);
+                observer.onCompleted();
+              }
+            });
   }
 
   private void hashKv(HashKVRequest request, StreamObserver<HashKVResponse> observer) {

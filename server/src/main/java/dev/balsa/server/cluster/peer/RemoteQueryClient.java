@@ -12,6 +12,7 @@ import dev.balsa.raft.Message;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.PeerQueryService;
+import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -124,6 +125,11 @@ record RemoteQueryClient(ManagedChannel channel, PeerHandshake handshake, long t
         StatusRequest.getDefaultInstance(),
         onResult,
         status -> onResult.accept(null));
+  }
+
+  @Override
+  public void health(Consumer<StatusResponse> onResult) {
+    call(PeerMethods.VERSION, HealthField.REPORT_ONLY, onResult, status -> onResult.accept(null));
   }
 
   private <Q, A> void call(

@@ -13,7 +13,8 @@ import java.util.Optional;
 /** Carries a health report in the status call between members; older releases ignore it. */
 public final class HealthField {
 
-  private static final int NUMBER = 1_066;
+  /** The number of the field, in the request and in the response. */
+  public static final int NUMBER = 1_066;
 
   /** Asks for the report alone, which costs the other member no access to its store. */
   public static final StatusRequest REPORT_ONLY =

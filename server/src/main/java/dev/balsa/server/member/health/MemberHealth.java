@@ -15,6 +15,15 @@ public record MemberHealth(Condition condition, String detail) {
     return other.condition.compareTo(condition) > 0 ? other : this;
   }
 
+  /** A duration as the details show it. */
+  public static String text(long nanos) {
+    long millis = nanos / 1_000_000;
+    if (millis == 0) {
+      return "less than 1 ms";
+    }
+    return millis < 2_000 ? millis + " ms" : millis / 1_000 + " s";
+  }
+
   /** The condition with its detail, for a message. */
   public String describe() {
     return condition.label() + (detail.isEmpty() ? "" : ": " + detail);

@@ -1,14 +1,17 @@
 package dev.balsa.server.member.membership;
 
+import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * A self-managing cluster as its leader sees it.
+ * A cluster as its leader sees it.
  *
  * @param members all members including the leader, sorted by id, unsigned
- * @param voterTimeoutNanos how long a voter may be silent before an observer takes its vote
+ * @param voterTimeoutNanos how long a voter may be lost before an observer takes its vote
  * @param observerTimeoutNanos how long an observer may be silent; 0 for no limit
  */
 public record ClusterObservation(
@@ -46,8 +49,38 @@ public record ClusterObservation(
    *
    * @param silentNanos since this leader has last heard from it, or has begun to lead
    * @param corrupt whether a CORRUPT alarm names it
+   * @param found the worst that the leader has found, or that the member says about itself
+   * @param unfitNanos how long this voter has been lost or slow, less the time that it has not
    */
-  public record Observed(MemberInfo info, Health health, long silentNanos, boolean corrupt) {
+  public record Observed(
+      MemberInfo info,
+      Health health,
+      long silentNanos,
+      boolean corrupt,
+      MemberHealth found,
+      long unfitNanos,
+      Candidacy candidacy) {
+
+    /** A member of which only the progress is known. */
+    public Observed(MemberInfo info, Health health, long silentNanos, boolean corrupt) {
+      this(info, health, silentNanos, corrupt, MemberHealth.HEALTHY, 0, Candidacy.UNKNOWN);
+    }
+
+    /** Returns a copy with what is known besides its progress. */
+    public Observed with(MemberHealth otherFound, long otherNanos, Candidacy otherCandidacy) {
+      return new Observed(
+          info, health, silentNanos, corrupt, otherFound, otherNanos, otherCandidacy);
+    }
+
+    /** Whether the cluster cannot count on it at present. */
+    public boolean isLost() {
+      return found.condition().isLost();
+    }
+
+    /** Whether its log is much slower than that of another voter. */
+    public boolean isSlow() {
+      return found.condition() == Condition.SLOW;
+    }
 
     /** The member's id. */
     public long id() {
@@ -58,6 +91,11 @@ public record ClusterObservation(
     public boolean isReachable() {
       return health.isAtLeast(Health.LAGGING);
     }
+  }
+
+  /** The member with that ID. */
+  public Optional<Observed> member(long id) {
+    return members.stream().filter(member -> member.id() == id).findFirst();
   }
 
   /** The members that vote. */

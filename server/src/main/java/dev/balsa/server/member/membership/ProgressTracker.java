@@ -1,6 +1,8 @@
 package dev.balsa.server.member.membership;
 
 import dev.balsa.raft.RaftStatus;
+import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.member.membership.ClusterObservation.Health;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.state.apply.Alarm;
@@ -18,6 +20,12 @@ import java.util.function.LongPredicate;
  */
 public final class ProgressTracker {
 
+  /** Election timeouts for which a member may lack an entry before it counts as lost. */
+  private static final int LAG_TIMEOUTS = 3;
+
+  /** The samples from which it is concluded that a member's log is faster than the leader's. */
+  private static final int RACE_SAMPLES = 20;
+
   private final long electionNanos;
   private final LongPredicate isConnected;
   private Map<Long, Follower> followers = new TreeMap<>();
@@ -33,21 +41,52 @@ public final class ProgressTracker {
     this.sampledNanos = nowNanos;
   }
 
-  /** Takes a sample; to be called several times per election timeout. */
-  public void sample(RaftStatus status, long nowNanos) {
+  long electionNanos() {
+    return electionNanos;
+  }
+
+  /**
+   * Takes a sample; to be called several times per election timeout.
+   *
+   * @return the time that was observed since the previous one
+   */
+  public long sample(RaftStatus status, long nowNanos) {
     // A leader that was paused must not take its own silence for that of the others.
-    observedNanos += Math.min(nowNanos - sampledNanos, electionNanos / 2);
+    long stepNanos = Math.min(nowNanos - sampledNanos, electionNanos / 2);
+    observedNanos += stepNanos;
     sampledNanos = nowNanos;
     Map<Long, Follower> next = new TreeMap<>();
     for (RaftStatus.Peer peer : status.peers()) {
       Follower follower = followers.get(peer.memberId());
       if (follower == null) {
-        follower = new Follower(status.lastIndex());
+        follower = new Follower(status);
       }
       follower.sample(peer, status.lastIndex());
+      follower.sampleLag(peer, status);
       next.put(peer.memberId(), follower);
     }
     followers = next;
+    return stepNanos;
+  }
+
+  /** Whether a member is unreachable, stalled or lagging, as of the last sample. */
+  MemberHealth finding(long memberId) {
+    Follower follower = followers.get(memberId);
+    return follower == null ? MemberHealth.HEALTHY : follower.finding();
+  }
+
+  /** Up to where a member has the log on its disk; 0 if that is not known. */
+  long matchIndex(long memberId) {
+    Follower follower = followers.get(memberId);
+    return follower == null ? 0 : follower.matchIndex;
+  }
+
+  /** Whether a member nearly always has entries on its disk before the leader has. */
+  boolean outrunsLeader(long memberId) {
+    Follower follower = followers.get(memberId);
+    return follower != null
+        && Integer.bitCount(follower.racesWon << (Integer.SIZE - RACE_SAMPLES))
+            >= RACE_SAMPLES * 4 / 5;
   }
 
   /** Whether a new leader has had the time to find out which members are current. */
@@ -84,8 +123,61 @@ public final class ProgressTracker {
     private long roundStartNanos = observedNanos;
     private long roundIndex;
 
-    Follower(long lastIndex) {
-      roundIndex = lastIndex;
+    /** The same rounds over the committed entries, which a quorum did manage to write. */
+    private long lagStartNanos = observedNanos;
+
+    private long lagIndex;
+    private long lagNanos;
+    private boolean receivesSnapshot;
+    private long matchIndex;
+    private long progressNanos = observedNanos;
+
+    /** A bit for each sample in which the leader's log had a write pending; 1 if it was ahead. */
+    private int racesWon;
+
+    Follower(RaftStatus status) {
+      roundIndex = status.lastIndex();
+      lagIndex = status.commitIndex();
+    }
+
+    void sampleLag(RaftStatus.Peer peer, RaftStatus status) {
+      long roundNanos = observedNanos - lagStartNanos;
+      lagNanos = Math.max(lagNanos, roundNanos);
+      if (peer.matchIndex() >= lagIndex) {
+        lagIndex = status.commitIndex();
+        lagStartNanos = observedNanos;
+        lagNanos = peer.matchIndex() >= lagIndex ? 0 : roundNanos;
+      }
+      receivesSnapshot = peer.state() == RaftStatus.PeerState.SNAPSHOT;
+      boolean owesAnswer =
+          connected
+              && peer.state() == RaftStatus.PeerState.REPLICATE
+              && peer.inflightMessages() > 0;
+      if (!owesAnswer || peer.matchIndex() != matchIndex) {
+        progressNanos = observedNanos;
+      }
+      matchIndex = peer.matchIndex();
+      if (status.persistedIndex() < status.lastIndex()) {
+        racesWon = (racesWon << 1) | (matchIndex > status.persistedIndex() ? 1 : 0);
+      }
+    }
+
+    MemberHealth finding() {
+      long stalledNanos = observedNanos - progressNanos;
+      if (health() == Health.DOWN) {
+        return new MemberHealth(Condition.UNREACHABLE, "");
+      } else if (stalledNanos >= LAG_TIMEOUTS * electionNanos) {
+        return new MemberHealth(
+            Condition.STALLED,
+            "it responds, but has stored no entry for " + MemberHealth.text(stalledNanos));
+      } else if (lagNanos >= LAG_TIMEOUTS * electionNanos) {
+        return new MemberHealth(
+            Condition.LAGGING,
+            receivesSnapshot
+                ? "it is receiving a snapshot"
+                : "its log is more than " + MemberHealth.text(lagNanos) + " behind");
+      }
+      return MemberHealth.HEALTHY;
     }
 
     void sample(RaftStatus.Peer peer, long lastIndex) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.member.membership;
 
+import dev.balsa.server.member.health.Condition;
 import dev.balsa.server.member.membership.ClusterObservation.Health;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.state.apply.MemberProfile;
@@ -23,8 +24,13 @@ import java.util.stream.Stream;
  *   an observer is absent, replaced or has left     remove it
  *   nothing more can be done for a stopping member  release it
  *   fewer voters than configured                    promote a stable observer
+ *   a voter has been slow for the voter timeout     swap it with a stable observer
  *   a zone has two voters more than another         swap one with a stable observer there
  * </pre>
+ *
+ * <p>A voter is lost when it is damaged, or has been silent, stalled, lagging or flapping for the
+ * voter timeout. An observer with any of these problems, or a slow one, gets no vote, except that a
+ * slow one is better than none.
  *
  * <p>[INVARIANT] No failure lowers the number of voters below the configured one: a voter that does
  * not respond loses its vote only to an observer that does.
@@ -54,6 +60,7 @@ public enum VoterPolicy implements AutopilotPolicy {
           .or(this::removeObserver)
           .or(this::release)
           .or(this::promote)
+          .or(this::swapSlow)
           .or(this::balanceZones)
           .orElseGet(() -> new Step.Wait(waitingFor()));
     }
@@ -67,10 +74,7 @@ public enum VoterPolicy implements AutopilotPolicy {
       if (!cluster.state().profile(cluster.leaderId()).isStopping()) {
         return Optional.empty();
       }
-      return followers()
-          .filter(voter -> voter.health().isAtLeast(Health.CURRENT))
-          .filter(voter -> !profile(voter).isStopping() && !voter.corrupt())
-          .findFirst()
+      return LeaderPolicy.successor(cluster)
           .map(voter -> new Step.TransferLeadership(voter.id(), "the leader is stopping"));
     }
 
@@ -87,6 +91,7 @@ public enum VoterPolicy implements AutopilotPolicy {
           .max(
               Comparator.comparing((Observed voter) -> profile(voter).isStopping())
                   .thenComparing(voter -> voter.isReachable() ? 0 : voter.silentNanos())
+                  .thenComparing(voter -> voter.found().condition())
                   .thenComparing(voter -> votersInZoneOf(voter, 0))
                   .thenComparing(voter -> profile(voter).ephemeral()))
           .map(voter -> new Step.Demote(voter.id(), count()));
@@ -168,9 +173,26 @@ public enum VoterPolicy implements AutopilotPolicy {
           : Optional.empty();
     }
 
+    /** It would slow down all writes after the next failure, but that is not worth a zone. */
+    private Optional<Step> swapSlow() {
+      for (Observed voter : followers().filter(Observed::isSlow).toList()) {
+        Optional<Observed> observer =
+            candidate(Health.STABLE, voter.id())
+                .filter(next -> !next.isSlow() && !next.candidacy().resting())
+                .filter(next -> profile(voter).ephemeral() || !profile(next).ephemeral())
+                .filter(
+                    next -> votersInZoneOf(next, voter.id()) <= votersInZoneOf(voter, voter.id()));
+        if (observer.isPresent() && isUnfitForTimeout(voter) && profile(voter).managed()) {
+          return Optional.of(new Step.Swap(observer.get().id(), voter.id(), problemOf(voter)));
+        }
+      }
+      return Optional.empty();
+    }
+
     /** Otherwise every restart could leave another vote in the same zone. */
     private Optional<Step> balanceZones() {
-      Optional<Observed> observer = candidate(Health.STABLE, 0).filter(this::hasZone);
+      Optional<Observed> observer =
+          candidate(Health.STABLE, 0).filter(next -> hasZone(next) && !next.isSlow());
       if (observer.isEmpty()
           || !cluster.voters().stream().allMatch(voter -> voter.health() == Health.STABLE)) {
         return Optional.empty();
@@ -210,6 +232,10 @@ public enum VoterPolicy implements AutopilotPolicy {
       if (absent.isPresent()) {
         return "voter " + absent.get().info().label() + " to return within --balsa-voter-timeout";
       }
+      Optional<Observed> unfit = followers().filter(Observed::isLost).findFirst();
+      if (unfit.isPresent()) {
+        return "voter " + unfit.get().info().label() + " to recover within --balsa-voter-timeout";
+      }
       return cluster.voters().size() > cluster.state().voters()
           ? "an operator to remove a voter that runs without --balsa-join: " + count()
           : "";
@@ -224,10 +250,17 @@ public enum VoterPolicy implements AutopilotPolicy {
       return cluster.learners().stream()
           .filter(learner -> profile(learner).isEligible() && !learner.corrupt())
           .filter(learner -> learner.health().isAtLeast(atLeast))
+          .filter(learner -> !learner.isLost() || isCatchingUp(learner, atLeast))
           .min(
-              Comparator.comparing((Observed learner) -> votersInZoneOf(learner, outgoingId))
+              Comparator.comparing(Observed::isSlow)
+                  .thenComparing(learner -> votersInZoneOf(learner, outgoingId))
                   .thenComparing(learner -> profile(learner).ephemeral())
                   .thenComparing(Observed::health, Comparator.reverseOrder()));
+    }
+
+    /** The cluster waits for a lagging observer, but not for one with another problem. */
+    private static boolean isCatchingUp(Observed learner, Health required) {
+      return required == Health.LAGGING && learner.found().condition() == Condition.LAGGING;
     }
 
     private long votersInZoneOf(Observed member, long exceptId) {
@@ -242,6 +275,7 @@ public enum VoterPolicy implements AutopilotPolicy {
       long reachable =
           cluster.voters().stream()
               .filter(voter -> voter.id() != leaving.id() && voter.isReachable())
+              .filter(voter -> voter.found().condition().canAcknowledge())
               .count();
       return reachable > (cluster.voters().size() - 1) / 2;
     }
@@ -252,8 +286,16 @@ public enum VoterPolicy implements AutopilotPolicy {
         problem = " does not respond, and a new member has its name or address";
       } else if (profile(voter).isStopping()) {
         problem = voter.isReachable() ? " is stopping" : " was stopped";
-      } else {
+      } else if (isDamaged(voter)) {
+        problem = " is damaged";
+      } else if (isSilentFor(voter, voterTimeout())) {
         problem = " was unreachable for --balsa-voter-timeout";
+      } else {
+        Condition condition = voter.found().condition();
+        problem =
+            " was %s for --balsa-voter-timeout"
+                .formatted(
+                    condition == Condition.UNREACHABLE ? "mostly absent" : condition.label());
       }
       return "voter " + voter.info().label() + problem;
     }
@@ -265,7 +307,19 @@ public enum VoterPolicy implements AutopilotPolicy {
     }
 
     private boolean isLost(Observed voter) {
-      return isReplaced(voter) || isSilentFor(voter, voterTimeout());
+      boolean unfit = isDamaged(voter) || (voter.isLost() && isUnfitForTimeout(voter));
+      // The leader hands over first.
+      return isReplaced(voter)
+          || isSilentFor(voter, voterTimeout())
+          || (unfit && voter.id() != cluster.leaderId());
+    }
+
+    private static boolean isDamaged(Observed member) {
+      return member.found().condition() == Condition.DAMAGED;
+    }
+
+    private boolean isUnfitForTimeout(Observed voter) {
+      return voter.unfitNanos() >= voterTimeout();
     }
 
     /**

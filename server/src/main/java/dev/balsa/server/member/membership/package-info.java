@@ -4,10 +4,10 @@
  * dev.balsa.server.member.membership.MembershipPolicy}), and their log entries ({@link
  * dev.balsa.server.member.membership.MembershipEntries}).
  *
- * <p>In a cluster that manages its own membership, the leader's {@link
- * dev.balsa.server.member.membership.ProgressTracker} makes an {@link
- * dev.balsa.server.member.membership.ClusterObservation}, from which {@link
- * dev.balsa.server.member.membership.VoterPolicy}, a pure function, derives the next {@link
+ * <p>The leader's {@link dev.balsa.server.member.membership.HealthAssessor} makes a {@link
+ * dev.balsa.server.member.membership.ClusterObservation}. Two pure functions decide on it: {@link
+ * dev.balsa.server.member.membership.LeaderPolicy} who should lead, and in a cluster that manages
+ * its own membership {@link dev.balsa.server.member.membership.VoterPolicy} the next {@link
  * dev.balsa.server.member.membership.Step}.
  */
 package dev.balsa.server.member.membership;

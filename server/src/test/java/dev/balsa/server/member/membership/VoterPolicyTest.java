@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.member.membership.ClusterObservation.Health;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.state.apply.AutopilotState;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The policy as a table. A member is a letter with attributes: capitals vote, and A leads. It is
  * stable and runs with {@code --balsa-join} unless an attribute says otherwise; {@code down} is
  * silent for a few seconds, {@code lost} for the voter timeout, {@code gone} for that of observers.
+ * {@code is-X} puts it in a condition, and {@code long} means for the voter timeout.
  */
 class VoterPolicyTest {
 
@@ -62,6 +67,31 @@ class VoterPolicyTest {
           3 | A B c:down:replaced:twin D:twin      | nothing
           3 | A B c:lost:replaced:twin D:twin      | remove c
           3 | A:twin B c:lost:replaced:twin D:twin | nothing
+          # half alive
+          3 | A B C:lagging:is-stalled d           | wait: voter c (c) to recover within --balsa-voter-timeout
+          3 | A B C:lagging:is-stalled:long d      | swap c for d
+          3 | A B C:lagging:is-lagging:long d      | swap c for d
+          3 | A B C:is-flapping:long d             | swap c for d
+          3 | A B C:down:is-unreachable:long d     | swap c for d
+          3 | A B C:is-damaged d                   | swap c for d
+          3 | A B C:long d                         | nothing
+          3 | A B C:is-duplicate:long d            | nothing
+          3 | A:is-stalled:long B C d              | nothing
+          3 | A B C:is-flapping:long               | wait: a new member: voter c (c) was flapping for --balsa-voter-timeout
+          3 | A B C:lost d:is-flapping e:is-damaged f | swap c for f
+          3 | A B C:lost d:lagging:is-stalled      | wait: a new member: voter c (c) was unreachable for --balsa-voter-timeout
+          3 | A B C:lost d:lagging:is-lagging      | wait: observer d (d) to catch up: voter c (c) was unreachable for --balsa-voter-timeout
+          3 | A B C:lost d:is-slow e               | swap c for e
+          3 | A B C:lost d:is-slow                 | swap c for d
+          3 | A B C:is-slow d                      | nothing
+          3 | A B C:is-slow:long d                 | swap c for d
+          3 | A B C:is-slow:long d:is-slow         | nothing
+          3 | A B C:is-slow:long d:ephemeral       | nothing
+          3 | A:zone1 B:zone2 C:zone3:is-slow:long d:zone1 | nothing
+          3 | A:zone1 B:zone1 C:zone2 d:zone3:is-slow | nothing
+          3 | A B C D:lagging:is-stalled E         | demote d
+          3 | A:stopping B:is-flapping C d         | transfer to c
+          3 | A:stopping B C:priority7 d           | transfer to c
           # zones
           3 | A:zone1 B:zone1 C:zone2 d:zone3      | swap b for d
           3 | A:zone1 B:zone1 C:zone2 d:zone2      | nothing
@@ -110,6 +140,7 @@ class VoterPolicyTest {
     Random random = new Random(seed);
     String[] health = {"", "", ":current", ":lagging", ":down", ":lost", ":gone"};
     String[] other = {"", "", "", ":stopping", ":released", ":replaced", ":manual", ":corrupt"};
+    List<Condition> conditions = List.of(Condition.values());
     for (int run = 0; run < 5_000; run++) {
       StringBuilder members = new StringBuilder("A");
       for (char name = 'b'; name < 'b' + run % 7; name++) {
@@ -117,6 +148,8 @@ class VoterPolicyTest {
         members.append(health[random.nextInt(health.length)]);
         members.append(other[random.nextInt(other.length)]);
         members.append(random.nextBoolean() ? ":ephemeral" : "");
+        Condition condition = conditions.get(random.nextInt(conditions.size()));
+        members.append(random.nextInt(3) == 0 ? ":long:is-" + condition.label() : "");
       }
       ClusterObservation cluster = observe(1 + random.nextInt(5), members.toString());
       Step step = VoterPolicy.INSTANCE.next(cluster);
@@ -126,6 +159,7 @@ class VoterPolicyTest {
       } else if (step instanceof Step.Swap swap) {
         assertTrue(member(cluster, swap.promoted()).health().isAtLeast(Health.CURRENT), context);
         assertFalse(cluster.state().profile(swap.promoted()).isStopping(), context);
+        assertFalse(member(cluster, swap.promoted()).isLost(), context);
       } else if (step instanceof Step.Demote demote) {
         MemberProfile profile = cluster.state().profile(demote.memberId());
         boolean leaves = profile.ephemeral() && profile.isStopping();
@@ -138,7 +172,7 @@ class VoterPolicyTest {
     return cluster.members().get((int) id - 0xa);
   }
 
-  private static ClusterObservation observe(int voters, String text) {
+  static ClusterObservation observe(int voters, String text) {
     List<Observed> members = new ArrayList<>();
     TreeMap<Long, MemberProfile> profiles = new TreeMap<>();
     for (String word : text.split(" +", -1)) {
@@ -153,7 +187,7 @@ class VoterPolicyTest {
       profiles.put(
           id,
           new MemberProfile(
-              word.replaceAll("\\D", ""),
+              attribute(word, "zone", ""),
               !word.contains(":manual"),
               word.contains(":ephemeral"),
               word.contains(":released") ? Stage.RELEASED : stage,
@@ -161,12 +195,30 @@ class VoterPolicyTest {
       String host = word.contains(":twin") ? "twin" : String.valueOf(name);
       List<String> urls = word.contains(":here") ? List.of("http://here:2380") : List.of();
       var info = new MemberInfo(id, host, urls, List.of(), learner);
-      members.add(new Observed(info, health, silent, word.contains(":corrupt")));
+      Condition condition = Condition.of(attribute(word, "is-", "healthy")).orElseThrow();
+      var candidacy =
+          new Candidacy(
+              Integer.parseInt(attribute(word, "priority", "1")),
+              !word.contains(":unknown"),
+              word.contains(":resting"),
+              word.contains(":exiting"),
+              word.contains(":ahead"));
+      members.add(
+          new Observed(info, health, silent, word.contains(":corrupt"))
+              .with(
+                  new MemberHealth(condition, ""),
+                  word.contains(":long") ? VOTER_TIMEOUT : 0,
+                  candidacy));
     }
     var state =
         new AutopilotState(
             true, voters, text.contains(":paused"), profiles, AutopilotState.Swap.NONE, Set.of());
     return new ClusterObservation(0xa, state, members, VOTER_TIMEOUT, OBSERVER_TIMEOUT);
+  }
+
+  private static String attribute(String word, String prefix, String otherwise) {
+    Matcher value = Pattern.compile(":" + prefix + "([^:]+)").matcher(word);
+    return value.find() ? value.group(1) : otherwise;
   }
 
   private static String text(Step step) {
