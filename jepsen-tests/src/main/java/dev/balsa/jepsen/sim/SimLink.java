@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.sim;
 
+import dev.balsa.api.StatusResponse;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.server.member.CommandReply;
@@ -101,6 +102,13 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
     } else {
       host.hashKv(revision, reply);
     }
+  }
+
+  /** A question or an answer that gets lost is never answered; the caller asks again. */
+  @Override
+  public void health(long memberId, Consumer<StatusResponse> whenKnown) {
+    int to = machine.world.route(machine, memberId);
+    deliver(to, host -> host.health(status -> back(to, () -> whenKnown.accept(status))));
   }
 
   @Override
