@@ -366,6 +366,50 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!--
+              Takes the commit from the file that git archive fills in, else from this checkout's repository, else it is unknown. The date
+              is the commit's, so that the build stays reproducible. The plugin needs the test jars, which no earlier phase is sure to have.
+            -->
+            <id>identify-commit</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <loadfile property="commit.archived" srcFile="${project.basedir}/src/build/commit.txt"/>
+                <exec executable="git" outputproperty="commit.checked.out" errorproperty="commit.error" failifexecutionfails="false">
+                  <arg value="--git-dir=${project.basedir}/../.git"/>
+                  <arg line="-c log.showSignature=false log -1 --date=short"/>
+                  <arg value="--format=%H %cd"/>
+                </exec>
+                <loadresource property="balsa.commit">
+                  <string value="${commit.archived} ${commit.checked.out}"/>
+                  <filterchain>
+                    <tokenfilter>
+                      <filetokenizer/>
+                      <replaceregex pattern="^.*?([0-9a-f]{8})[0-9a-f]{32}.*|^.*" replace="\1" flags="s"/>
+                    </tokenfilter>
+                  </filterchain>
+                </loadresource>
+                <loadresource property="balsa.commit.date">
+                  <string value="${commit.archived} ${commit.checked.out}"/>
+                  <filterchain>
+                    <tokenfilter>
+                      <filetokenizer/>
+                      <replaceregex pattern="^.*?[0-9a-f]{40} ([0-9-]{10}).*|^.*" replace="\1" flags="s"/>
+                    </tokenfilter>
+                  </filterchain>
+                </loadresource>
+                <property name="balsa.commit" value="unknown"/>
+                <property name="balsa.commit.date" value="unknown"/>
+                <echo file="${project.build.outputDirectory}/dev/balsa/server/version.properties" append="true"
+                    message="commit=${balsa.commit}&#10;commit.date=${balsa.commit.date}&#10;"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>launch-accelerators</id>
             <phase>package</phase>
             <goals>

@@ -154,12 +154,12 @@ public final class ServerMain {
     }
     Optional<StartupBanner> banner = StartupBanner.of(derived, command);
     banner.ifPresent(text -> logging.print(text.beginning()));
-    Log log = Log.of(ServerMain.class);
-    commandLine.warnings().forEach(warning -> log.warn(warning));
-    config.notices().forEach(notice -> log.warn(notice));
     if (banner.isEmpty()) {
       EtcdStartupLog.settings(derived);
     }
+    Log log = Log.of(ServerMain.class);
+    commandLine.warnings().forEach(warning -> log.warn(warning));
+    config.notices().forEach(notice -> log.warn(notice));
     EtcdStartupLog.withoutEffect(config);
     BalsaServer server;
     try {

@@ -10,6 +10,7 @@ import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.config.SettingGroup;
 import dev.balsa.server.config.Settings;
+import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.storage.archive.BackupCommand;
 import java.net.URI;
@@ -33,7 +34,15 @@ public final class EtcdStartupLog {
   public static void settings(BalsaConfig config) {
     List<Object> fields =
         new ArrayList<>(
-            List.of("etcd-version", config.apiVersion(), "balsa-version", Versions.balsa()));
+            List.of(
+                "etcd-version",
+                config.apiVersion(),
+                "balsa-version",
+                Versions.balsa(),
+                "git-sha",
+                Build.CURRENT.commit(),
+                "commit-date",
+                Build.CURRENT.commitDate()));
     for (SettingGroup group : Settings.groups()) {
       for (Setting<?> setting : group.settings()) {
         if (setting != DiscoverySettings.DISCOVERY_PASSWORD

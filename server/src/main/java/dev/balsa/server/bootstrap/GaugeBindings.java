@@ -5,6 +5,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MembershipApi;
+import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.metrics.ClusterMetrics;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.metrics.SampledFamily.Reading;
@@ -31,6 +32,9 @@ final class GaugeBindings {
     metrics.server.id.only(Long.toHexString(memberApi.cluster().memberId()));
     metrics.server.version.only(config.apiVersion());
     metrics.server.goVersion.only("java" + System.getProperty("java.version"));
+    Build build = Build.CURRENT;
+    List<String> release = List.of(build.version(), build.commit(), build.commitDate());
+    metrics.server.buildInfo.from(() -> List.of(new Reading(release, 1)));
     metrics.server.clusterVersion.from(() -> clusterVersion(memberApi));
     metrics.server.featureEnabled.from(() -> features(config));
     metrics.server.alarms.from(() -> alarms(memberApi));

@@ -3,6 +3,7 @@ package dev.balsa.server.bootstrap;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.LoggingSettings;
+import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.logging.LineFormat;
 import java.io.File;
 import java.nio.file.Files;
@@ -89,7 +90,7 @@ public final class StartupBanner {
   /** Returns the text about what is being started. */
   public String beginning() {
     return "Starting Balsa %s, member \"%s\", with its data in %s%n"
-        .formatted(Versions.balsa(), config.name(), data());
+        .formatted(Build.CURRENT.label(), config.name(), data());
   }
 
   /**

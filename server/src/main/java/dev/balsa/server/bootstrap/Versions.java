@@ -1,9 +1,6 @@
 package dev.balsa.server.bootstrap;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Properties;
+import dev.balsa.server.platform.env.Build;
 
 /** Versions of Balsa and of the software it runs on. */
 public final class Versions {
@@ -12,14 +9,7 @@ public final class Versions {
 
   /** Returns the version of Balsa that the build recorded. */
   public static String balsa() {
-    try (InputStream in =
-        Versions.class.getResourceAsStream("/dev/balsa/server/version.properties")) {
-      Properties properties = new Properties();
-      properties.load(in);
-      return properties.getProperty("balsa");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Build.CURRENT.version();
   }
 
   /**
@@ -33,6 +23,10 @@ public final class Versions {
         + apiVersion
         + "\nBalsa Version: "
         + balsa()
+        + "\nGit SHA: "
+        + Build.CURRENT.commit()
+        + "\nCommit Date: "
+        + Build.CURRENT.commitDate()
         + "\nJava Version: "
         + System.getProperty("java.vm.version")
         + "\nOS/Arch: "

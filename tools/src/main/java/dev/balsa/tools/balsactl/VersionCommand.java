@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsactl;
 
 import dev.balsa.server.bootstrap.Versions;
+import dev.balsa.server.platform.env.Build;
 import picocli.CommandLine.Command;
 
 /** The command {@code balsactl version}. */
@@ -11,6 +12,8 @@ final class VersionCommand extends CtlCommand {
   public Integer call() {
     terminal().println("balsactl version: " + Versions.balsa());
     terminal().println("API version: 3.7");
+    terminal().println("Git SHA: " + Build.CURRENT.commit());
+    terminal().println("Commit date: " + Build.CURRENT.commitDate());
     return 0;
   }
 }

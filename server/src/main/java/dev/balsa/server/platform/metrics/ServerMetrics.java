@@ -79,6 +79,11 @@ public final class ServerMetrics extends Series {
       sampledFamily(
           "etcd_server_go_version", "The runtime of the server, here Java.", "server_go_version");
 
+  /** Labels: version, commit, commit_date; always 1. */
+  public final SampledFamily buildInfo =
+      sampledFamily(
+          "balsa_build_info", "The release of Balsa.", "version", "commit", "commit_date");
+
   /** Labels: cluster_version; 1 for the current version. */
   public final SampledFamily clusterVersion =
       sampledFamily("etcd_cluster_version", "The version of the cluster.", "cluster_version");
