@@ -5,6 +5,7 @@ import dev.balsa.server.cluster.join.Joiner;
 import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.MemberInfo;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -112,6 +113,7 @@ record PeerHandshake(
   Metadata toMetadata() {
     Metadata metadata = new Metadata();
     metadata.put(PROTOCOL_KEY, protocol);
+    metadata.put(OutdatedPeers.FORMAT_KEY, Integer.toString(ClusterFormat.LATEST));
     metadata.put(CLUSTER_KEY, Long.toHexString(clusterId));
     metadata.put(FROM_KEY, Long.toHexString(from));
     metadata.put(TO_KEY, Long.toHexString(to));
@@ -237,6 +239,12 @@ record PeerHandshake(
       PeerHandshake handshake = PeerHandshake.of(headers);
       String rejection =
           handshake == null ? "it sent no handshake" : handshake.rejectionReason(host);
+      if (rejection == null && !handshake.hasOtherHistory(host)) {
+        rejection = OutdatedPeers.reason(headers, host.cluster());
+        if (rejection != null) {
+          transport.outdated().refused(host, handshake.from(), rejection);
+        }
+      }
       Joiner joiner = transport.joiner();
       if (rejection == null && joiner != null) {
         rejection = handshake.proofError(transport.secret(), joiner.requiresProof());

@@ -176,6 +176,7 @@ record PeerService(PeerTransport transport) {
       if (older != null) {
         older.supersede();
       }
+      transport.outdated().accepted(transport.host(), caller.from());
       transport.learn(caller);
       call.sendHeaders(new Metadata()); // tells the caller that the stream is accepted
       call.request(1);

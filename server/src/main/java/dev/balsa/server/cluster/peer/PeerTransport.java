@@ -70,6 +70,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   private final String process;
 
   private final InboundStreams inboundStreams = new InboundStreams();
+  private final OutdatedPeers outdated = new OutdatedPeers(inboundStreams);
 
   /** Where this member's peer port also listens, for connections from inside this JVM. */
   private final LocalAddress inProcessAddress;
@@ -170,6 +171,10 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
     return tls;
   }
 
+  OutdatedPeers outdated() {
+    return outdated;
+  }
+
   /** The handshake with which this member opens a stream. */
   PeerHandshake handshake(long to) {
     return callHandshake(to).by(process);
@@ -225,7 +230,8 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   public void send(List<Message> messages) {
     for (Message message : messages) {
       RemoteMember remote = remote(message.to());
-      if (remote != null) { // else removed or not known yet; Raft tolerates the loss
+      // A member may be removed, not known yet or too old; Raft tolerates the loss.
+      if (remote != null && !outdated.contains(message.to())) {
         remote.send(message);
       }
     }
@@ -393,7 +399,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   @Override
   public boolean isConnected(long memberId) {
     RemoteMember remote = remote(memberId);
-    return remote != null && remote.isConnected();
+    return remote != null && remote.isConnected() && !outdated.contains(memberId);
   }
 
   @Override
@@ -410,7 +416,7 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   @Override
   public long connectedTicks(long memberId) {
     RemoteMember remote = remote(memberId);
-    return remote == null ? 0 : remote.connectedTicks();
+    return remote == null || outdated.contains(memberId) ? 0 : remote.connectedTicks();
   }
 
   @Override

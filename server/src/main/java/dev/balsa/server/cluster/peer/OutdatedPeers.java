@@ -1,0 +1,75 @@
+package dev.balsa.server.cluster.peer;
+
+import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.state.apply.ClusterFormat;
+import dev.balsa.server.state.apply.ClusterSnapshot;
+import io.grpc.Metadata;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Recognizes and remembers members whose release is too old for the cluster. Such a member accepts
+ * connections, but would stop at the next entry that it does not know, so it must not count as
+ * connected. Thread-safe.
+ */
+final class OutdatedPeers {
+
+  /** The header with the newest {@link ClusterFormat} that the caller supports. */
+  static final Metadata.Key<String> FORMAT_KEY =
+      Metadata.Key.of("balsa-format", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Came with the first release that can apply Balsa's own commands. */
+  private static final Metadata.Key<String> HISTORY_KEY =
+      Metadata.Key.of("balsa-history", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final Set<Long> outdated = ConcurrentHashMap.newKeySet();
+  private final InboundStreams streams;
+
+  OutdatedPeers(InboundStreams streams) {
+    this.streams = streams;
+  }
+
+  /** Why the release of a caller is too old for a cluster; null if it is not. */
+  static String reason(Metadata headers, ClusterSnapshot cluster) {
+    String text = headers.get(FORMAT_KEY);
+    boolean isStated = text != null && text.matches("[0-9]{1,9}");
+    int supported = isStated ? Integer.parseInt(text) : ClusterFormat.FIRST;
+    if (supported < cluster.format()) {
+      return "its release is too old: it supports cluster format %d, and the cluster uses %d; upgrade it"
+          .formatted(supported, cluster.format());
+    } else if (isStated || headers.containsKey(HISTORY_KEY)) {
+      return null;
+    } else if (cluster.autopilot().enabled()) {
+      return "its release is too old for a cluster that manages its own membership; upgrade it";
+    }
+    return cluster.moveFinished()
+        ? "its release is too old for a cluster that has finished its move from etcd; upgrade it"
+        : null;
+  }
+
+  /**
+   * Notes a refused caller. While the member has a stream open, the caller is some other process,
+   * and says nothing about it.
+   */
+  void refused(PeerHost host, long memberId, String reason) {
+    boolean isMember = host.cluster().members().stream().anyMatch(each -> each.id() == memberId);
+    synchronized (this) {
+      if (isMember && memberId != host.memberId() && !streams.hasOpenStream(memberId)) {
+        outdated.add(memberId);
+        host.health().report(memberId, Condition.TOO_OLD, reason);
+      }
+    }
+  }
+
+  /** Notes that a member has opened a stream, and so runs a release that is new enough. */
+  synchronized void accepted(PeerHost host, long memberId) {
+    if (outdated.remove(memberId)) {
+      host.health().clear(memberId, Condition.TOO_OLD);
+    }
+  }
+
+  boolean contains(long memberId) {
+    return !outdated.isEmpty() && outdated.contains(memberId);
+  }
+}
