@@ -34,6 +34,8 @@ import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.maintenance.MaintenanceTasks;
+import dev.balsa.server.member.maintenance.UpgradeFinisher;
+import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.NetworkLibraries;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
 import dev.balsa.server.platform.logging.Log;
@@ -117,6 +119,9 @@ public final class ServerComponents implements AutoCloseable {
    *     if it has no peers
    */
   public void start(BalsaConfig given, boolean standalone) throws IOException {
+    if (!standalone) { // a process has logged this already
+      LOG.info("starting a member", "release", Build.CURRENT.label());
+    }
     BalsaConfig config = JoinDefaults.apply(given);
     join = JoinSettings.isOn(config) ? new JoinSetup(config, platform) : null;
     try {
@@ -313,7 +318,9 @@ public final class ServerComponents implements AutoCloseable {
             platform.store(),
             metrics,
             network,
-            MaintenanceTasks::tasks,
+            config.get(ClusterSettings.FINISH_UPGRADE)
+                ? UpgradeFinisher.addedTo(MaintenanceTasks::tasks)
+                : MaintenanceTasks::tasks,
             audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
     if (peerPort != null && expectsPeers(config)) {
       peerPort.open();

@@ -91,6 +91,12 @@ public final class ClusterSettings {
           "5s",
           "Interval at which the leader checks whether a downgrade has finished.");
 
+  public static final Setting<Boolean> FINISH_UPGRADE =
+      Setting.off(
+          "balsa-finish-upgrade",
+          "Finish an upgrade as soon as all members run the new release, as balsactl cluster"
+              + " finish-upgrade does. Afterwards you cannot roll back.");
+
   static SettingGroup group() {
     return new SettingGroup(
         "Cluster",
@@ -105,6 +111,7 @@ public final class ClusterSettings {
             MAX_LEARNERS,
             OBSERVER,
             OBSERVER_TIMEOUT,
-            DOWNGRADE_CHECK_TIME));
+            DOWNGRADE_CHECK_TIME,
+            FINISH_UPGRADE));
   }
 }

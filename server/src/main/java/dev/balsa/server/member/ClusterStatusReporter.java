@@ -7,11 +7,14 @@ import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.member.membership.AutopilotReport;
+import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberProfile;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
+import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.command.HealthProto.HealthReport;
 import java.util.Map;
 import java.util.TreeMap;
@@ -77,6 +80,7 @@ final class ClusterStatusReporter {
             .setClusterId(cluster.clusterId())
             .setMemberId(cluster.memberId())
             .setLeader(leaderId)
+            .setFormat(now.format())
             .setSelfManaging(state.enabled())
             .setPaused(state.paused())
             .setConfiguredVoters(state.enabled() ? state.voters() : 0)
@@ -149,8 +153,11 @@ final class ClusterStatusReporter {
             .setEphemeral(profile.ephemeral())
             .setStopping(profile.isStopping());
     if (self) {
+      seen.setRelease(Build.CURRENT.label()).setSupportedFormat(ClusterFormat.LATEST);
       seen.setZone(cluster.zone()).setAppliedIndex(cluster.status().appliedIndex());
     } else if (response != null) {
+      Release release = ReleaseReport.of(response);
+      seen.setRelease(release.getName()).setSupportedFormat(release.getSupportedFormat());
       seen.setZone(ZoneLabel.of(response)).setAppliedIndex(response.getRaftAppliedIndex());
     }
     return seen;

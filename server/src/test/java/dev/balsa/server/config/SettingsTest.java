@@ -57,6 +57,7 @@ class SettingsTest {
       balsa-encryption-previous-command ""
       balsa-encryption-previous-key-file ""
       balsa-ephemeral false
+      balsa-finish-upgrade false
       balsa-founders 0
       balsa-join ""
       balsa-join-secret-file ""

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 /** The commands {@code balsactl cluster …}. */
 @Command(
     name = "cluster",
-    description = "Shows the state of the cluster, and steers one that runs with --balsa-join.")
+    description =
+        "Shows the state of the cluster, finishes upgrades, and steers one that runs with --balsa-join.")
 final class ClusterCommand extends CtlCommand {
 
   @Command(
@@ -79,6 +80,19 @@ final class ClusterCommand extends CtlCommand {
     return set(AutopilotMethods.RESUME, "Automatic membership changes are resumed");
   }
 
+  @Command(
+      name = "finish-upgrade",
+      description = {
+        "Enables what the previous release cannot read. Afterwards you cannot roll back.",
+        "Every member must be up and run the new release. balsactl cluster status says what it"
+            + " enables."
+      })
+  int finishUpgrade() {
+    return set(
+        AutopilotMethods.FINISH_UPGRADE,
+        "The upgrade is finished; the cluster refuses members of older releases");
+  }
+
   private int set(MethodDescriptor<Empty, ClusterStatus> method, String done) {
     return call(() -> change(method, Empty.getDefaultInstance(), done));
   }
@@ -87,6 +101,10 @@ final class ClusterCommand extends CtlCommand {
     try {
       return request.get();
     } catch (InvalidRequestException e) {
+      if (e.getMessage().contains("unknown method")) {
+        throw new UserError(
+            UserError.FAILED, "this endpoint runs an older release of Balsa: upgrade it first");
+      }
       throw e.getMessage().contains("unknown service")
           ? new UserError(
               UserError.FAILED,

@@ -25,6 +25,7 @@ record ClusterStatusView(ClusterStatus status) {
     }
     lines.add("Survives:    " + tolerance());
     lines.add("Automation:  " + automation());
+    releases().forEach(release -> lines.add("Release:     " + release));
     if (!status.getWaitingFor().isEmpty()) {
       lines.add("Waiting for: " + status.getWaitingFor());
     }
@@ -131,6 +132,26 @@ record ClusterStatusView(ClusterStatus status) {
     return voters.entrySet().stream()
         .map(zone -> zone.getKey() + " (" + voters(zone.getValue()) + ")")
         .collect(Collectors.joining(", "));
+  }
+
+  /** The releases of the members that responded; with their names if they differ. */
+  private List<String> releases() {
+    TreeMap<String, List<String>> names = new TreeMap<>();
+    for (Member member : status.getMembersList()) {
+      if (member.getSupportedFormat() != 0) {
+        String release = member.getRelease().isEmpty() ? "an older one" : member.getRelease();
+        names.computeIfAbsent(release, key -> new ArrayList<>()).add(nameOf(member.getId()));
+      }
+    }
+    return names.size() == 1
+        ? List.copyOf(names.keySet())
+        : names.entrySet().stream()
+            .map(
+                each ->
+                    each.getKey()
+                        + " on "
+                        + each.getValue().stream().sorted().collect(Collectors.joining(", ")))
+            .toList();
   }
 
   private String tolerance() {

@@ -43,6 +43,7 @@ final class Routes {
       /v3/cluster/voters                   balsa.Autopilot/SetVoters
       /v3/cluster/pause                    balsa.Autopilot/PauseAutopilot
       /v3/cluster/resume                   balsa.Autopilot/ResumeAutopilot
+      /v3/cluster/finish-upgrade           balsa.Autopilot/FinishUpgrade
       /v3/maintenance/alarm                etcdserverpb.Maintenance/Alarm
       /v3/maintenance/status               etcdserverpb.Maintenance/Status
       /v3/maintenance/defragment           etcdserverpb.Maintenance/Defragment

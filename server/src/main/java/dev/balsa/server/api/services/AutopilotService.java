@@ -8,7 +8,9 @@ import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.maintenance.UpgradeFinisher;
 import dev.balsa.server.state.apply.AutopilotState;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
 import io.grpc.ServerServiceDefinition;
@@ -26,6 +28,7 @@ record AutopilotService(ApiContext context) {
         .unary("SetVoters", this::setVoters)
         .unary("PauseAutopilot", (bytes, call) -> setPaused(bytes, call, true))
         .unary("ResumeAutopilot", (bytes, call) -> setPaused(bytes, call, false))
+        .unary("FinishUpgrade", this::finishUpgrade)
         .build();
   }
 
@@ -50,6 +53,31 @@ record AutopilotService(ApiContext context) {
   private void setPaused(byte[] bytes, UnaryCall call, boolean paused) throws IOException {
     RequestChecks.verify(Empty.parser(), bytes);
     change(call, reply -> context.membership().setPaused(paused, reply));
+  }
+
+  private void finishUpgrade(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(Empty.parser(), bytes);
+    Runnable permitted =
+        () -> {
+          if (context.cluster().format() == ClusterFormat.LATEST) {
+            call.answer(WireMessage.of(context.membership().clusterStatus()));
+            return;
+          }
+          UpgradeFinisher.finish(
+              context.memberApi(),
+              obstacles ->
+                  call.fail(
+                      Status.FAILED_PRECONDITION.withDescription(
+                          "etcdserver: cannot finish the upgrade: " + obstacles)),
+              outcome -> answer(call, outcome));
+        };
+    // The member list has to be current, also without users.
+    context
+        .authorizer()
+        .authorize(
+            call,
+            CallAuthorizer.ROOT,
+            () -> context.authorizer().afterCatchUp(permitted, call::fail));
   }
 
   private void change(UnaryCall call, Consumer<CommandReply> propose) {

@@ -32,6 +32,10 @@ public final class AutopilotMethods {
   public static final MethodDescriptor<Empty, ClusterStatus> RESUME =
       method("ResumeAutopilot", Empty.getDefaultInstance());
 
+  /** Raises the cluster format to the latest; works in every cluster. */
+  public static final MethodDescriptor<Empty, ClusterStatus> FINISH_UPGRADE =
+      method("FinishUpgrade", Empty.getDefaultInstance());
+
   private AutopilotMethods() {}
 
   private static <Q extends Message> MethodDescriptor<Q, ClusterStatus> method(
