@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.AuthEnableRequest;
 import dev.balsa.api.AuthGrpc;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Ports;
 import dev.balsa.server.api.wire.AuthWarning;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.tls.TestAuthority;
@@ -114,6 +115,32 @@ class SecuredJoinTest extends JoiningServers {
     assertTrue(
         cluster("c").members().stream()
             .allMatch(each -> each.peerUrls().get(0).startsWith("https://localhost:")));
+  }
+
+  @Test
+  void aCertificateForTheJoinNameIsAcceptedAtAnAdvertisedAddress() throws Exception {
+    TestAuthority authority = TestAuthority.in(directory.resolve("certificates"), "known");
+    KeyFiles shared = authority.issue("member", Wish.of("member", "localhost"));
+    flags.addAll(
+        List.of(
+            "--balsa-join=localhost:%d,localhost:%d".formatted(peerPort(0), peerPort(1)),
+            "--balsa-voters=2",
+            "--peer-cert-file=" + shared.certificate(),
+            "--peer-key-file=" + shared.key(),
+            "--peer-trusted-ca-file=" + authority.certificate()));
+    start("a", 0, listen(0), listen(0).replace("listen", "initial-advertise"));
+    start("b", 1, listen(1), listen(1).replace("listen", "initial-advertise"));
+    put("a", "replicated");
+    assertEquals("replicated", get("b"));
+  }
+
+  @Test
+  void noClusterIsFoundedWithAnAdvertisedUrlThatDoesNotAnswer() {
+    String wrong = Ports.url(peerPort(2));
+    flags.addAll(List.of(joinList(0, 1), "--balsa-voters=2"));
+    start("a", 0);
+    start("b", 1, "--initial-advertise-peer-urls=" + wrong);
+    awaitReason("a", "no answer from " + wrong + " (b advertises it: ");
   }
 
   @Test

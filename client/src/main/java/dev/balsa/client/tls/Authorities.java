@@ -26,8 +26,17 @@ public final class Authorities {
    * @param file PEM; null for the authorities that the runtime trusts
    */
   public static X509ExtendedTrustManager read(Path file) throws IOException {
+    return read(file, List.of());
+  }
+
+  /**
+   * Returns a trust manager for the authorities in a file.
+   *
+   * @param aliases names that a server's certificate may have in place of its host
+   */
+  public static X509ExtendedTrustManager read(Path file, List<String> aliases) throws IOException {
     try {
-      return file == null ? in(null) : of(new PemFile(file).certificates());
+      return of(file == null ? ofRuntime() : new PemFile(file).certificates(), aliases);
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "cannot load the CA certificates in " + file + ": " + e.getMessage(), e);
@@ -41,7 +50,7 @@ public final class Authorities {
    */
   public static X509ExtendedTrustManager in(KeyStore store) throws GeneralSecurityException {
     if (store == null) {
-      return of(ofRuntime());
+      return of(ofRuntime(), List.of());
     }
     List<X509Certificate> authorities = new ArrayList<>();
     for (String alias : Collections.list(store.aliases())) {
@@ -49,11 +58,11 @@ public final class Authorities {
         authorities.add(found);
       }
     }
-    return of(authorities);
+    return of(authorities, List.of());
   }
 
-  private static X509ExtendedTrustManager of(List<X509Certificate> authorities)
-      throws CertificateException {
+  private static X509ExtendedTrustManager of(
+      List<X509Certificate> authorities, List<String> aliases) throws CertificateException {
     if (!authorities.isEmpty()
         && authorities.stream().allMatch(TlsLibrary::hasEmptySubject)
         && TlsLibrary.fastest() == TlsLibrary.JDK) {
@@ -61,7 +70,7 @@ public final class Authorities {
           "Java's TLS, the only one on this platform, cannot read a certificate without an issuer; "
               + TlsLibrary.REMEDY);
     }
-    return new AuthorityTrust(authorities);
+    return new AuthorityTrust(authorities, aliases);
   }
 
   private static List<X509Certificate> ofRuntime() throws GeneralSecurityException {

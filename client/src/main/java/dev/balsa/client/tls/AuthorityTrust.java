@@ -18,11 +18,14 @@ import javax.net.ssl.SSLSocket;
 final class AuthorityTrust extends Distrust {
 
   private final List<X509Certificate> authorities;
+  private final List<String> aliases;
   private final ChainVerifier verifier;
 
-  AuthorityTrust(List<X509Certificate> authorities) throws CertificateException {
+  AuthorityTrust(List<X509Certificate> authorities, List<String> aliases)
+      throws CertificateException {
     super("cannot check a server's certificate without its host name");
     this.authorities = List.copyOf(authorities);
+    this.aliases = List.copyOf(aliases);
     this.verifier = new ChainVerifier(authorities);
   }
 
@@ -51,6 +54,11 @@ final class AuthorityTrust extends Distrust {
       checkServerTrusted(chain, authType); // rejects
     }
     verifier.verify(chain, Purpose.SERVER, Instant.now());
+    for (String alias : aliases) {
+      if (HostNames.matches(chain[0], alias)) {
+        return;
+      }
+    }
     HostNames.check(chain[0], host);
   }
 

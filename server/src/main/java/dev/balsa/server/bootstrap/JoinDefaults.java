@@ -1,23 +1,29 @@
 package dev.balsa.server.bootstrap;
 
 import dev.balsa.client.dns.HostPort;
-import dev.balsa.client.tls.HostNames;
+import dev.balsa.client.pem.PemFile;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.env.SocketFiles;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -26,10 +32,13 @@ import java.util.stream.Collectors;
  */
 public final class JoinDefaults {
 
+  private static final Log LOG = Log.of(JoinDefaults.class);
+
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
 
   private final BalsaConfig given;
+  private final HostNetwork network;
   private final BalsaConfig.Builder derived;
 
   /** The host for listen URLs. */
@@ -38,18 +47,38 @@ public final class JoinDefaults {
   /** The host for advertised URLs. */
   private String host;
 
+  private Optional<LastAddress> chosen = Optional.empty();
   private int peerPort;
   private int clientPort = CLIENT_PORT;
 
-  private JoinDefaults(BalsaConfig given) {
+  /** Why the address is only a guess; empty if it is not. */
+  private String doubt = "";
+
+  /**
+   * The settings with the derived values.
+   *
+   * @param doubt why the address is only a guess, which other members must not learn; empty if it
+   *     is not
+   * @param address what to remember for the next start; empty if the settings name the address
+   */
+  record Result(BalsaConfig config, String doubt, Optional<LastAddress> address) {}
+
+  private JoinDefaults(BalsaConfig given, HostNetwork network) {
     this.given = given;
+    this.network = network;
     this.derived = given.toBuilder();
     this.peerPort = JoinSettings.peerPort(given);
   }
 
   /** Returns the settings with the derived values; unchanged without {@code --balsa-join}. */
   public static BalsaConfig apply(BalsaConfig config) throws IOException {
-    return JoinSettings.isOn(config) ? new JoinDefaults(config).derive() : config;
+    return JoinSettings.isOn(config) ? derive(config, new SystemNetwork()).config() : config;
+  }
+
+  static Result derive(BalsaConfig config, HostNetwork network) throws IOException {
+    JoinDefaults defaults = new JoinDefaults(config, network);
+    BalsaConfig derived = defaults.derive();
+    return new Result(derived, defaults.doubt, defaults.chosen);
   }
 
   private BalsaConfig derive() throws IOException {
@@ -62,11 +91,18 @@ public final class JoinDefaults {
             .map(HostPort::toString)
             .collect(Collectors.joining(",")));
     if (!given.isGiven(MemberSettings.NAME)) {
-      String base = isLoopback(host) ? host : LocalAddresses.hostName().orElse(host);
+      String base =
+          UrlList.isLoopback(host)
+              ? host
+              : network.hostName().filter(name -> !UrlList.isLoopback(name)).orElse(host);
       derived.set(MemberSettings.NAME, peerPort == PEER_PORT ? base : base + "-" + peerPort);
     }
     String peerScheme = JoinSettings.usesTls(given) ? "https" : "http";
-    setDefault(MemberSettings.LISTEN_PEER_URLS, List.of(url(peerScheme, bindHost, peerPort)));
+    derived.set(
+        MemberSettings.LISTEN_PEER_URLS,
+        given.isGiven(MemberSettings.LISTEN_PEER_URLS)
+            ? current(given.listenPeerUrls())
+            : List.of(url(peerScheme, bindHost, peerPort)));
     setDefault(
         ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, List.of(url(peerScheme, host, peerPort)));
     List<URI> clientUrls = clientUrls();
@@ -79,20 +115,28 @@ public final class JoinDefaults {
     if (given.isGiven(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS)) {
       host = UrlList.hostOf(given.initialAdvertisePeerUrls().get(0));
       boolean own =
-          isLoopback(host)
-              || (HostNames.isLiteral(host) && LocalAddresses.isLocal(InetAddress.getByName(host)));
+          host.equals("localhost")
+              || (UrlList.isAddress(host) && network.isLocal(InetAddress.getByName(host)));
       bindHost = own ? host : "0.0.0.0";
       return;
     }
+    LocalAddresses local =
+        new LocalAddresses(
+            network,
+            JoinSettings.addresses(given),
+            LastAddress.read(given),
+            Files.isDirectory(given.memberDir().resolve("store")));
     boolean listens = given.isGiven(MemberSettings.LISTEN_PEER_URLS);
     InetAddress address =
-        listens ? InetAddress.getByName(UrlList.hostOf(given.listenPeerUrls().get(0))) : null;
+        listens && !given.get(DerivedSettings.LISTEN_ADDRESS)
+            ? InetAddress.getByName(UrlList.hostOf(given.listenPeerUrls().get(0)))
+            : null;
     if (address == null || address.isAnyLocalAddress()) {
-      InetSocketAddress found =
-          LocalAddresses.find(JoinSettings.addresses(given), peerPort, listens);
-      address = found.getAddress();
-      if (found.getPort() != peerPort) {
-        peerPort = found.getPort();
+      LocalAddresses.Choice found = local.find(peerPort, listens);
+      address = found.address().getAddress();
+      doubt = found.doubt();
+      if (found.address().getPort() != peerPort) {
+        peerPort = found.address().getPort();
         clientPort = peerPort - 1;
       }
     }
@@ -100,13 +144,48 @@ public final class JoinDefaults {
     String certificate = given.get(PeerTlsSettings.PEER_CERT_FILE);
     host =
         JoinSettings.usesTls(given) && !certificate.isEmpty()
-            ? LocalAddresses.nameIn(certificate, address, JoinSettings.addresses(given))
+            ? hostIn(certificate, local, address)
             : bindHost;
+    chosen = Optional.of(new LastAddress(address, host));
+  }
+
+  private String hostIn(String file, LocalAddresses local, InetAddress address) throws IOException {
+    Optional<String> name;
+    try {
+      name = local.nameIn(new PemFile(Path.of(file)).certificates().get(0), address);
+    } catch (CertificateParsingException e) {
+      throw new StartException("cannot read the names in " + file, e);
+    }
+    String problem =
+        "the peer certificate is valid for neither %s, a name of it, nor a name in --balsa-join, so other members will reject it"
+            .formatted(bindHost);
+    if (name.isEmpty() && local.hasData()) {
+      LOG.warn(problem + "; set --initial-advertise-peer-urls");
+    } else if (name.isEmpty() && doubt.isEmpty()) {
+      doubt = problem;
+    }
+    return name.orElse(bindHost);
+  }
+
+  /** Given listen URLs, with the present address where they have one that was derived earlier. */
+  private List<URI> current(List<URI> urls) {
+    if (!given.get(DerivedSettings.LISTEN_ADDRESS)) {
+      return urls;
+    }
+    String earlier = UrlList.hostOf(given.listenPeerUrls().get(0));
+    return urls.stream()
+        .map(
+            url ->
+                earlier.equals(UrlList.hostOf(url))
+                    ? url(url.getScheme(), bindHost, HostPort.of(url).port())
+                    : url)
+        .distinct()
+        .toList();
   }
 
   private List<URI> clientUrls() {
     if (given.isGiven(MemberSettings.LISTEN_CLIENT_URLS)) {
-      return given.listenClientUrls();
+      return current(given.listenClientUrls());
     }
     boolean tls =
         !given.get(ClientTlsSettings.CERT_FILE).isEmpty() || given.get(ClientTlsSettings.AUTO_TLS);
@@ -117,7 +196,7 @@ public final class JoinDefaults {
       port = Math.max(0, HostPort.of(given.advertiseClientUrls().get(0)).port());
     }
     List<URI> urls = new ArrayList<>(List.of(url(scheme, bindHost, port)));
-    if (!isLoopback(bindHost) && !isWildcard(bindHost)) {
+    if (!UrlList.isLoopback(bindHost) && !UrlList.isWildcard(bindHost)) {
       urls.add(url(scheme, "127.0.0.1", port));
     }
     return urls;
@@ -128,12 +207,13 @@ public final class JoinDefaults {
     List<URI> all = new ArrayList<>();
     for (URI url : listened) {
       String at = SocketFiles.isSocketUrl(url) ? "" : UrlList.hostOf(url);
-      boolean replaced = isWildcard(at) || at.equals(bindHost);
+      boolean replaced = UrlList.isWildcard(at) || at.equals(bindHost);
       all.add(replaced ? url(url.getScheme(), host, HostPort.of(url).port()) : url);
     }
     List<URI> remote =
         all.stream()
-            .filter(url -> !SocketFiles.isSocketUrl(url) && !isLoopback(UrlList.hostOf(url)))
+            .filter(
+                url -> !SocketFiles.isSocketUrl(url) && !UrlList.isLoopback(UrlList.hostOf(url)))
             .toList();
     return (remote.isEmpty() ? all : remote).stream().distinct().toList();
   }
@@ -146,15 +226,5 @@ public final class JoinDefaults {
 
   private static URI url(String scheme, String host, int port) {
     return URI.create(scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
-  }
-
-  private static boolean isLoopback(String host) {
-    return host.equals("localhost")
-        || host.equals("::1")
-        || (host.startsWith("127.") && HostNames.isLiteral(host));
-  }
-
-  private static boolean isWildcard(String host) {
-    return host.equals("0.0.0.0") || host.equals("::");
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.server.bootstrap;
 
+import dev.balsa.client.dns.HostPort;
 import dev.balsa.client.tls.CipherSuites;
 import dev.balsa.server.cluster.peer.PeerTls;
 import dev.balsa.server.config.BalsaConfig;
@@ -7,6 +8,7 @@ import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.HttpSettings;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.config.Setting;
@@ -76,7 +78,12 @@ public final class TlsConfigFactory {
       return new PeerTls(null, null, serverName);
     }
     TlsConfig tls = new TlsConfigFactory(config, clock).peer(config.listenPeerUrls());
-    return new PeerTls(TlsServer.open(tls), TlsClient.open(tls), serverName);
+    List<String> joinNames =
+        JoinSettings.addresses(config).stream()
+            .map(HostPort::host)
+            .filter(host -> !UrlList.isAddress(host))
+            .toList();
+    return new PeerTls(TlsServer.open(tls), TlsClient.open(tls, joinNames), serverName);
   }
 
   private TlsConfig client(List<URI> urls, List<String> suites) throws IOException {

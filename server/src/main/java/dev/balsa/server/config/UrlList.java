@@ -1,10 +1,14 @@
 package dev.balsa.server.config;
 
 import dev.balsa.client.dns.HostPort;
+import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -13,6 +17,9 @@ public final class UrlList {
 
   private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
   private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
+  private static final Pattern LOCALHOST =
+      Pattern.compile(
+          "(?i)(localhost[46]?(\\.localdomain[46]?)?|.+\\.localhost|ip6-(localhost|loopback))\\.?");
 
   private UrlList() {}
 
@@ -71,6 +78,31 @@ public final class UrlList {
   public static String hostOf(URI url) {
     String host = HostPort.of(url).host();
     return host != null && host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+  }
+
+  /** Whether a host is an IP address, with or without brackets. */
+  public static boolean isAddress(String host) {
+    return address(host).isPresent();
+  }
+
+  /** Whether a host is a loopback address in any spelling, or a name that stands for one. */
+  public static boolean isLoopback(String host) {
+    return LOCALHOST.matcher(host).matches()
+        || address(host).filter(InetAddress::isLoopbackAddress).isPresent();
+  }
+
+  /** Whether a host stands for all addresses of the machine. */
+  public static boolean isWildcard(String host) {
+    return address(host).filter(InetAddress::isAnyLocalAddress).isPresent();
+  }
+
+  private static Optional<InetAddress> address(String host) {
+    try {
+      return Optional.of(
+          InetAddress.getByAddress(NetUtil.createByteArrayFromIpAddressString(host)));
+    } catch (UnknownHostException notAnAddress) {
+      return Optional.empty();
+    }
   }
 
   /** Whether a socket can be bound to the URL's host without a DNS query. */

@@ -78,7 +78,16 @@ final class Founding {
         report.getBackups() == BackupState.RESTORABLE
             ? "a backup exists, but this member may not found a cluster (--balsa-bootstrap)"
             : report.getBackupReason();
-    return report.equals(self) ? reason : Reports.describe(report.getSelf()) + " says: " + reason;
+    if (report.equals(self)) {
+      return reason;
+    }
+    // A StatefulSet replaces no further pod while the first new one is not ready.
+    String advice =
+        report.getBackups() == BackupState.BLOCKING && self.getBackups() == BackupState.ABSENT
+            ? "; this member finds no backups and no error: if its settings are the corrected ones,"
+                + " restart the others with them (in Kubernetes, delete their pods)"
+            : "";
+    return Reports.describe(report.getSelf()) + " says: " + reason + advice;
   }
 
   private Optional<Peer> restorer() {

@@ -6,6 +6,7 @@ import dev.balsa.server.cluster.join.JoinProto.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,8 +63,42 @@ final class Survey {
           answer -> {
             pending.remove(url);
             outcomes.put(url, answer);
+            if (isFellowFounder(answer)) {
+              answer.report().getSelf().getUrlsList().forEach(this::ask);
+            }
           });
     }
+  }
+
+  private boolean isFellowFounder(Answer answer) {
+    return !self.getHasData()
+        && answer.reply() != null
+        && !answer.report().getHasData()
+        && !isForeign(answer)
+        && context.trusts(answer.proof());
+  }
+
+  /**
+   * Why Raft could not reach a member, which it dials at an advertised URL and not at the address
+   * in the join list; empty if it could.
+   */
+  private Optional<String> unreachable(Report member) {
+    String problem = "";
+    for (String url : member.getSelf().getUrlsList()) {
+      Answer answer =
+          outcomes.getOrDefault(
+              url, Answer.failure(url, isOwn(url) ? "so does this member" : "timed out"));
+      if (answer.reply() != null && answer.report().getProcess() == member.getProcess()) {
+        return Optional.empty();
+      }
+      problem =
+          "%s (%s advertises it: %s)"
+              .formatted(
+                  url,
+                  member.getSelf().getName(),
+                  answer.reply() == null ? answer.error() : "another member answers");
+    }
+    return Optional.of(problem);
   }
 
   private boolean isOwn(String url) {
@@ -99,6 +134,11 @@ final class Survey {
       } else if (isForeign(answer)) {
         foreign++;
       }
+    }
+    if (silent.isEmpty()) {
+      answers.stream()
+          .filter(this::isFellowFounder)
+          .forEach(answer -> unreachable(answer.report()).ifPresent(silent::add));
     }
     int addresses = urls.size() + resolution.unresolved().size();
     return new Result(answers, List.copyOf(silent), addresses, foreign, foundSelf);

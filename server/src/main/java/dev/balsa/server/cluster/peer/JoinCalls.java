@@ -2,7 +2,6 @@ package dev.balsa.server.cluster.peer;
 
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
-import dev.balsa.client.tls.HostNames;
 import dev.balsa.server.cluster.join.JoinNetwork;
 import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.tls.HandshakeErrors;
@@ -33,6 +32,9 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
 
   private static final int CONNECT_MILLIS = 1_000;
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The address that Debian gives a host's own name. */
+  private static final String DEBIAN_HOST = "127.0.1.1";
 
   private final PeerTransport transport;
   private final List<HostPort> joinList;
@@ -104,9 +106,7 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
 
   private String url(HostPort entry, InetAddress address) {
     String ip = NetUtil.toAddressString(address);
-    boolean literal = entry.host().startsWith("[") || HostNames.isLiteral(entry.host());
-    // Debian gives the host's own name this address, on which the member does not listen.
-    if (!literal && ip.equals("127.0.1.1") && entry.port() == HostPort.of(own).port()) {
+    if (isOwnLoopback(entry.port(), address)) {
       return own.toString();
     }
     String url = own.getScheme() + "://" + NetUtil.toSocketAddressString(ip, entry.port());
@@ -118,6 +118,27 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
       serverNames.put(url, List.copyOf(names));
     }
     return url;
+  }
+
+  /**
+   * Whether an entry stands for this member although it does not listen there: {@code /etc/hosts}
+   * often gives a host's own name a loopback address. Members that run on loopback themselves may
+   * share a port, each with its own address.
+   */
+  private boolean isOwnLoopback(int port, InetAddress address) {
+    if (port != HostPort.of(own).port()
+        || !(address.isLoopbackAddress() || address.isAnyLocalAddress())) {
+      return false;
+    }
+    try {
+      List<InetAddress> mine = List.of(dns.addresses(UrlList.hostOf(own)));
+      return mine.contains(address)
+          || mine.stream().noneMatch(InetAddress::isLoopbackAddress)
+          || (address.getHostAddress().equals(DEBIAN_HOST)
+              && mine.contains(InetAddress.getLoopbackAddress()));
+    } catch (UnknownHostException notInDns) {
+      return true;
+    }
   }
 
   @Override

@@ -76,6 +76,15 @@ public final class TlsClient {
    *     operator
    */
   public static TlsClient open(TlsConfig config) throws IOException {
+    return open(config, List.of());
+  }
+
+  /**
+   * Reads the files for the first time.
+   *
+   * @param aliases names that a server's certificate may have in place of its host
+   */
+  public static TlsClient open(TlsConfig config, List<String> aliases) throws IOException {
     String what = "calls to " + config.endpoint() + "s";
     TlsConfig.KeyFiles files = config.outgoing();
     if (!config.server().equals(files)) {
@@ -88,7 +97,7 @@ public final class TlsClient {
         ReloadingValue.of(
             what,
             Collections.singletonList(config.authorities()),
-            () -> config.selfSigned() ? null : Authorities.read(config.authorities()));
+            () -> config.selfSigned() ? null : Authorities.read(config.authorities(), aliases));
     return new TlsClient(
         odd ->
             recipe(

@@ -90,6 +90,7 @@ class FoundingTest {
     assertWaits("has not finished on c", next(a, b, c.setBackups(BackupState.UNCHECKED)));
     c.setBackups(BackupState.BLOCKING).setBackupReason("restore it");
     assertWaits("c at http://c says: restore it", next(a, b, c));
+    assertWaits("in Kubernetes, delete their pods", next(a, b, c));
     a.setBackups(BackupState.RESTORABLE).setBackupFreshness(7);
     b.setBackups(BackupState.RESTORABLE).setBackupFreshness(9);
     Proposal proposal = accept(a, b, c);

@@ -1,0 +1,62 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClientTlsSettings;
+import dev.balsa.server.config.HttpSettings;
+import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.PeerTlsSettings;
+import dev.balsa.server.config.UrlList;
+import dev.balsa.server.platform.env.SocketFiles;
+import dev.balsa.server.platform.logging.Log;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Warns of ports through which anyone on the network can read and write all data. */
+final class ExposureCheck {
+
+  private static final Log LOG = Log.of(ExposureCheck.class);
+
+  private ExposureCheck() {}
+
+  /**
+   * @param hasUsers whether authentication is enabled
+   */
+  static void run(BalsaConfig config, boolean hasUsers, boolean hasPeerPort) {
+    List<URI> clients = new ArrayList<>(config.listenClientUrls());
+    clients.addAll(config.get(HttpSettings.LISTEN_CLIENT_HTTP_URLS));
+    if (!hasUsers) {
+      warn(
+          "client",
+          clients,
+          !config.get(ClientTlsSettings.TRUSTED_CA_FILE).isEmpty(),
+          "enable authentication, or require certificates with --trusted-ca-file");
+    }
+    boolean joins = JoinSettings.isOn(config);
+    if (hasPeerPort && (!joins || config.get(JoinSettings.SECRET_FILE).isEmpty())) {
+      warn(
+          "peer",
+          config.listenPeerUrls(),
+          !config.get(PeerTlsSettings.PEER_TRUSTED_CA_FILE).isEmpty(),
+          (joins ? "set --balsa-join-secret-file, or " : "")
+              + "require certificates with --peer-trusted-ca-file");
+    }
+  }
+
+  private static void warn(String port, List<URI> urls, boolean checksCertificates, String remedy) {
+    String open =
+        urls.stream()
+            .filter(
+                url -> !SocketFiles.isSocketUrl(url) && !UrlList.isLoopback(UrlList.hostOf(url)))
+            .filter(url -> !(checksCertificates && UrlList.isSecure(url)))
+            .map(URI::toString)
+            .collect(Collectors.joining(","));
+    if (!open.isEmpty()) {
+      LOG.warn(
+          "anyone who can reach the " + port + " port can read and change all data; " + remedy,
+          "urls",
+          open);
+    }
+  }
+}
