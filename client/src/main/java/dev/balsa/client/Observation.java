@@ -67,7 +67,16 @@ public final class Observation implements AutoCloseable, WatchListener {
     if (reason instanceof CompactedException) {
       watch();
     } else {
-      ended.completeExceptionally(reason);
+      end(reason);
+    }
+  }
+
+  private void end(Throwable reason) {
+    if (ended.completeExceptionally(reason) && !(reason instanceof ClientClosedException)) {
+      System.getLogger(Observation.class.getName())
+          .log(
+              System.Logger.Level.ERROR,
+              "the election " + election + " is no longer observed: " + reason);
     }
   }
 
@@ -84,7 +93,7 @@ public final class Observation implements AutoCloseable, WatchListener {
 
   private void seen(Optional<KeyValue> leader, Throwable failure) {
     if (failure != null && !isTemporary(Reply.reason(failure))) {
-      ended.completeExceptionally(Reply.reason(failure));
+      end(Reply.reason(failure));
       close();
       return;
     }

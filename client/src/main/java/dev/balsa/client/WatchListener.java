@@ -29,11 +29,18 @@ public interface WatchListener {
 
   /**
    * Called when the watch has ended for another reason than {@link Watcher#close}. It is the last
-   * call.
+   * call. By default, it logs a warning unless the client was closed.
    *
    * @param reason {@link CompactedException} if the next events have been compacted, or its
    *     subclass {@link ClusterRestoredException}; read the keys again and watch from the read's
    *     revision plus one
    */
-  default void onEnd(RuntimeException reason) {}
+  default void onEnd(RuntimeException reason) {
+    if (!(reason instanceof ClientClosedException)) {
+      System.getLogger(Watcher.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "a watch has ended and reports no more changes: " + reason);
+    }
+  }
 }

@@ -22,6 +22,9 @@ public final class Registration implements AutoCloseable {
   private Lease lease;
   private boolean closed;
 
+  /** Whether the last attempt to register again has failed. */
+  private volatile boolean failing;
+
   Registration(BalsaClient client, String key, ServiceEndpoint endpoint, Duration ttl) {
     this.client = client;
     this.key = key;
@@ -81,10 +84,13 @@ public final class Registration implements AutoCloseable {
     }
     var unused =
         register()
-            .exceptionally(
-                failure -> {
-                  later(failure);
-                  return this;
+            .whenComplete(
+                (registered, failure) -> {
+                  if (failure == null) {
+                    failing = false;
+                  } else {
+                    later(failure);
+                  }
                 });
   }
 
@@ -93,6 +99,13 @@ public final class Registration implements AutoCloseable {
     Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
     if (reason instanceof ClientClosedException) {
       return;
+    }
+    if (!failing) {
+      failing = true;
+      System.getLogger(Registration.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              key + " has lost its registration; it keeps trying: " + reason);
     }
     Lease useless;
     synchronized (this) {

@@ -58,7 +58,18 @@ final class ServiceResolver extends NameResolver {
   private void follow() {
     KeyRangeCache latest = discovery.follow(service);
     cache = latest;
-    var unusedReady = latest.ready().thenAccept(this::listen);
+    var unusedReady =
+        latest
+            .ready()
+            .whenComplete(
+                (loaded, failure) -> {
+                  if (failure == null) {
+                    listen(loaded);
+                  } else if (!latest.ended().toCompletableFuture().isDone()) {
+                    latest.close(); // the channel decides when to try again
+                    fail(Status.UNAVAILABLE.withCause(failure));
+                  }
+                });
     var unusedEnd =
         latest
             .ended()

@@ -1,7 +1,9 @@
 package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
 import dev.balsa.client.Bytes;
+import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.CompactedException;
 import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
@@ -39,18 +41,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When the connection is lost, the cache keeps its content and catches up afterwards. If the
  * history that it needs for that has been compacted, or the cluster was restored, it loads the
- * range again and reports the differences to listeners. If the client's embedded member is down for
- * good and there is no other, the cache ends, and {@link #get} and {@link #snapshot} throw {@link
- * UnavailableException} instead of returning old values.
+ * range again and reports the differences to listeners. If the first load finds no server, the
+ * cache keeps trying.
+ *
+ * <p>The cache ends if it can never be updated again: when its user may no longer read the range,
+ * or the client's embedded member is down for good and there is no other. It then logs the reason,
+ * and {@link #get} and {@link #snapshot} throw it instead of returning old values.
  */
 public final class KeyRangeCache implements AutoCloseable {
 
+  private static final System.Logger LOG = System.getLogger(KeyRangeCache.class.getName());
   private static final int PAGE_KEYS = 5_000;
   private static final long RELOAD_DELAY_MILLIS = 500;
 
   private final BalsaClient client;
   private final KeyRange range;
-  private final CompletableFuture<KeyRangeCache> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** Held while listeners are called, so that each of them sees the changes in order. */
@@ -63,6 +68,14 @@ public final class KeyRangeCache implements AutoCloseable {
   private final List<Waiter> waiters = new ArrayList<>();
   private long revision;
 
+  /** Replaced after each attempt at the first load that fails. */
+  private CompletableFuture<KeyRangeCache> ready = new CompletableFuture<>();
+
+  private boolean loadedOnce;
+
+  /** Whether the failure of the current load has been logged. */
+  private boolean failing;
+
   /** The revision up to which all changes have been reported to listeners. */
   private long notifiedRevision;
 
@@ -74,11 +87,11 @@ public final class KeyRangeCache implements AutoCloseable {
   private Throwable endReason;
 
   /** Why the content may no longer be read; null while it may. */
-  private UnavailableException outage;
+  private RuntimeException outage;
 
   /**
-   * Receives changes in order, on the client's executor. If it throws an exception, the cache is no
-   * longer updated and {@link #ended} fails with that exception.
+   * Receives changes in order, on the client's executor. If it throws an exception, the cache logs
+   * it and continues; that change is not reported again.
    */
   @FunctionalInterface
   public interface Listener {
@@ -109,9 +122,10 @@ public final class KeyRangeCache implements AutoCloseable {
 
   /**
    * Completes when the range has been loaded. Fails if no server answers within the client's
-   * request timeout; create another cache then.
+   * request timeout. The cache then keeps trying until it is closed, and another call of this
+   * method waits for the next attempt.
    */
-  public CompletionStage<KeyRangeCache> ready() {
+  public synchronized CompletionStage<KeyRangeCache> ready() {
     return ready;
   }
 
@@ -178,13 +192,21 @@ public final class KeyRangeCache implements AutoCloseable {
    */
   public void listen(Listener listener) {
     synchronized (notifyLock) {
-      snapshot().forEach((key, kv) -> listener.changed(key, Optional.empty(), Optional.of(kv)));
+      existing().forEach((key, kv) -> listener.changed(key, Optional.empty(), Optional.of(kv)));
       listeners.add(listener);
     }
   }
 
+  /** A cache that is still loading accepts listeners, also during an outage. */
+  private synchronized NavigableMap<Bytes, KeyValue> existing() {
+    return loadedOnce || endReason != null ? snapshot() : Collections.emptyNavigableMap();
+  }
+
   private void load() {
     synchronized (this) {
+      if (closed) {
+        return;
+      }
       restoresAtLoad = client.restoresDetected();
     }
     loadPage(range, 0, new TreeMap<>());
@@ -200,17 +222,16 @@ public final class KeyRangeCache implements AutoCloseable {
                   if (failure == null) {
                     try {
                       loadedPage(page, rest, at == 0 ? page.revision() : at, loaded);
-                    } catch (RuntimeException
-                        | Error e) { // thrown by a listener, or because the client is closed
+                    } catch (RuntimeException e) { // the client is closed
                       end(e);
+                    } catch (Error e) { // such as a passing lack of memory
+                      loadLater(e);
                     }
                   } else if (failure instanceof CompactedException
                       || (at > 0 && isFuture(failure))) {
                     load();
-                  } else if (isReloading() && isTemporary(failure)) {
-                    CompletableFuture.delayedExecutor(
-                            RELOAD_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(this::load);
+                  } else if (isTemporary(failure)) {
+                    loadLater(failure);
                   } else {
                     end(failure);
                   }
@@ -227,9 +248,37 @@ public final class KeyRangeCache implements AutoCloseable {
     return restoresAtLoad != client.restoresDetected();
   }
 
-  /** Whether the cache has been loaded before, and still has its content. */
-  private synchronized boolean isReloading() {
-    return !closed && ready.isDone();
+  private void loadLater(Throwable failure) {
+    CompletableFuture<KeyRangeCache> attempt = null;
+    boolean news;
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      news = !failing;
+      failing = true;
+      if (!loadedOnce) {
+        outage = unreadable(failure);
+        attempt = ready;
+        ready = new CompletableFuture<>();
+      }
+    }
+    CompletableFuture.delayedExecutor(RELOAD_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(this::load);
+    if (news) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot load the cache of " + range + "; it keeps trying: " + failure);
+    }
+    if (attempt != null) {
+      attempt.completeExceptionally(failure);
+    }
+  }
+
+  private RuntimeException unreadable(Throwable reason) {
+    return reason instanceof BalsaException known
+        ? known
+        : new IllegalStateException("the cache of " + range + " is not up to date", reason);
   }
 
   private static boolean isTemporary(Throwable failure) {
@@ -269,12 +318,15 @@ public final class KeyRangeCache implements AutoCloseable {
             });
         content.clear();
         content.putAll(loaded);
+        loadedOnce = true;
+        failing = false;
+        outage = endReason == null ? null : outage;
         revision = at; // lower than before after a restore
         notifiedRevision = Math.min(notifiedRevision, at - 1);
       }
       shown(at, changes);
     }
-    ready.complete(this);
+    ready().toCompletableFuture().complete(this);
   }
 
   private void apply(WatchBatch batch) {
@@ -299,15 +351,19 @@ public final class KeyRangeCache implements AutoCloseable {
     synchronized (this) {
       revision = Math.max(revision, at);
     }
-    try {
-      for (Change each : changes) {
-        for (Listener listener : List.copyOf(listeners)) {
+    for (Change each : changes) {
+      for (Listener listener : List.copyOf(listeners)) {
+        try {
           listener.changed(each.key(), each.before(), each.after());
+        } catch (Throwable thrown) { // other JVM languages throw checked exceptions, too
+          LOG.log(
+              System.Logger.Level.ERROR,
+              "a listener failed on the key " + each.key() + "; the cache continues",
+              thrown);
         }
       }
-    } finally { // the cache shows the revision, even if a listener fails
-      notifiedUpTo(at);
     }
+    notifiedUpTo(at);
   }
 
   private void notifiedUpTo(long at) {
@@ -328,7 +384,7 @@ public final class KeyRangeCache implements AutoCloseable {
             try {
               apply(batch);
             } catch (RuntimeException | Error thrown) {
-              closeWithError(thrown);
+              startOver(thrown);
             }
           }
 
@@ -361,27 +417,29 @@ public final class KeyRangeCache implements AutoCloseable {
     load();
   }
 
-  /** Ends the cache, because the listener that failed has missed a change. */
-  private void closeWithError(Throwable thrown) {
+  /** Loads the range again, because a change may be missing. */
+  private void startOver(Throwable thrown) {
     synchronized (this) {
-      closed = true;
       watcher.close();
     }
-    end(thrown);
+    loadLater(thrown);
   }
 
   private void end(Throwable reason) {
     List<Waiter> left;
+    boolean unexpected;
     synchronized (this) {
-      if (endReason == null) {
-        endReason = reason;
-        outage = reason instanceof UnavailableException unavailable ? unavailable : null;
-      }
+      unexpected = endReason == null && !closed && !(reason instanceof ClientClosedException);
+      endReason = endReason == null ? reason : endReason;
+      outage = unexpected ? unreadable(reason) : outage;
       left = List.copyOf(waiters);
       waiters.clear();
     }
-    ready.completeExceptionally(reason);
+    if (unexpected) {
+      LOG.log(System.Logger.Level.ERROR, "the cache of " + range + " has ended: " + reason);
+    }
     ended.completeExceptionally(reason);
+    ready().toCompletableFuture().completeExceptionally(reason);
     left.forEach(each -> each.arrived().completeExceptionally(reason));
   }
 

@@ -24,7 +24,7 @@ final class ConfigWatchExample {
 
       client.kv().put("config/limit", "20").await();
       client.kv().delete("config/limit").await();
-      return List.of(next(seen), next(seen), next(seen));
+      return List.of(next(seen), next(seen));
     }
   }
 

@@ -97,10 +97,9 @@ class ExamplesTest extends OnEachServer {
   }
 
   @Test
-  void aConfigurationIsWatched() throws Exception {
-    client.kv().put("config/limit", "10").await();
+  void aConfigurationIsWatchedInAnEmptyStore() throws Exception {
     List<String> seen = ConfigWatchExample.run(server.endpoint());
-    assertEquals(List.of("config/limit=10", "config/limit=20", "config/limit gone"), seen);
+    assertEquals(List.of("config/limit=20", "config/limit gone"), seen);
   }
 
   @Test

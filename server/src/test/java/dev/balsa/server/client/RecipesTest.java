@@ -17,9 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -202,36 +200,32 @@ class RecipesTest extends OnEachServer {
   }
 
   @Test
-  void aListenerThatThrowsClosesTheCacheDuringLoadOrWatch() throws Exception {
+  void aListenerThatThrowsStopsNeitherTheCacheNorOtherListeners() throws Exception {
     client.kv().put("c/a", "1").await();
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
     try (BalsaClient slow =
             BalsaClient.builder().endpoints(server.endpoints()).executor(held::add).build();
         KeyRangeCache loading = KeyRangeCache.follow(slow, KeyRange.prefix("c/"))) {
       loading.listen(RecipesTest::fail); // nothing is there yet, so it is told nothing
-      var waits = loading.awaitRevision(1);
       held.take().run();
-      assertEquals("told", failure(loading.ready()));
-      assertEquals("told", failure(loading.ended()));
-      waits.toCompletableFuture().get(20, TimeUnit.SECONDS); // it does show that revision
-      assertEquals("told", failure(loading.awaitRevision(Long.MAX_VALUE)));
+      assertEquals(
+          "1", loading.ready().toCompletableFuture().join().get("c/a").orElseThrow().valueText());
+      assertFalse(loading.ended().toCompletableFuture().isDone());
     }
     try (KeyRangeCache following = KeyRangeCache.follow(client, KeyRange.prefix("c/b"))) {
       following.ready().toCompletableFuture().get(20, TimeUnit.SECONDS);
+      List<String> received = Collections.synchronizedList(new ArrayList<>());
       following.listen(RecipesTest::fail);
+      following.listen((key, before, after) -> received.add(after.orElseThrow().valueText()));
       client.kv().put("c/b", "1").await();
-      assertEquals("told", failure(following.ended()));
+      long last = client.kv().put("c/b", "2").await().revision();
+      following.awaitRevision(last).toCompletableFuture().get(20, TimeUnit.SECONDS);
+      assertEquals("2", following.get("c/b").orElseThrow().valueText());
+      assertEquals(List.of("1", "2"), List.copyOf(received));
     }
   }
 
   private static void fail(Bytes key, Optional<KeyValue> before, Optional<KeyValue> after) {
     throw new IllegalStateException("told");
-  }
-
-  private static String failure(CompletionStage<?> stage) {
-    return assertThrows(
-            ExecutionException.class, () -> stage.toCompletableFuture().get(20, TimeUnit.SECONDS))
-        .getCause()
-        .getMessage();
   }
 }

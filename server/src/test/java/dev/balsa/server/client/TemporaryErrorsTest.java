@@ -7,12 +7,16 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.WatchGrpc;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Lease;
+import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Observation;
+import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.discovery.BalsaNameResolverProvider;
 import dev.balsa.client.discovery.Discovery;
+import dev.balsa.client.discovery.RoundRobin;
 import dev.balsa.client.discovery.ServiceEndpoint;
 import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.embedded.EmbeddedBalsa;
@@ -70,6 +74,50 @@ class TemporaryErrorsTest {
       busy.accept(KVGrpc.getRangeMethod());
       cache.awaitRevision(last).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertEquals("1", cache.get("c/a").orElseThrow().valueText());
+    }
+  }
+
+  @Test
+  void aCacheAndABalancerThatAreCreatedDuringAnOutageRecover(EmbeddedBalsa balsa) throws Exception {
+    ServiceEndpoint shop = ServiceEndpoint.at("a:1");
+    new Discovery(balsa.client()).register("shop", shop, TTL).toCompletableFuture().join();
+    busy.refuse(KVGrpc.getRangeMethod());
+    try (BalsaClient client = client(balsa);
+        KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("shop/"));
+        RoundRobin balancer = new Discovery(client).balance("shop")) {
+      assertThrows(CompletionException.class, cache.ready().toCompletableFuture()::join);
+      assertThrows(CompletionException.class, balancer.ready().toCompletableFuture()::join);
+      assertThrows(RetryLaterException.class, cache::snapshot);
+      BlockingQueue<Bytes> changed = new LinkedBlockingQueue<>();
+      cache.listen((key, before, after) -> changed.add(key));
+      busy.accept(KVGrpc.getRangeMethod());
+      Bytes key = changed.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertEquals(Set.of(key), cache.ready().toCompletableFuture().join().snapshot().keySet());
+      assertEquals(
+          List.of(shop),
+          balancer
+              .ready()
+              .exceptionallyCompose(earlier -> balancer.ready())
+              .toCompletableFuture()
+              .join()
+              .all());
+    }
+  }
+
+  @Test
+  void aCacheThatMayNoLongerReadSaysSoInsteadOfReturningOldValues() {
+    try (EmbeddedBalsa own = EmbeddedBalsa.start();
+        BalsaClient client = client(own);
+        KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix("c/"))) {
+      cache.ready().toCompletableFuture().join();
+      own.client().auth().addUser("root", "secret").await();
+      own.client().auth().addRole("root").await();
+      own.client().auth().grantRole("root", "root").await();
+      own.client().auth().enable().await();
+      own.member(0).stop();
+      own.member(0).start();
+      assertThrows(CompletionException.class, cache.ended().toCompletableFuture()::join);
+      assertThrows(NotAllowedException.class, () -> cache.get("c/a"));
     }
   }
 

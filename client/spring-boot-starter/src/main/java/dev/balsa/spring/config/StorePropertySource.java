@@ -97,8 +97,6 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
       cache = next;
       backoffMillis = INITIAL_BACKOFF_MILLIS;
     }
-    next.listen((key, before, after) -> refresh(next));
-    refresh(next); // needed for a range that has become empty, for which the listener is not called
     next.ended()
         .whenComplete(
             (end, failure) -> {
@@ -106,6 +104,8 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
                 rewatch(failure);
               }
             });
+    next.listen((key, before, after) -> refresh(next));
+    refresh(next); // needed for a range that has become empty, for which the listener is not called
   }
 
   /**
@@ -146,6 +146,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
                   if (failure == null) {
                     follow(next);
                   } else {
+                    next.close();
                     rewatch(failure);
                   }
                 });
