@@ -1,0 +1,58 @@
+package dev.balsa.comparison;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.FencedLock;
+import dev.balsa.client.SharedCounter;
+import dev.balsa.embedded.EmbeddedBalsa;
+
+/** An embedded member of Balsa with its default settings. */
+final class BalsaCoordinator implements Coordinator {
+
+  private final EmbeddedBalsa balsa;
+  private final BalsaClient client;
+  private final FencedLock lock;
+  private final SharedCounter counter;
+
+  BalsaCoordinator(Place place) {
+    balsa =
+        EmbeddedBalsa.builder()
+            .join(String.join(",", place.addresses()))
+            .port(place.port(place.index(), 0))
+            .clientPort(place.port(place.index(), 1))
+            .directory(place.directory())
+            .start();
+    client = balsa.client();
+    lock = client.locks().reentrant("lock", SESSION);
+    counter = client.kv().counter("counter");
+  }
+
+  @Override
+  public boolean isLeader() {
+    return balsa.member(0).isLeader();
+  }
+
+  @Override
+  public void write() {
+    client.kv().put("key", "value").await();
+  }
+
+  @Override
+  public void lock() {
+    lock.lock();
+  }
+
+  @Override
+  public void unlock() {
+    lock.unlock();
+  }
+
+  @Override
+  public void increment() {
+    counter.incrementAndGet().await();
+  }
+
+  @Override
+  public long counter() {
+    return counter.get().await();
+  }
+}

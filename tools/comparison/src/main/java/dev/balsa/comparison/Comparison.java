@@ -1,0 +1,140 @@
+package dev.balsa.comparison;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Measures the systems one after the other, and prints a table in Markdown. */
+public final class Comparison {
+
+  private static final String USAGE =
+      """
+      usage: run [--systems LIST] [--rows LIST] [--warmup SECONDS] [--seconds SECONDS] [--keep]
+        --systems  of balsa,zookeeper,hazelcast; default: all
+        --rows     of write,lock,first,handovers,increments,start,kill; default: all
+        --warmup   load before each warm row is measured; default: 12
+        --seconds  duration of the measurement of each warm row; default: 6
+        --keep     keep the members' logs and data
+      With the defaults, it takes about five minutes. BALSA_CHECKOUT names another build of Balsa.""";
+
+  private Set<Product> products = EnumSet.allOf(Product.class);
+  private Set<Row> rows = EnumSet.allOf(Row.class);
+  private Duration warmUp = Duration.ofSeconds(12);
+  private Duration duration = Duration.ofSeconds(6);
+  private boolean keep;
+  private final Map<Product, Map<Row, Double>> results = new EnumMap<>(Product.class);
+
+  private Comparison(List<String> arguments) {
+    for (var words = arguments.iterator(); words.hasNext(); ) {
+      String option = words.next();
+      String value = !option.equals("--keep") && words.hasNext() ? words.next() : "";
+      switch (option) {
+        case "--systems" -> products = choice(Product.class, option, value);
+        case "--rows" -> rows = choice(Row.class, option, value);
+        case "--warmup" -> warmUp = seconds(option, value);
+        case "--seconds" -> duration = seconds(option, value);
+        case "--keep" -> keep = true;
+        default -> throw new IllegalArgumentException("unknown option " + option);
+      }
+    }
+  }
+
+  private static <E extends Enum<E>> Set<E> choice(Class<E> type, String option, String list) {
+    Set<E> chosen = EnumSet.noneOf(type);
+    for (String name : list.split(",", -1)) {
+      chosen.add(
+          EnumSet.allOf(type).stream()
+              .filter(each -> each.name().equalsIgnoreCase(name.strip()))
+              .findFirst()
+              .orElseThrow(() -> new IllegalArgumentException(option + " has no '" + name + "'")));
+    }
+    return chosen;
+  }
+
+  private static Duration seconds(String option, String value) {
+    if (!value.matches("[0-9]{1,6}")) {
+      throw new IllegalArgumentException(option + " takes whole seconds, not '" + value + "'");
+    }
+    return Duration.ofSeconds(Long.parseLong(value));
+  }
+
+  /** Exits with 1 if a system failed, and with 2 if the arguments are wrong. */
+  public static void main(String[] args) throws IOException {
+    if (List.of(args).contains("--help")) {
+      System.out.println(USAGE);
+      return;
+    }
+    Comparison comparison;
+    try {
+      comparison = new Comparison(List.of(args));
+    } catch (IllegalArgumentException e) {
+      System.err.println(e.getMessage() + "\n" + USAGE);
+      System.exit(2);
+      return;
+    }
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+    System.exit(comparison.run() ? 0 : 1);
+  }
+
+  private boolean run() throws IOException {
+    // Not in the directory for temporary files, which may be in memory and then does not sync.
+    Path target = Path.of(System.getProperty("java.class.path")).getParent();
+    Path work = Files.createTempDirectory(target, "run-");
+    for (Product product : products) {
+      System.err.println("measuring " + product);
+      try (Trial trial = new Trial(product, work)) {
+        results.put(product, trial.measure(rows, warmUp, duration));
+      } catch (IOException e) {
+        System.err.println(product + ": " + e.getMessage());
+      }
+    }
+    printTable();
+    boolean complete = results.size() == products.size();
+    if (keep || !complete) {
+      System.err.println("logs and data are in " + work);
+    } else {
+      try (Stream<Path> files = Files.walk(work)) {
+        for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(each);
+        }
+      }
+    }
+    return complete;
+  }
+
+  private void printTable() {
+    List<Product> rivals =
+        results.keySet().stream()
+            .filter(each -> each != Product.BALSA && results.containsKey(Product.BALSA))
+            .toList();
+    StringBuilder table = new StringBuilder("| |");
+    results.keySet().forEach(each -> table.append(" " + each.title() + " |"));
+    rivals.forEach(each -> table.append(" ratio to " + each.title().split(" ", -1)[0] + " |"));
+    table.append("\n|---|").append("--:|".repeat(results.size() + rivals.size()));
+    for (Row row : rows) {
+      table.append("\n| " + row.title() + " |");
+      results.values().forEach(each -> table.append(cell(each.get(row))));
+      for (Product rival : rivals) {
+        table.append(cell(results.get(Product.BALSA).get(row) / results.get(rival).get(row)));
+      }
+    }
+    System.out.println(table);
+  }
+
+  private static String cell(double value) {
+    return String.format(
+        Locale.ROOT, value < 2 ? " %.2f |" : value < 100 ? " %.1f |" : " %,.0f |", value);
+  }
+}

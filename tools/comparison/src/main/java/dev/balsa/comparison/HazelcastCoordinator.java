@@ -1,0 +1,86 @@
+package dev.balsa.comparison;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.config.NetworkConfig;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.cp.IAtomicLong;
+import com.hazelcast.cp.IAtomicReference;
+import com.hazelcast.cp.internal.RaftService;
+import com.hazelcast.cp.lock.FencedLock;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+
+/** A member of Hazelcast's CP subsystem. The free edition keeps its log in memory only. */
+final class HazelcastCoordinator implements Coordinator {
+
+  private final HazelcastInstance member;
+  private final IAtomicReference<String> value;
+  private final FencedLock lock;
+  private final IAtomicLong counter;
+
+  HazelcastCoordinator(Place place) {
+    member = Hazelcast.newHazelcastInstance(configure(place));
+    value = member.getCPSubsystem().getAtomicReference("key");
+    lock = member.getCPSubsystem().getLock("lock");
+    counter = member.getCPSubsystem().getAtomicLong("counter");
+  }
+
+  /** The member listens on the loopback address, and contacts nothing but the other two. */
+  private static Config configure(Place place) {
+    Config config = new Config();
+    config.setProperty("hazelcast.phone.home.enabled", "false");
+    config.setProperty("hazelcast.socket.bind.any", "false");
+    config.setProperty("hazelcast.local.localAddress", HOST);
+    NetworkConfig network = config.getNetworkConfig();
+    network.setPort(place.port(place.index(), 0)).setPortAutoIncrement(false);
+    network.getInterfaces().setEnabled(true).addInterface(HOST);
+    JoinConfig join = network.getJoin();
+    join.getAutoDetectionConfig().setEnabled(false);
+    join.getMulticastConfig().setEnabled(false);
+    join.getTcpIpConfig().setEnabled(true).setMembers(place.addresses());
+    config
+        .getCPSubsystemConfig()
+        .setCPMemberCount(3)
+        .setSessionHeartbeatIntervalSeconds((int) SESSION.toSeconds() / 3)
+        .setSessionTimeToLiveSeconds((int) SESSION.toSeconds());
+    return config;
+  }
+
+  /** The public API does not tell which member leads a group. */
+  @Override
+  public boolean isLeader() {
+    RaftService raft =
+        ((HazelcastInstanceProxy) member)
+            .getOriginal()
+            .node
+            .getNodeEngine()
+            .getService(RaftService.SERVICE_NAME);
+    return raft.getLeadedGroups().contains(lock.getGroupId());
+  }
+
+  @Override
+  public void write() {
+    value.set("value");
+  }
+
+  @Override
+  public void lock() {
+    lock.lock();
+  }
+
+  @Override
+  public void unlock() {
+    lock.unlock();
+  }
+
+  @Override
+  public void increment() {
+    counter.incrementAndGet();
+  }
+
+  @Override
+  public long counter() {
+    return counter.get();
+  }
+}

@@ -1,0 +1,29 @@
+package dev.balsa.comparison;
+
+import java.util.Locale;
+
+/** A row of the table. */
+enum Row {
+  WRITE("one write on a follower, warm, ms"),
+  LOCK("lock and unlock on a follower, warm, ms"),
+  FIRST("the same in the first minute, ms"),
+  HANDOVERS("hand-overs of one lock a second, 8 threads in 3 instances, warm"),
+  INCREMENTS("increments a second, the same threads, warm"),
+  START("from starting three to a write on each, s"),
+  KILL("lock free after `kill -9` of a holder that also led, s");
+
+  private final String title;
+
+  Row(String title) {
+    this.title = title;
+  }
+
+  String title() {
+    return title;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
