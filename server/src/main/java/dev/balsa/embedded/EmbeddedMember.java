@@ -147,8 +147,8 @@ public final class EmbeddedMember {
       throw new IllegalStateException("no port is open: call EmbeddedBalsa.builder().listen()");
     }
     BalsaServer running = server;
-    boolean anyPort = addresses.clientUrl().endsWith(":0");
-    return anyPort && running != null ? running.endpoint() : addresses.clientUrl();
+    boolean varies = addresses.clientUrl().endsWith(":0") || settings.derivesAddress();
+    return varies && running != null ? running.endpoint() : addresses.clientUrl();
   }
 
   /**

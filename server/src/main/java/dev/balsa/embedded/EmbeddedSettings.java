@@ -3,6 +3,7 @@ package dev.balsa.embedded;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
+import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.platform.logging.LoggedThread;
 import dev.balsa.server.storage.store.HeapStoreLocation;
 import java.io.IOException;
@@ -99,6 +100,11 @@ record EmbeddedSettings(
   /** Whether the single member belongs to a cluster that manages its own membership. */
   boolean joins() {
     return joins(flags);
+  }
+
+  /** Whether the member's address may differ from one start to the next. */
+  boolean derivesAddress() {
+    return flags.containsKey(DerivedSettings.LISTEN_ADDRESS.name());
   }
 
   /** Whether the single member finds the other members, in other processes, by itself. */
@@ -214,11 +220,14 @@ record EmbeddedSettings(
     }
     asked.putAll(flags);
     asked.putAll(membership);
+    asked.remove(DerivedSettings.LISTEN_ADDRESS.name()); // not a flag
     CommandLine parsed = parse(asked);
     if (joins()) {
       parsed.warnings().forEach(warning -> log.log(System.Logger.Level.WARNING, "{0}", warning));
     }
-    return parsed.config();
+    return derivesAddress()
+        ? parsed.config().toBuilder().set(DerivedSettings.LISTEN_ADDRESS, true).build()
+        : parsed.config();
   }
 
   static CommandLine parse(Map<String, String> flags) {

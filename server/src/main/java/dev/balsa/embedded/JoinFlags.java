@@ -3,6 +3,7 @@ package dev.balsa.embedded;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.server.bootstrap.JoinDefaults;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.DerivedSettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
 import java.io.IOException;
@@ -45,6 +46,9 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     URI peer = derived.listenPeerUrls().get(0);
     all.put("name", derived.name());
     all.put(EmbeddedSettings.LISTEN_PEER_URLS, peer.toString());
+    if (!has(EmbeddedSettings.LISTEN_PEER_URLS) && !has(EmbeddedSettings.PEER_URLS)) {
+      all.put(DerivedSettings.LISTEN_ADDRESS.name(), "true");
+    }
     int forClients = clientPort.orElse(defaultClientPort(peer));
     if (forClients >= 0 && !loopbackPort) {
       int chosen = forClients == 0 ? FreePorts.choose(1).get(0) : forClients;

@@ -166,7 +166,7 @@ public final class ServerMain {
       CompletableFuture.runAsync(
               RocksBackend::startMergeThreads, platform.environment()::executeLongRead)
           .join();
-      server = start(derived, platform, logging);
+      server = start(config, platform, logging);
     } catch (IOException | RuntimeException | Error e) {
       return failedStart(e, logging);
     }
@@ -184,7 +184,7 @@ public final class ServerMain {
     // The next start finds out whether a removed member may join again.
     while (JoinSettings.isOn(config) && running.get().wasRemoved() && !shutdown.isRequested()) {
       try {
-        running.set(start(derived, ServerPlatform.ofTheMachine(config), logging));
+        running.set(start(config, ServerPlatform.ofTheMachine(config), logging));
       } catch (IOException | RuntimeException | Error e) {
         return failedStart(e, logging);
       }

@@ -35,6 +35,7 @@ final class JoinSetup implements AutoCloseable {
 
   private static final Log LOG = Log.of(JoinSetup.class);
 
+  private final AddressConfirmation address;
   private final BalsaConfig config;
   private final MemberPlatform platform;
   private final JoinConfig joinConfig;
@@ -50,18 +51,25 @@ final class JoinSetup implements AutoCloseable {
   /** Answers probes until the real ports open; null before and after. */
   private HttpPort probes;
 
-  private volatile Supplier<String> waitingFor = () -> "the member is starting";
+  private volatile Supplier<String> waitingFor;
 
   /**
    * @throws ConfigException if the join secret cannot be used, or the platform has no peer port
    */
-  JoinSetup(BalsaConfig config, MemberPlatform platform) {
+  JoinSetup(BalsaConfig given, MemberPlatform platform) throws IOException {
     if (platform.peers().isPresent()) {
       throw new ConfigException("--balsa-join needs a peer port, which this member does not have");
     }
-    this.config = config;
+    this.address = new AddressConfirmation(given, new SystemNetwork());
+    this.waitingFor = address::reason;
+    this.config = address.config();
     this.platform = platform;
     this.joinConfig = JoinConfig.of(config);
+  }
+
+  /** The settings, with the name and the URLs that were not given. */
+  BalsaConfig config() {
+    return config;
   }
 
   /**
@@ -95,6 +103,7 @@ final class JoinSetup implements AutoCloseable {
       JoinSettings.checkFirstStart(config);
       requireEmptyStore();
     }
+    address.await(cancelled);
     LOG.info(
         "looking for the members of a self-managing cluster",
         "join",
@@ -174,6 +183,7 @@ final class JoinSetup implements AutoCloseable {
    * @param reason why it is not ready, for probes
    */
   void attach(Member member, Supplier<String> reason) {
+    address.remember();
     joiner.attach(member);
     waitingFor = reason;
   }

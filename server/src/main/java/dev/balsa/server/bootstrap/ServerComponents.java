@@ -122,8 +122,8 @@ public final class ServerComponents implements AutoCloseable {
     if (!standalone) { // a process has logged this already
       LOG.info("starting a member", "release", Build.CURRENT.label());
     }
-    BalsaConfig config = JoinDefaults.apply(given);
-    join = JoinSettings.isOn(config) ? new JoinSetup(config, platform) : null;
+    join = JoinSettings.isOn(given) ? new JoinSetup(given, platform) : null;
+    BalsaConfig config = join == null ? given : join.config();
     try {
       startAll(config, standalone);
     } catch (MemberRemovedException e) {
@@ -185,6 +185,7 @@ public final class ServerComponents implements AutoCloseable {
       startup.untilCompared();
     }
     rootUser.run(member, cancelled);
+    ExposureCheck.run(config, memberApi.authority().isEnabled(), peerPort != null);
 
     ApiServices api =
         new ApiServices(

@@ -104,7 +104,8 @@ public final class JoinCalls implements JoinNetwork, AutoCloseable {
     return sameFamily.isEmpty() ? all : sameFamily;
   }
 
-  private String url(HostPort entry, InetAddress address) {
+  /** The peer URL to call for an address of an entry. */
+  String url(HostPort entry, InetAddress address) {
     String ip = NetUtil.toAddressString(address);
     if (isOwnLoopback(entry.port(), address)) {
       return own.toString();
