@@ -8,16 +8,18 @@
 #   answers.txt   what the release answered about all of this
 # and NAME-encrypted.zip with those of them that the release encrypts, if any, and their keys. If the release takes over etcd's
 # directories, NAME-from-etcd.zip has the same as NAME.zip for a member that began as etcd: the program in $ETCD, by default etcd.
+# If it has --balsa-join, NAME-self-managing.zip has the directory cluster, with the data directories of three voters and an observer.
 set -eu
 release=$(cd "$1" && pwd)
 balsa=$release/server/bin/balsa
 name=$2
 here=$(cd "$(dirname "$0")" && pwd)
-port=${PORT:-23790} # and the next one
+port=${PORT:-23790} # and the next seven
 work=$(mktemp -d)
 server=
 user=
-trap '[ -z "$server" ] || kill -9 "$server"; rm -rf "$work"' EXIT
+others=
+trap 'kill -9 $server $others 2>/dev/null || true; rm -rf "$work"' EXIT
 
 # A key pair from age-keygen and a key for data, used only in these fixtures.
 recipient=age1rrzj275jmly4q9f7wccu5xevef8550c8l4k53fkt0al63fcecf7snnez67
@@ -80,7 +82,7 @@ change() {
   ctl role delete "$1-removed"
   ctl user delete "$1-removed"
   (user=$1-app:secret && ctl put "$1/by-app" "by a user, if authentication is enabled")
-  ctl member update "$(ctl member list | cut -d, -f1)" --peer-urls "http://127.0.0.1:$((port + 1))"
+  [ -n "$others" ] || ctl member update "$(ctl member list | cut -d, -f1)" --peer-urls "http://127.0.0.1:$((port + 1))"
 }
 
 revision() { ctl get any -w json | sed 's/.*"revision":\([0-9]*\).*/\1/'; }
@@ -140,6 +142,41 @@ make() { # NAME, with the variables below
   rm -rf "$work"/*
   ls -l "$file"
 }
+
+make_self_managing() {
+  file=$here/$name-self-managing.zip
+  rm -f "$file"
+  user=
+  for i in 0 1 2 3; do
+    at=$((port + 2 * i))
+    "$balsa" --name "m$i" --data-dir "$work/cluster/m$i" --bcrypt-cost 4 --balsa-zone "zone-$((i % 3))" \
+      --listen-client-urls "http://127.0.0.1:$at" --advertise-client-urls "http://127.0.0.1:$at" \
+      --listen-peer-urls "http://127.0.0.1:$((at + 1))" \
+      --balsa-join "127.0.0.1:$((port + 1)),127.0.0.1:$((port + 3)),127.0.0.1:$((port + 5))" >>"$work/log" 2>&1 &
+    others="$others $!"
+  done
+  until [ "$(ctl member list 2>&1 | grep -c ' started')" = 4 ]; do sleep 0.2; done
+  change first
+  ctl user add root:root
+  ctl role add root
+  ctl user grant-role root root
+  ctl auth enable
+  user=root:root
+  compacted=$(revision)
+  change second
+  ctl compact "$compacted"
+  answers >"$work/answers.txt"
+  # shellcheck disable=SC2086
+  kill -9 $others
+  wait
+  others=
+  rm "$work/log" "$work"/cluster/*/member/store/LOG*
+  (cd "$work" && jar --create --no-manifest --file "$file" ./*)
+  rm -rf "$work"/*
+  ls -l "$file"
+}
+
+! has --balsa-join || make_self_managing
 
 founder=$balsa
 unencrypted=

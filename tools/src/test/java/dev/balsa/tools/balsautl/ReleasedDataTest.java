@@ -2,7 +2,9 @@ package dev.balsa.tools.balsautl;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.BalsaServer;
@@ -18,13 +20,16 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Data and backups of every released version open completely. Each archive in {@code releases} was
@@ -42,7 +47,7 @@ class ReleasedDataTest extends OwnDirectory {
   /** What a restored cluster has of its own. */
   private static final Pattern IDENTITY = Pattern.compile("\"(cluster|member)_id\":\\d+");
 
-  /** Each archive with each of its parts. */
+  /** Each archive with each of its parts, except for whole clusters. */
   static List<Arguments> everything() throws IOException {
     List<Arguments> all = new ArrayList<>();
     try (DirectoryStream<Path> releases = Files.newDirectoryStream(RELEASES, "*.zip")) {
@@ -50,7 +55,7 @@ class ReleasedDataTest extends OwnDirectory {
         try (FileSystem archive = FileSystems.newFileSystem(release);
             DirectoryStream<Path> parts = Files.newDirectoryStream(archive.getPath("/"))) {
           for (Path part : parts) {
-            if (!part.toString().endsWith(".txt")) {
+            if (!part.toString().endsWith(".txt") && !part.endsWith("cluster")) {
               all.add(Arguments.of(release, part.getFileName().toString()));
             }
           }
@@ -84,6 +89,14 @@ class ReleasedDataTest extends OwnDirectory {
     }
   }
 
+  @Tag("extended")
+  @ParameterizedTest
+  @ValueSource(strings = "182f6760")
+  void theDirectoriesOfASelfManagingClusterOpenCompletely(String release) throws IOException {
+    unpack(RELEASES.resolve(release + "-self-managing.zip"), "cluster");
+    assertSameAnswersOfCluster(directory.resolve("cluster"));
+  }
+
   /** Unpacks one part of an archive, with the answers and keys. */
   private void unpack(Path release, String part) throws IOException {
     try (FileSystem archive = FileSystems.newFileSystem(release);
@@ -105,19 +118,50 @@ class ReleasedDataTest extends OwnDirectory {
     if (!restored && Files.exists(key)) {
       config.set(EncryptionSettings.KEY_FILE, key.toString());
     }
-    List<Executable> comparisons = new ArrayList<>();
     try (BalsaServer balsa = BalsaServer.start(config.build())) {
-      String endpoint = "127.0.0.1:" + balsa.clientPort();
-      String recorded = Files.readString(directory.resolve("answers.txt"));
-      for (String response : COMMAND.splitAsStream(recorded).toList()) {
-        String command = response.lines().findFirst().orElse("");
-        if (command.isEmpty() || (restored && command.startsWith("member "))) {
-          continue;
-        }
-        String actual = command + "\n" + send(endpoint, command);
-        comparisons.add(
-            () -> assertEquals(comparable(response, restored), comparable(actual, restored)));
+      assertSameAnswers("127.0.0.1:" + balsa.clientPort(), restored, restored);
+    }
+  }
+
+  /** The members start at other ports, and have to find each other. */
+  private void assertSameAnswersOfCluster(Path cluster) throws IOException {
+    int[] ports = Ports.free(4);
+    String[] join =
+        Arrays.stream(ports).mapToObj(port -> "127.0.0.1:" + port).toArray(String[]::new);
+    List<EmbeddedBalsa> members = new ArrayList<>();
+    try {
+      for (int i = 0; i < ports.length; i++) {
+        members.add(
+            EmbeddedBalsa.builder()
+                .name("m" + i)
+                .zone("zone-" + i % 3)
+                .directory(cluster.resolve("m" + i))
+                .join(join)
+                .flag("listen-peer-urls", Ports.url(ports[i]))
+                .startAsync());
       }
+      members.forEach(member -> member.ready().join());
+      String endpoint = URI.create(members.get(0).endpoints().get(0)).getAuthority();
+      assertSameAnswers(endpoint, false, true);
+      String status = send(endpoint, "cluster status");
+      assertTrue(status.contains("3 configured") && status.contains("Automation:  on"), status);
+    } finally {
+      members.parallelStream().forEach(EmbeddedBalsa::close);
+    }
+  }
+
+  private void assertSameAnswers(String endpoint, boolean restored, boolean otherMembers)
+      throws IOException {
+    List<Executable> comparisons = new ArrayList<>();
+    String recorded = Files.readString(directory.resolve("answers.txt"));
+    for (String response : COMMAND.splitAsStream(recorded).toList()) {
+      String command = response.lines().findFirst().orElse("");
+      if (command.isEmpty() || (otherMembers && command.startsWith("member "))) {
+        continue;
+      }
+      String actual = command + "\n" + send(endpoint, command);
+      comparisons.add(
+          () -> assertEquals(comparable(response, restored), comparable(actual, restored)));
     }
     assertAll(comparisons);
   }
