@@ -46,6 +46,9 @@ final class ChannelBuilder implements AutoCloseable {
     GrpcCompatibility.complete();
     MachineName.settle();
     otherTransport = GrpcCompatibility.needOtherTransport();
+    if (otherTransport) {
+      GrpcCompatibility.warnOfConflict();
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.GrpcVersions;
 import io.grpc.ChannelCredentials;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.LoadBalancerRegistry;
@@ -27,21 +28,19 @@ final class GrpcCompatibility {
 
   /** Whether only the transport of another library matches gRPC's core. */
   static boolean needOtherTransport() {
-    String core = version(CORE);
+    String core = GrpcVersions.of(CORE);
     return !core.isEmpty()
         && !core.equals(NettyChannelBuilder.class.getPackage().getImplementationVersion())
-        && core.equals(version(OTHER_TRANSPORT));
+        && core.equals(GrpcVersions.of(OTHER_TRANSPORT));
   }
 
-  private static String version(String className) {
-    try {
-      Package its =
-          Class.forName(className, false, GrpcCompatibility.class.getClassLoader()).getPackage();
-      String version = its == null ? null : its.getImplementationVersion();
-      return version == null ? "" : version;
-    } catch (ClassNotFoundException e) {
-      return "";
-    }
+  /** The client works with the other transport, but the application's own servers may not. */
+  static void warnOfConflict() {
+    GrpcVersions.conflict()
+        .ifPresent(
+            advice ->
+                System.getLogger(BalsaClient.class.getName())
+                    .log(System.Logger.Level.WARNING, advice));
   }
 
   /** Returns a builder of a channel that uses the transport of another library. */

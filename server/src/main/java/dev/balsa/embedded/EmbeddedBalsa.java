@@ -363,10 +363,21 @@ public final class EmbeddedBalsa implements AutoCloseable {
 
     /**
      * Keeps all data in this directory, so that the next start finds it again; on the heap by
-     * default. With several members, each has its own subdirectory.
+     * default. With several members, each has its own subdirectory. With {@link #join}, the
+     * directory must outlast the instance: the cluster waits for a stopped voter to return with it.
      */
     public Builder directory(Path where) {
       draft.directory = Optional.of(where);
+      return this;
+    }
+
+    /**
+     * Keeps all data in a directory that ends with the instance, such as an {@code emptyDir}
+     * volume. A member that joins then leaves its cluster when it is closed, so that the remaining
+     * ones keep a majority. After a crash it continues with the data that it finds there.
+     */
+    public Builder temporaryDirectory(Path where) {
+      draft.temporaryDirectory = Optional.of(where);
       return this;
     }
 
@@ -416,6 +427,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
      *     other
      * @throws IllegalArgumentException if a flag would have no effect, or contradicts another
      *     setting
+     * @throws IllegalStateException if the application's versions of gRPC or RocksDB do not fit
      * @throws java.io.UncheckedIOException if a member cannot start because a port or directory is
      *     in use, files are damaged, the directory holds a cluster of other members, or the start
      *     timeout has passed; the message is one readable line

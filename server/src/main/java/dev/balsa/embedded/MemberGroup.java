@@ -29,7 +29,11 @@ record MemberGroup(
       members.forEach(member -> member.failed(e));
       throw e;
     }
-    settings.startAll(members);
+    if (settings.joins()) {
+      StartAdvice.start(settings, members.get(0));
+    } else {
+      settings.startAll(members);
+    }
   }
 
   void startInBackground(Runnable onReady, Consumer<Throwable> onFailure) {

@@ -1,6 +1,8 @@
 package dev.balsa.embedded;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.server.bootstrap.LibraryCheck;
+import dev.balsa.server.config.JoinSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -16,6 +18,7 @@ final class PlanDraft {
   int size = 1;
   Optional<BalsaClient.Builder> observed = Optional.empty();
   Optional<Path> directory = Optional.empty();
+  Optional<Path> temporaryDirectory = Optional.empty();
   List<Integer> loopbackPorts = List.of();
   boolean anyLoopbackPorts;
   OptionalInt port = OptionalInt.empty();
@@ -46,16 +49,29 @@ final class PlanDraft {
     if (!ports.isEmpty() && ports.size() != size) {
       throw new IllegalArgumentException(ports.size() + " ports for " + size + " members");
     }
-    Optional<Path> home = FlagCheck.directory(directory, flags);
+    if (temporaryDirectory.isPresent() && (directory.isPresent() || observed.isPresent())) {
+      throw new IllegalArgumentException(
+          observed.isPresent()
+              ? "temporaryDirectory() cannot be combined with observerOf(): omit it"
+              : "set either directory() or temporaryDirectory(), not both");
+    }
+    Optional<Path> home = FlagCheck.directory(directory.or(() -> temporaryDirectory), flags);
     boolean joins = EmbeddedSettings.joins(flags);
     checkJoin(joins);
+    boolean remote = joins || observed.isPresent();
+    LibraryCheck.require(
+        remote
+            || !ports.isEmpty()
+            || flags.keySet().stream().anyMatch(flag -> flag.startsWith("listen-")),
+        remote || home.isPresent());
+    boolean temporary = home.isEmpty() || temporaryDirectory.isPresent();
+    System.Logger logger = log.orElseGet(() -> defaultLog(joins));
+    if (joins && !temporary && !flags.containsKey(JoinSettings.EPHEMERAL.name())) {
+      VolumeCheck.warn(home.get(), logger);
+    }
     Map<String, String> all =
-        joins
-            ? new JoinFlags(flags, port, clientPort).apply(home.isEmpty(), !ports.isEmpty())
-            : flags;
-    HeapFiles files =
-        HeapFiles.make(
-            home.isPresent() ? Map.of() : flags, home.isEmpty() && (joins || observed.isPresent()));
+        joins ? new JoinFlags(flags, port, clientPort).apply(temporary, !ports.isEmpty()) : flags;
+    HeapFiles files = HeapFiles.make(home.isPresent() ? Map.of() : flags, home.isEmpty() && remote);
     try {
       return ClusterAssembler.of(
           new EmbeddedSettings(
@@ -65,7 +81,7 @@ final class PlanDraft {
               files,
               ports,
               all,
-              log.orElseGet(() -> defaultLog(joins)),
+              logger,
               breakable,
               startTimeout,
               login));

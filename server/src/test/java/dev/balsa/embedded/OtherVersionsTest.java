@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.mvcc.backend.RocksVersion;
+import dev.balsa.programs.Ports;
 import dev.balsa.server.state.auth.AuthConfig;
 import java.io.File;
 import java.io.IOException;
@@ -93,6 +95,54 @@ class OtherVersionsTest {
   @Tag("extended")
   void clientAndServerRunWhereGrpcIsOfSeveralVersions() throws Exception {
     assertRuns(classPathWith(others("oldest"), OURS_ALONE), SecuredApplication.class.getName());
+  }
+
+  @Test
+  void aTransportThatDoesNotFitTheApplicationsGrpcIsRefusedWithTheRemedy() throws Exception {
+    String path =
+        classPathWith(others("oldest"), Pattern.compile("grpc-(inprocess|services|netty-shaded)"));
+    try (URLClassLoader loader =
+        new URLClassLoader(
+            Stream.of(path.split(File.pathSeparator))
+                .map(OtherVersionsTest::url)
+                .toArray(URL[]::new),
+            ClassLoader.getPlatformClassLoader())) {
+      String message = refusalOfAJoin(loader);
+      assertTrue(message.contains("<artifactId>grpc-bom</artifactId><version>1.62.2<"), message);
+      assertTrue(message.contains("enforcedPlatform(\"io.grpc:grpc-bom:1.62.2\")"), message);
+    }
+  }
+
+  @Test
+  void anOldRocksDbIsRefusedBeforeTheMemberJoins() throws Exception {
+    URL[] path = ownClassPath().stream().map(OtherVersionsTest::url).toArray(URL[]::new);
+    try (URLClassLoader loader =
+        new URLClassLoader(path, ClassLoader.getPlatformClassLoader()) {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (name.equals("org.rocksdb.TablePropertiesCollectorFactory")) { // as in version 7
+              throw new ClassNotFoundException(name);
+            }
+            return super.findClass(name);
+          }
+        }) {
+      String message = refusalOfAJoin(loader);
+      assertTrue(message.contains("org.rocksdb:rocksdbjni:" + RocksVersion.TESTED), message);
+    }
+    assertTrue(
+        ownClassPath().stream().anyMatch(jar -> jar.contains("rocksdbjni-" + RocksVersion.TESTED)),
+        "the advice names the version of the build");
+  }
+
+  private static String refusalOfAJoin(ClassLoader loader) throws ReflectiveOperationException {
+    Object builder =
+        loader.loadClass(EmbeddedBalsa.class.getName()).getMethod("builder").invoke(null);
+    Object addresses = new String[] {"127.0.0.1:" + Ports.free()};
+    builder.getClass().getMethod("join", String[].class).invoke(builder, addresses);
+    Method start = builder.getClass().getMethod("startAsync");
+    return assertThrows(InvocationTargetException.class, () -> start.invoke(builder))
+        .getCause()
+        .getMessage();
   }
 
   /** From Java 25 on, Netty does not use {@code Unsafe} unless a JVM option enables it. */

@@ -1,0 +1,29 @@
+package dev.balsa.server.bootstrap;
+
+import dev.balsa.api.GrpcVersions;
+import dev.balsa.mvcc.backend.RocksVersion;
+import java.util.Optional;
+
+/**
+ * Checks the libraries whose versions an embedding application chooses. A member that failed only
+ * when it used them would already have been admitted to its cluster.
+ */
+public final class LibraryCheck {
+
+  private LibraryCheck() {}
+
+  /**
+   * Checks the libraries that a member needs.
+   *
+   * @param ports whether it opens a port
+   * @param files whether its store is in files
+   * @throws IllegalStateException with the lines for Maven and Gradle that correct a version
+   */
+  public static void require(boolean ports, boolean files) {
+    Optional<String> conflict = ports ? GrpcVersions.conflict() : Optional.empty();
+    conflict = conflict.or(() -> files ? RocksVersion.conflict() : Optional.empty());
+    if (conflict.isPresent()) {
+      throw new IllegalStateException(conflict.get());
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package dev.balsa.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.Put;
+import dev.balsa.programs.Ports;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Instances whose storage ends with them, and instances that are alone. */
+@Timeout(180)
+class DeploymentTest {
+
+  private final int[] ports = Ports.free(3);
+  private final List<EmbeddedBalsa> instances = new ArrayList<>();
+
+  @TempDir Path directory;
+
+  @AfterEach
+  void closeAll() {
+    instances.parallelStream().forEach(EmbeddedBalsa::close);
+  }
+
+  private EmbeddedBalsa.Builder instance(int index) {
+    return EmbeddedBalsa.builder()
+        .join(Arrays.stream(ports).mapToObj(port -> "127.0.0.1:" + port).toArray(String[]::new))
+        .port(ports[index])
+        .log(new Said());
+  }
+
+  private EmbeddedBalsa startIn(String name, int index) {
+    instances.add(instance(index).temporaryDirectory(directory.resolve(name)).startAsync());
+    return instances.get(instances.size() - 1);
+  }
+
+  @Test
+  @Tag("extended")
+  void instancesWithTemporaryDirectoriesScaleFromThreeToOneAndBack() {
+    List<EmbeddedBalsa> first = List.of(startIn("a", 0), startIn("b", 1), startIn("c", 2));
+    first.forEach(each -> each.ready().join());
+    first.get(0).client().kv().put(Put.of("a", "1").idempotent()).await();
+    first.get(1).close();
+    first.get(2).close();
+    // One has a new directory, the other finds its old one, as after a restart of its container.
+    for (EmbeddedBalsa next : List.of(startIn("d", 1), startIn("c", 2))) {
+      assertEquals(
+          "1", next.ready().join().client().kv().get("a").await().orElseThrow().valueText());
+    }
+    assertEquals(3, first.get(0).client().cluster().members().await().size());
+  }
+
+  @Test
+  void anInstanceThatWaitsAloneNamesARemedyThatWorks() {
+    EmbeddedBalsa.Builder alone = instance(0).directory(directory);
+    String message =
+        assertThrows(UncheckedIOException.class, alone.startTimeout(Duration.ofMillis(100))::start)
+            .getMessage();
+    for (String remedy :
+        List.of(
+            "join(\"127.0.0.1\").voters(1)", "temporaryDirectory()", "publishNotReadyAddresses")) {
+      assertTrue(message.contains(remedy), message);
+    }
+    instances.add(alone.startTimeout(Duration.ofMinutes(1)).join("127.0.0.1").voters(1).start());
+    assertEquals(2, instances.get(0).client().kv().put("a", "1").await().revision());
+  }
+
+  @Test
+  void aDirectoryIsEitherLastingOrTemporary() {
+    EmbeddedBalsa.Builder both = instance(0).directory(directory).temporaryDirectory(directory);
+    String message = assertThrows(IllegalArgumentException.class, both::start).getMessage();
+    assertTrue(message.contains("either directory() or temporaryDirectory()"), message);
+  }
+
+  @Test
+  void storageThatEndsWithItsContainerIsRecognized() {
+    List<String> mounts =
+        List.of(
+            "1 0 0:1 / / rw - overlay overlay rw",
+            "2 1 8:1 /var/lib/kubelet/pods/7/volumes/kubernetes.io~empty-dir/data /data rw - ext4 /dev/sda1 rw",
+            "3 2 8:16 / /data/my\\040volume rw - ext4 /dev/sdb rw");
+    assertEquals(
+        Optional.of("an emptyDir volume"), VolumeCheck.temporaryKind(Path.of("/data"), mounts));
+    assertTrue(
+        VolumeCheck.temporaryKind(Path.of("/database"), mounts)
+            .orElseThrow()
+            .contains("container"));
+    assertEquals(Optional.empty(), VolumeCheck.temporaryKind(Path.of("/data/my volume/a"), mounts));
+    assertEquals(Optional.empty(), VolumeCheck.temporaryKind(Path.of("/data"), List.of()));
+  }
+
+  @Test
+  @Tag("extended")
+  void theFilesOfAKilledInstanceAreDeletedByTheNextOneAndNoOthers() throws Exception {
+    Path foreign = Files.createDirectory(directory.resolve("balsa-embedded-notes"));
+    Process application =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + directory,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Killed.class.getName(),
+                String.valueOf(ports[0]))
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try (BufferedReader output = application.inputReader()) {
+      assertEquals("started", output.readLine());
+      List<Path> inUse = files();
+      assertEquals(2, inUse.size(), inUse::toString);
+      ScratchDirectory.create(directory).close();
+      assertEquals(inUse, files());
+    } finally {
+      assertFalse(application.destroyForcibly().onExit().join().isAlive());
+    }
+    ScratchDirectory.create(directory).close();
+    assertEquals(List.of(foreign), files());
+  }
+
+  private List<Path> files() throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.sorted().toList();
+    }
+  }
+
+  /** An application with a member without a directory, which runs until it is killed. */
+  static final class Killed {
+    public static void main(String[] args) throws IOException {
+      EmbeddedBalsa.builder().join("127.0.0.1:" + args[0]).voters(1).log(new Said()).start();
+      System.out.println("started");
+      System.in.readAllBytes();
+    }
+  }
+}
