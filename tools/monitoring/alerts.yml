@@ -219,6 +219,24 @@ groups:
         annotations:
           summary: "Writes stop if another voter fails."
           description: "{{ $labels.job }} has no voter to spare: see balsactl cluster status."
+      - alert: BalsaMemberUnhealthy
+        expr: |-
+          max without (instance, health, lost) (balsa_cluster_member_health{job=~".*(etcd|balsa).*", health!~"healthy|unreachable"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A member runs, but does not recover."
+          description: "Member {{ $labels.member_name }} of {{ $labels.job }} is unhealthy: balsactl cluster status says why."
+      - alert: BalsaNeedsOperator
+        expr: |-
+          max without (instance) (balsa_cluster_notices{job=~".*(etcd|balsa).*", alarm="true", kind!~"NOSPACE|CORRUPT"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The cluster has a problem that it cannot repair."
+          description: "{{ $labels.job }} shows an alarm of the kind {{ $labels.kind }}: see balsactl cluster status."
       - alert: BalsaAutopilotWaiting
         expr: |-
           balsa_cluster_autopilot_waiting{job=~".*(etcd|balsa).*"} > balsa_cluster_autopilot_paused{job=~".*(etcd|balsa).*"}

@@ -5,6 +5,9 @@ replicaCount: 3
 # How many of them vote; the others are observers. The cluster stores this number when it is founded: to change it later, run
 # `balsactl cluster set-voters N`, and set the same number here.
 voters: 3
+# Priorities by pod name or zone, such as {eu-west-1a: 2, eu-west-1c: 0}; all other pods have 1. The healthy voter with the highest
+# one leads, and one with 0 only if no other can.
+leaderPriority: {}
 # A member that stays away for this long, as after scaling down, is removed. If it returns, it joins anew.
 observerTimeout: 10m
 # The name of the cluster, by which it recognizes its backups. Default: NAMESPACE/NAME.

@@ -21,6 +21,11 @@ ETCD_AUTO_COMPACTION_MODE: {{ $values.autoCompactionMode | quote }}
 ETCD_AUTO_COMPACTION_RETENTION: {{ include "balsa.text" $values.autoCompactionRetention | quote }}
 ETCD_QUOTA_BACKEND_BYTES: {{ include "balsa.text" $values.quotaBackendBytes | quote }}
 ETCD_LOG_LEVEL: {{ $values.logLevel | quote }}
+{{- $priorities := list }}
+{{- range $label, $priority := $values.leaderPriority }}
+{{- $priorities = append $priorities (printf "%s=%d" $label (int $priority)) }}
+{{- end }}
+ETCD_BALSA_LEADER_PRIORITY: {{ join "," $priorities | quote }}
 {{- if not $values.persistence.enabled }}
 ETCD_BALSA_EPHEMERAL: "true"
 {{- end }}

@@ -286,6 +286,14 @@ public final class EmbeddedBalsa implements AutoCloseable {
       return flag("balsa-zone", label);
     }
 
+    /**
+     * Sets the member's priority, from 0 to 1000; 1 by default. The healthy voter with the highest
+     * one leads, and one with 0 only if no other can.
+     */
+    public Builder leaderPriority(int priority) {
+      return flag("balsa-leader-priority", String.valueOf(priority));
+    }
+
     /** Admits only members that have the secret in this file, of at least 16 bytes. */
     public Builder joinSecret(Path file) {
       return flag("balsa-join-secret-file", file.toString());

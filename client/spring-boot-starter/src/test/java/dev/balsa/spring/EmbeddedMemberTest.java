@@ -11,6 +11,8 @@ import dev.balsa.embedded.EmbeddedState;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -67,6 +69,17 @@ public class EmbeddedMemberTest {
       throws ReflectiveOperationException {
     Object indicator = app.getBean("balsaMemberHealthIndicator");
     return indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator).toString();
+  }
+
+  @Test
+  void theLeaderPriorityReachesTheMember() {
+    RuntimeException refusal =
+        assertThrows(
+            RuntimeException.class, () -> run(data(), "--balsa.embedded.leader-priority=high"));
+    StringWriter trace = new StringWriter();
+    refusal.printStackTrace(new PrintWriter(trace));
+    assertTrue(trace.toString().contains("--balsa-leader-priority"), trace::toString);
+    assertTrue(trace.toString().contains("a number from 0 to 1000"), trace::toString);
   }
 
   @Test

@@ -94,7 +94,7 @@ final class MemberConfigFactory {
                 config.get(UnsafeSettings.FORCE_NEW_CLUSTER),
                 texts(own))
             .observing(config.get(ClusterSettings.OBSERVER))
-            .managing(autopilot(config)),
+            .managing(autopilot(config).withLeaderPriority(MemberSettings.leaderPriority(config))),
         auth(config));
   }
 

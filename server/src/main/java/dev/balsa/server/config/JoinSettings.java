@@ -46,7 +46,7 @@ public final class JoinSettings {
           "balsa-voter-timeout",
           ValueTypes.duration(),
           "30s",
-          "Time that a voter may be unreachable before an observer takes its vote.");
+          "Time that a voter may be unreachable or unhealthy before an observer takes its vote.");
 
   public static final Setting<String> SECRET_FILE =
       Setting.text(

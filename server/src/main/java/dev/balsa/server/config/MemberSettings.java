@@ -53,6 +53,20 @@ public final class MemberSettings {
           "ZONE",
           "Zone of this member; clients in the same zone prefer it for reads and watches.");
 
+  /** Read it through {@link #leaderPriority}. */
+  public static final Setting<String> LEADER_PRIORITY =
+      Setting.of(
+          "balsa-leader-priority",
+          new ValueTypes.Kind<>(
+              "[NAME=]N,...",
+              text -> {
+                LeaderPriorities unused = LeaderPriorities.parse(text);
+                return text;
+              }),
+          "1",
+          "The healthy voter with the highest priority leads; 0 leads only if no other can. NAME is"
+              + " a member's name or zone.");
+
   /** Has no effect. Existing start scripts and programs may still set it. */
   public static final Setting<Boolean> WARM_UP =
       Setting.of("balsa-warm-up", ValueTypes.bool(), "true", "Deprecated; has no effect.");
@@ -106,6 +120,12 @@ public final class MemberSettings {
           "5",
           "Amount of obsolete WAL to retain, in units of 64 MB; 0 keeps all.");
 
+  /** The leader priority of the member with these settings. */
+  public static int leaderPriority(BalsaConfig config) {
+    return LeaderPriorities.parse(config.get(LEADER_PRIORITY))
+        .of(config.name(), config.get(ZONE).strip());
+  }
+
   static SettingGroup group() {
     return new SettingGroup(
         "Member",
@@ -116,6 +136,7 @@ public final class MemberSettings {
             LISTEN_CLIENT_URLS,
             LISTEN_PEER_URLS,
             ZONE,
+            LEADER_PRIORITY,
             WARM_UP,
             SNAPSHOT_COUNT,
             SNAPSHOT_CATCHUP_ENTRIES,

@@ -61,6 +61,7 @@ class SettingsTest {
       balsa-founders 0
       balsa-join ""
       balsa-join-secret-file ""
+      balsa-leader-priority 1
       balsa-observer false
       balsa-observer-timeout 72h
       balsa-voter-timeout 30s

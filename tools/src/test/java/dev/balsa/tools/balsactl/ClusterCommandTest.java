@@ -72,6 +72,27 @@ class ClusterCommandTest {
   }
 
   @Test
+  void theStatusShowsAlarmsAndLeaderPriorities() throws Exception {
+    try (EmbeddedBalsa cluster =
+        EmbeddedBalsa.builder()
+            .listen()
+            .leaderPriority(7)
+            .flag("enable-grpc-gateway", "true")
+            .start()) {
+      String endpoint = cluster.member(0).endpoint();
+      String id = Long.toUnsignedString(cluster.member(0).id());
+      post(
+          endpoint,
+          "/v3/maintenance/alarm",
+          "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\",\"memberID\":\"" + id + "\"}");
+      String status = awaitStatus(new Ctl(endpoint), "ALARM:       CORRUPT: the data of member ");
+      assertContains("Voters:      1 (1 damaged)\n", status);
+      assertContains("is damaged: a CORRUPT alarm names it\n", status);
+      assertContains("damaged, leader priority 7", status);
+    }
+  }
+
+  @Test
   void onlyRootChangesTheSettingsAndTheAuditLogRecordsIt(@TempDir Path directory) throws Exception {
     int port = Ports.free(1)[0];
     Path audit = directory.resolve("audit.log");

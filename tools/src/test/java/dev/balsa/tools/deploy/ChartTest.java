@@ -14,12 +14,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.balsa.programs.OnPath;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +80,16 @@ class ChartTest {
     assertEquals(
         value(render(EVERYTHING + ",replicaCount=1").ofKind("StatefulSet").get(0), template),
         value(render(EVERYTHING + ",replicaCount=5").ofKind("StatefulSet").get(0), template));
+  }
+
+  @Test
+  void eachPodGetsItsLeaderPriority() throws Exception {
+    Manifest manifest = render("leaderPriority.balsa-0=2,leaderPriority.balsa-2=0");
+    assertEquals(
+        List.of(2, 1, 0),
+        Stream.of("balsa-0", "balsa-1", "balsa-2")
+            .map(pod -> MemberSettings.leaderPriority(manifest.commandLine(pod).config()))
+            .toList());
   }
 
   @Test

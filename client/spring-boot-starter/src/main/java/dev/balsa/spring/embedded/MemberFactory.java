@@ -11,7 +11,11 @@ final class MemberFactory {
 
   private MemberFactory() {}
 
-  static EmbeddedBalsa start(EmbeddedProperties properties, String zone, Optional<EarlyLog> log) {
+  static EmbeddedBalsa start(
+      EmbeddedProperties properties,
+      LeadershipProperties leadership,
+      String zone,
+      Optional<EarlyLog> log) {
     EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
     if (properties.joins()) {
       builder.join(properties.join().toArray(String[]::new));
@@ -24,6 +28,8 @@ final class MemberFactory {
     text(properties.clusterName()).ifPresent(builder::clusterName);
     Optional.ofNullable(properties.voters()).ifPresent(builder::voters);
     text(zone).ifPresent(builder::zone);
+    text(leadership.leaderPriority())
+        .ifPresent(value -> builder.flag("balsa-leader-priority", value));
     text(properties.joinSecret()).map(Path::of).ifPresent(builder::joinSecret);
     text(properties.encryptionKey()).map(Path::of).ifPresent(builder::encryptionKey);
     secure(builder, properties.tls());

@@ -66,7 +66,10 @@ public final class MemberHolder implements AutoCloseable {
       }
       balsa =
           MemberFactory.start(
-              properties, binder.bind("balsa.zone", String.class).orElse(""), earlyLog);
+              properties,
+              LeadershipProperties.from(binder),
+              binder.bind("balsa.zone", String.class).orElse(""),
+              earlyLog);
       startedWith = properties;
     } else if (!properties.describesSameMemberAs(startedWith)) {
       throw new IllegalStateException(

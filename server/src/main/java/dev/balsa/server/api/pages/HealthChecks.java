@@ -7,11 +7,16 @@ import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.MembershipApi;
 import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.ReadReply;
+import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The checks behind the health endpoints. Each replies with null if it passes, or else with the
@@ -39,8 +44,10 @@ final class HealthChecks {
 
   private final ClusterView cluster;
   private final ReadApi reads;
+  private final MembershipApi membership;
 
-  HealthChecks(ClusterView cluster, ReadApi reads) {
+  HealthChecks(ClusterView cluster, ReadApi reads, MembershipApi membership) {
+    this.membership = membership;
     this.cluster = cluster;
     this.reads = reads;
   }
@@ -75,6 +82,52 @@ final class HealthChecks {
   /** Checks that this member is not a learner, which may not serve all requests. */
   void notLearner(Consumer<String> reply) {
     reply.accept(cluster.status().servesClients() ? null : "not supported for learner");
+  }
+
+  /**
+   * Checks that this member is not lost. One that is flapping or cut off is left to the reads: it
+   * can serve while they succeed, and all members may have been flapping at once.
+   */
+  void memberHealth(Consumer<String> reply) {
+    MemberHealth own = ownHealth();
+    boolean serves =
+        !own.condition().isLost()
+            || own.condition() == Condition.FLAPPING
+            || own.condition() == Condition.UNREACHABLE;
+    reply.accept(serves ? null : own.describe());
+  }
+
+  /** This member's health, as in the cluster's status. */
+  MemberHealth ownHealth() {
+    return healthOf(membership.clusterStatus(), cluster.memberId());
+  }
+
+  /** Checks that no stalled voter stops writes: it still answers, so reads do not notice. */
+  void writeQuorum(Consumer<String> reply) {
+    ClusterStatus status = membership.clusterStatus();
+    String stalled =
+        status.getMembersList().stream()
+            .filter(member -> member.getRole().equals("voter"))
+            .filter(member -> member.getHealth().equals(Condition.STALLED.label()))
+            .map(ClusterStatus.Member::getName)
+            .collect(Collectors.joining(", "));
+    boolean waits = status.getFailuresTolerated() < 0 && !stalled.isEmpty();
+    reply.accept(waits ? "no majority of the voters can write; stalled: " + stalled : null);
+  }
+
+  /** How many more voters may fail, as in the cluster's status. */
+  int failuresTolerated() {
+    return membership.clusterStatus().getFailuresTolerated();
+  }
+
+  private static MemberHealth healthOf(ClusterStatus status, long memberId) {
+    for (ClusterStatus.Member member : status.getMembersList()) {
+      if (member.getId() == memberId) {
+        Condition condition = Condition.of(member.getHealth()).orElseThrow();
+        return new MemberHealth(condition, member.getHealthDetail());
+      }
+    }
+    return MemberHealth.HEALTHY;
   }
 
   private static String read(View view) {

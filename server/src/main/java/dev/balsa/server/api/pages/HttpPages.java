@@ -58,7 +58,8 @@ public final class HttpPages {
     this.settings = settings;
     this.operator =
         new OperatorPages(memberApi.authority(), memberApi.background(), logLevel, profiles);
-    HealthChecks checks = new HealthChecks(memberApi.cluster(), memberApi.reads());
+    HealthChecks checks =
+        new HealthChecks(memberApi.cluster(), memberApi.reads(), memberApi.membership());
     pages.put("/version", (query, reply) -> reply.accept(versions()));
     pages.put("/health", new HealthPage(checks, metrics.server));
     pages.put("/metrics", new MetricsPage(memberApi.background(), metrics));

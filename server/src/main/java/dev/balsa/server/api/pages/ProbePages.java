@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * {@code /livez} and {@code /readyz}: a page that runs all checks and a page for each check.
@@ -29,6 +30,9 @@ final class ProbePages {
   private final ServerMetrics metrics;
   private final Map<String, Check> checks = new LinkedHashMap<>();
 
+  /** What some checks add to their line when they pass. */
+  private final Map<String, Supplier<String>> notes = new LinkedHashMap<>();
+
   private ProbePages(String type, ServerMetrics metrics) {
     this.type = type;
     this.metrics = metrics;
@@ -45,7 +49,17 @@ final class ProbePages {
         .with("data_corruption", checks::noCorruption)
         .with("serializable_read", checks::serializableRead)
         .with("linearizable_read", checks::linearizableRead)
-        .with("non_learner", checks::notLearner);
+        .with("non_learner", checks::notLearner)
+        .with("member_health", checks::memberHealth, () -> checks.ownHealth().describe())
+        .with(
+            "write_quorum",
+            checks::writeQuorum,
+            () -> "failures tolerated: " + checks.failuresTolerated());
+  }
+
+  private ProbePages with(String name, Check check, Supplier<String> note) {
+    notes.put(name, note);
+    return with(name, check);
   }
 
   private ProbePages with(String name, Check check) {
@@ -109,10 +123,11 @@ final class ProbePages {
 
     private void recordResult(String name, String failure) {
       failed |= failure != null;
+      String note = verbose && notes.containsKey(name) ? " (" + notes.get(name).get() + ")" : "";
       report
           .append(failure == null ? "[+]" : "[-]")
           .append(name)
-          .append(failure == null ? " ok" : " failed: " + failure)
+          .append(failure == null ? " ok" + note : " failed: " + failure)
           .append('\n');
       metrics.healthcheck.labels(type, name).set(failure == null ? 1 : 0);
       metrics.healthchecks.labels(type, name, failure == null ? "success" : "error").inc();

@@ -14,6 +14,23 @@ public final class ClusterMetrics extends Series {
           "zone",
           "reachable");
 
+  public final SampledFamily memberHealth =
+      sampledFamily(
+          "balsa_cluster_member_health",
+          "1 for each member, with its health as in balsactl cluster status, and whether it counts"
+              + " as lost.",
+          "member_id",
+          "member_name",
+          "health",
+          "lost");
+
+  public final SampledFamily notices =
+      sampledFamily(
+          "balsa_cluster_notices",
+          "The notices and alarms in balsactl cluster status, by kind.",
+          "kind",
+          "alarm");
+
   public final SampledGauge failuresTolerated =
       sampled(
           "balsa_cluster_failures_tolerated",

@@ -92,6 +92,8 @@ class HttpPagesTest {
         [+]serializable_read ok
         [+]linearizable_read ok
         [+]non_learner ok
+        [+]member_health ok (healthy)
+        [+]write_quorum ok (failures tolerated: 0)
         ok
         """,
         get("/readyz?verbose").body());
@@ -110,7 +112,9 @@ class HttpPagesTest {
             "[-]data_corruption failed: alarm activated: CORRUPT",
             "[+]serializable_read ok",
             "[-]linearizable_read failed: etcdserver: no leader",
-            "[-]non_learner failed: not supported for learner"),
+            "[-]non_learner failed: not supported for learner",
+            "[+]member_health ok",
+            "[+]write_quorum ok"),
         response.body().lines().filter(line -> !line.isEmpty()).toList());
     assertEquals(200, get("/livez").status());
     assertEquals(503, get("/readyz/linearizable_read").status());
@@ -128,10 +132,23 @@ class HttpPagesTest {
   void leavesExcludedChecksOut() throws IOException {
     server.replica.readFailure = EtcdError.NO_LEADER;
     assertEquals(
-        "[+]data_corruption ok\n[+]serializable_read ok\n[+]non_learner ok\nok\n",
+        """
+        [+]data_corruption ok
+        [+]serializable_read ok
+        [+]non_learner ok
+        [+]member_health ok (healthy)
+        [+]write_quorum ok (failures tolerated: 0)
+        ok
+        """,
         get("/readyz?verbose&exclude=linearizable_read&exclude=unknown").body());
     assertEquals(
-        "[+]data_corruption ok\n[+]serializable_read ok\nok\n",
+        """
+        [+]data_corruption ok
+        [+]serializable_read ok
+        [+]member_health ok (healthy)
+        [+]write_quorum ok (failures tolerated: 0)
+        ok
+        """,
         get("/readyz?verbose&exclude=linearizable_read&exclude=non_learner").body());
   }
 
