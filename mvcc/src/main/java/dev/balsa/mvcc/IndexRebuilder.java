@@ -85,7 +85,7 @@ final class IndexRebuilder {
       throw new MvccException(
           Kind.CORRUPT, "the record of lease " + PrintableBytes.of(key) + " is damaged");
     }
-    leases.set(lease);
+    leases.set(lease, Lease.stampIn(value));
     return true;
   }
 

@@ -9,6 +9,9 @@ package dev.balsa.mvcc;
  */
 public record Lease(long id, long ttlSeconds, long remainingTtlSeconds) {
 
+  /** The field of {@link LeaseTable#stamp}: the highest with a tag of one byte. etcd skips it. */
+  private static final int STAMP_FIELD = 15;
+
   static Lease parse(byte[] wire) {
     long id = 0;
     long ttl = 0;
@@ -26,16 +29,31 @@ public record Lease(long id, long ttlSeconds, long remainingTtlSeconds) {
     return new Lease(id, ttl, remaining);
   }
 
+  /** The stamp in the bytes of a lease; 0 if there is none. */
+  static long stampIn(byte[] wire) {
+    ProtoEncoding.Cursor cursor = new ProtoEncoding.Cursor(wire);
+    while (!cursor.atEnd()) {
+      int tag = (int) cursor.varint();
+      if (tag == STAMP_FIELD << 3) {
+        return cursor.varint();
+      }
+      cursor.skip(tag & 7);
+    }
+    return 0;
+  }
+
   /** The bytes of {@code leasepb.Lease}. */
-  byte[] wire() {
+  byte[] wire(long stamp) {
     byte[] wire =
         new byte
             [ProtoEncoding.fieldSize(id)
                 + ProtoEncoding.fieldSize(ttlSeconds)
-                + ProtoEncoding.fieldSize(remainingTtlSeconds)];
+                + ProtoEncoding.fieldSize(remainingTtlSeconds)
+                + ProtoEncoding.fieldSize(stamp)];
     int at = ProtoEncoding.putField(wire, 0, 1, id);
     at = ProtoEncoding.putField(wire, at, 2, ttlSeconds);
-    ProtoEncoding.putField(wire, at, 3, remainingTtlSeconds);
+    at = ProtoEncoding.putField(wire, at, 3, remainingTtlSeconds);
+    ProtoEncoding.putField(wire, at, STAMP_FIELD, stamp);
     return wire;
   }
 }

@@ -20,6 +20,9 @@ public final class LeaseTable {
 
   private final LeaseRows rows = new LeaseRows(1);
 
+  private final LeaseRows stamps = new LeaseRows(1);
+  private int positiveStamps;
+
   /** Checkpoints of remaining times; few leases have one, if any. */
   private final Long2LongHashMap remaining = new Long2LongHashMap(0);
 
@@ -49,6 +52,36 @@ public final class LeaseTable {
   /** The lease with this id, or null. */
   public Lease get(long id) {
     return rows.find(id) ? new Lease(id, rows.get(TTL), remaining.get(id)) : null;
+  }
+
+  /**
+   * A number that the store's user keeps with a lease, such as the time of its last renewal; 0 if
+   * there is none. A checkpoint of the lease removes it.
+   */
+  public long stamp(long id) {
+    return stamps.find(id) ? stamps.get(0) : 0;
+  }
+
+  /** Whether any lease has a stamp above 0. */
+  public boolean hasPositiveStamps() {
+    return positiveStamps > 0;
+  }
+
+  /** The ids of the leases with a stamp, in ascending order. */
+  public long[] stampedIds() {
+    long[] ids = stamps.ids();
+    Arrays.sort(ids);
+    return ids;
+  }
+
+  private void setStamp(long id, long stamp) {
+    positiveStamps += (stamp > 0 ? 1 : 0) - (stamp(id) > 0 ? 1 : 0);
+    if (stamp == 0) {
+      stamps.remove(id);
+    } else {
+      stamps.add(id);
+      stamps.set(0, stamp);
+    }
   }
 
   /**
@@ -101,7 +134,8 @@ public final class LeaseTable {
   }
 
   /** Adds a lease, or replaces its data and keeps its keys. */
-  void set(Lease lease) {
+  void set(Lease lease, long stamp) {
+    setStamp(lease.id(), stamp);
     rows.add(lease.id());
     rows.set(TTL, lease.ttlSeconds());
     if (lease.remainingTtlSeconds() != 0) {
@@ -113,6 +147,7 @@ public final class LeaseTable {
 
   void remove(long id) {
     rows.remove(id);
+    setStamp(id, 0);
     remaining.remove(id);
     Holder holder;
     synchronized (holders) {

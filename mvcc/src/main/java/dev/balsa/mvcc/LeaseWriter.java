@@ -10,11 +10,15 @@ record LeaseWriter(LeaseTable leases, Batch batch, StateHash hash) {
 
   void grant(long id, long ttlSeconds) {
     TxnCheck.checkNewLease(id, leases);
-    put(new Lease(id, ttlSeconds, 0));
+    put(new Lease(id, ttlSeconds, 0), 0);
   }
 
   void checkpoint(long id, long remainingTtlSeconds) {
-    put(new Lease(id, require(id).ttlSeconds(), remainingTtlSeconds));
+    put(new Lease(id, require(id).ttlSeconds(), remainingTtlSeconds), 0);
+  }
+
+  void stamp(long id, long stamp) {
+    put(require(id), stamp);
   }
 
   /** Removes a lease and returns its keys, which the caller has to delete. */
@@ -35,9 +39,9 @@ record LeaseWriter(LeaseTable leases, Batch batch, StateHash hash) {
     return lease;
   }
 
-  private void put(Lease lease) {
-    leases.set(lease);
-    batch.put(Space.LEASE, keyOf(lease.id()), lease.wire());
+  private void put(Lease lease, long stamp) {
+    leases.set(lease, stamp);
+    batch.put(Space.LEASE, keyOf(lease.id()), lease.wire(stamp));
     hash.lease(lease);
   }
 

@@ -227,13 +227,14 @@ public final class Store implements AutoCloseable {
     return contents.writer.deleteAll(leaseWriter().revoke(id));
   }
 
-  /**
-   * Stores the remaining TTL of a lease; 0 removes the stored value.
-   *
-   * @throws MvccException LEASE_NOT_FOUND
-   */
+  /** Stores the remaining TTL of a lease; 0 removes it. Throws as {@link #revokeLease} does. */
   public void checkpointLease(long id, long remainingTtlSeconds) {
     leaseWriter().checkpoint(id, remainingTtlSeconds);
+  }
+
+  /** Sets the {@link LeaseTable#stamp} of a lease that exists; 0 removes it. */
+  public void stampLease(long id, long stamp) {
+    leaseWriter().stamp(id, stamp);
   }
 
   private LeaseWriter leaseWriter() {

@@ -121,7 +121,7 @@ public final class RequestGenerator {
   private Request lease() {
     if (known.leases().isEmpty() || random.nextInt(3) == 0) {
       long id = random.nextInt(3) == 0 ? 7 + random.nextInt(20) : 0;
-      return new Request.Grant(id, 1 + random.nextInt(8));
+      return new Request.Grant(id, 1 + random.nextInt(random.nextInt(4) == 0 ? 24 : 8));
     }
     return switch (random.nextInt(6)) {
       case 0 -> new Request.Revoke(someLease());

@@ -133,7 +133,14 @@ final class Client implements RequestGenerator.Knowledge {
     call = asked;
     note(asked, "asks");
     world.schedule.after(TIMEOUT_NANOS, () -> giveUp(asked, "gave up"));
-    machine.after(wayNanos(), Kind.CLIENT, () -> machine.counter().serve(asked.request, asked));
+    machine.after(wayNanos(), Kind.CLIENT, () -> serve(machine, asked));
+  }
+
+  private void serve(Machine machine, Call asked) {
+    if (asked.request instanceof Request.KeepAlive renewal) {
+      world.invariants.mayRenew(renewal.id());
+    }
+    machine.counter().serve(asked.request, asked);
   }
 
   private void note(Call asked, String what) {

@@ -15,6 +15,7 @@ import java.util.Map;
  *       index never exceeds the commit index.
  *   <li>Members with the same applied index are in the same state.
  *   <li>A member's memory matches its stored data (checked occasionally).
+ *   <li>No lease expires late, see {@link LeaseDeadlines}.
  *   <li>The invariants of votes and logs in {@link MessageChecks}.
  * </ul>
  */
@@ -41,9 +42,11 @@ final class Invariants {
   private static final long SAMPLE_ONE_IN = 2_000;
 
   private final SimRandom samples;
+  private LeaseDeadlines leases;
 
   Invariants(SimWorld world) {
     this.world = world;
+    this.leases = new LeaseDeadlines(world);
     this.samples = SimRandom.of(world.seed, "samples");
     this.seen = new ConsensusStatus[world.capacity()];
   }
@@ -55,6 +58,11 @@ final class Invariants {
     if (!world.hasTwoHistories()) {
       messages.sent(sender.id(), message);
     }
+  }
+
+  /** Notes that a renewal of a lease has reached a member. */
+  void mayRenew(long leaseId) {
+    leases.mayRenew(leaseId);
   }
 
   /** Checks a member after an event. */
@@ -85,6 +93,7 @@ final class Invariants {
     }
     View view = machine.store().view();
     checkHash(machine, view);
+    leases.check(machine, now);
     SimTrace trace = world.trace;
     trace.mix(now.term() * 31 + now.leaderId());
     trace.mix(now.committedIndex() * 31 + now.appliedIndex());
@@ -130,6 +139,7 @@ final class Invariants {
   /** Forgets a cluster of which no data are left, so that another one can be founded. */
   void forgetCluster() {
     messages = new MessageChecks();
+    leases = new LeaseDeadlines(world);
     leaders.clear();
     hashes.clear();
   }

@@ -84,7 +84,13 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   @Override
   public void keepAlive(long leaderId, long leaseId, LeaseReply reply) {
-    ask(leaderId, reply, (leader, answer) -> leader.keepAlive(leaseId, answer));
+    ask(
+        leaderId,
+        reply,
+        (leader, answer) -> {
+          machine.world.invariants.mayRenew(leaseId);
+          leader.keepAlive(leaseId, answer);
+        });
   }
 
   @Override

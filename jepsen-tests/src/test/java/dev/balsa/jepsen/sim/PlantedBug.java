@@ -31,6 +31,7 @@ enum PlantedBug {
   APPLIED_TWICE,
   INDEX_AHEAD_OF_DATA,
   LEASE_REVOKED_EARLY,
+  LEASE_TIME_RESTARTED("lease-late"),
   WATCHER_SKIPS_A_REVISION,
   PROGRESS_OVERTAKES_EVENTS,
   PREV_KV_OF_WRONG_REVISION,
@@ -74,6 +75,7 @@ enum PlantedBug {
       case ENTRIES_MIXED_UP -> new PlantedMessages.EntriesMixedUp();
       case COMMITTED_TOO_EARLY -> new PlantedMessages.CommittedTooEarly();
       case REFUSED_AND_PASSED_ON -> new RefusedAndPassedOn();
+      case LEASE_TIME_RESTARTED -> new PlantedOmissions.NoLeaseCheckpoints();
       case TRANSACTIONS_NOT_AUDITED -> new PlantedOmissions.TransactionsNotAudited();
       case SNAPSHOT_WITHOUT_DATES -> new PlantedOmissions.SnapshotWithoutDates();
     };
@@ -86,6 +88,8 @@ enum PlantedBug {
   SimSettings settings(long seed) {
     if (this == TRANSACTIONS_NOT_AUDITED) {
       return SimSettings.draw(seed, new SimDeployment(Set.of(SimFeature.AUDIT), Set.of()));
+    } else if (this == LEASE_TIME_RESTARTED) {
+      return new SimSettings(seed, EnumSet.of(Fault.TRANSFER), 3 * OFTEN_MILLIS, 0);
     }
     return this == REFUSED_AND_PASSED_ON
         ? new SimSettings(seed, EnumSet.of(Fault.TRANSFER, Fault.DELAY), OFTEN_MILLIS, 2)

@@ -4,6 +4,8 @@ import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.api.audit.AuditFilter;
+import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.MaintenanceConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -17,6 +19,16 @@ final class PlantedOmissions {
     @Override
     AuditFilter auditFilter() {
       return new AuditFilter(List.of("writes", "!Txn"), List.of(), List.of());
+    }
+  }
+
+  /** Every new leader gives the leases their full time again. */
+  static final class NoLeaseCheckpoints extends InjectionPoints {
+    @Override
+    void beforeBoot(Machine machine) {
+      MaintenanceConfig off = new MaintenanceConfig(0, 1_000, 0, false, 0, 0, 0, false, false);
+      machine.changeFlags(
+          machine.world.settings.node.withMaintenance(new AutoCompaction.Off(), 0, off), false);
     }
   }
 

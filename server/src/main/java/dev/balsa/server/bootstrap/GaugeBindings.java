@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.mvcc.Store;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.FeatureGates;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MembershipApi;
@@ -83,8 +84,12 @@ final class GaugeBindings {
   }
 
   private static List<Reading> features(BalsaConfig config) {
-    return config.featureGates().all().stream()
-        .map(gate -> new Reading(List.of(gate.name(), gate.stage()), gate.isOn() ? 1 : 0))
+    FeatureGates gates = config.featureGates();
+    return gates.all().stream()
+        .map(
+            gate ->
+                new Reading(
+                    List.of(gate.name(), gate.stage()), gates.isInEffect(gate.name()) ? 1 : 0))
         .toList();
   }
 

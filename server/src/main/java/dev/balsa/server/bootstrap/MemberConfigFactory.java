@@ -118,7 +118,9 @@ final class MemberConfigFactory {
             ? config.get(GuardSettings.COMPACT_HASH_CHECK_TIME).toNanos()
             : 0,
         config.get(ClusterSettings.DOWNGRADE_CHECK_TIME).toNanos(),
-        config.get(ClusterSettings.OBSERVER_TIMEOUT).toNanos());
+        config.get(ClusterSettings.OBSERVER_TIMEOUT).toNanos(),
+        false,
+        config.featureGates().isOn(FeatureGates.LEASE_CHECKPOINT));
   }
 
   private static WatchConfig watch(BalsaConfig config) {

@@ -20,6 +20,12 @@ public final class FeatureGates {
   /** The leader compares the members' data at the compacted revision. */
   public static final String COMPACT_HASH_CHECK = "CompactHashCheck";
 
+  /** The leader records the time of leases in the log. On by default, unlike in etcd. */
+  public static final String LEASE_CHECKPOINT = "LeaseCheckpoint";
+
+  /** Checkpoints are always stored, so this gate follows {@link #LEASE_CHECKPOINT}. */
+  private static final String LEASE_CHECKPOINT_PERSIST = "LeaseCheckpointPersist";
+
   private static final String ALL_ALPHA = "AllAlpha";
   private static final String ALL_BETA = "AllBeta";
 
@@ -28,15 +34,16 @@ public final class FeatureGates {
           "StopGRPCServiceOnDefrag",
           INITIAL_CORRUPT_CHECK,
           COMPACT_HASH_CHECK,
-          "LeaseCheckpoint",
-          "LeaseCheckpointPersist",
+          LEASE_CHECKPOINT,
+          LEASE_CHECKPOINT_PERSIST,
           "SetMemberLocalAddr",
           "PriorityRequest");
 
   private static final Set<String> BETA =
       Set.of("TxnModeWriteWithSharedBuffer", "FastLeaseKeepAlive");
 
-  private static final Set<String> EFFECTIVE = Set.of(INITIAL_CORRUPT_CHECK, COMPACT_HASH_CHECK);
+  private static final Set<String> EFFECTIVE =
+      Set.of(INITIAL_CORRUPT_CHECK, COMPACT_HASH_CHECK, LEASE_CHECKPOINT);
 
   private final Map<String, Boolean> given;
 
@@ -74,7 +81,7 @@ public final class FeatureGates {
       given.put(name, value.equals("true"));
     }
     FeatureGates gates = new FeatureGates(given);
-    if (gates.isOn("LeaseCheckpointPersist") && !gates.isOn("LeaseCheckpoint")) {
+    if (gates.isOn(LEASE_CHECKPOINT_PERSIST) && !gates.isOn(LEASE_CHECKPOINT)) {
       throw new ConfigException(
           "enabling feature gate LeaseCheckpointPersist requires enabling feature gate"
               + " LeaseCheckpoint");
@@ -88,8 +95,25 @@ public final class FeatureGates {
     if (own != null) {
       return own;
     }
-    boolean alpha = ALPHA.contains(name);
-    return given.getOrDefault(alpha ? ALL_ALPHA : ALL_BETA, !alpha);
+    return name.equals(LEASE_CHECKPOINT_PERSIST)
+        ? defaultOf(name)
+        : given.getOrDefault(ALPHA.contains(name) ? ALL_ALPHA : ALL_BETA, defaultOf(name));
+  }
+
+  private boolean defaultOf(String name) {
+    return name.equals(LEASE_CHECKPOINT_PERSIST)
+        ? isOn(LEASE_CHECKPOINT)
+        : name.equals(LEASE_CHECKPOINT) || !ALPHA.contains(name);
+  }
+
+  /** Whether a feature is on and changes what Balsa does. */
+  public boolean isInEffect(String name) {
+    if (name.equals(LEASE_CHECKPOINT_PERSIST)) {
+      return isOn(LEASE_CHECKPOINT);
+    } else if (name.equals(ALL_ALPHA)) {
+      return given.getOrDefault(name, false);
+    }
+    return EFFECTIVE.contains(name) && isOn(name);
   }
 
   /**
@@ -119,9 +143,7 @@ public final class FeatureGates {
     idle.removeAll(EFFECTIVE);
     idle.removeIf(
         name ->
-            name.equals(ALL_ALPHA)
-                || name.equals(ALL_BETA)
-                || given.get(name) == BETA.contains(name));
+            name.equals(ALL_ALPHA) || name.equals(ALL_BETA) || given.get(name) == defaultOf(name));
     return idle;
   }
 }

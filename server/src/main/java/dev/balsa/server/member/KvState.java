@@ -1,9 +1,9 @@
 package dev.balsa.server.member;
 
-import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.Store;
-import dev.balsa.server.member.leases.LeaseExpiryTracker;
+import dev.balsa.server.member.leases.LeaseTimekeeper;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.auth.AuthState;
@@ -28,11 +28,15 @@ record KvState(
     Authority authority,
     RevisionTimeRecorder times,
     WatchHub watchers,
-    LeaseExpiryTracker leases) {
+    LeaseTimekeeper leases) {
 
   /** Loads the state at the start of a member. */
   static KvState load(
-      Bootstrap.Start start, StoreLocation location, MemberConfig config, Environment environment) {
+      Bootstrap.Start start,
+      StoreLocation location,
+      MemberConfig config,
+      Environment environment,
+      LeaseTimekeeper.Proposer proposer) {
     Store store = start.store();
     ClusterState cluster = ClusterState.load(store);
     EtcdMode etcdMode =
@@ -44,11 +48,17 @@ record KvState(
     TokenProvider tokens =
         config.auth().tokens().create(environment.clock(), environment.secrets("tokens"));
     AuthState auth = AuthState.load(store, tokens);
-    LeaseExpiryTracker leases = new LeaseExpiryTracker(config.node().requestTimeoutNanos());
-    long nowNanos = environment.clock().nanoTime();
-    for (Lease lease : store.leases().all()) {
-      leases.granted(lease.id(), lease.ttlSeconds(), nowNanos);
-    }
+    NodeConfig node = config.node();
+    LeaseTimekeeper leases =
+        new LeaseTimekeeper(
+            store,
+            new LeaseTimekeeper.Settings(
+                node.electionNanos(),
+                node.requestTimeoutNanos(),
+                node.maintenance().leaseCheckpoints()),
+            () -> cluster.snapshot().has(ClusterFeature.LEASE_CHECKPOINTS),
+            proposer,
+            environment.clock().nanoTime());
     return new KvState(
         store,
         location,
@@ -66,7 +76,7 @@ record KvState(
     cluster.reload();
     auth.reload();
     times.reload();
-    leases.replaced(store.leases().all(), nowNanos);
+    leases.reload(nowNanos);
     watchers.restored();
   }
 }

@@ -11,7 +11,7 @@ import dev.balsa.raft.node.Reconfiguration;
 import dev.balsa.raft.node.Snapshot;
 import dev.balsa.raft.node.SnapshotHooks;
 import dev.balsa.raft.node.StateMachine;
-import dev.balsa.server.member.leases.LeaseExpiryTracker;
+import dev.balsa.server.member.leases.LeaseTimekeeper;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.Environment;
@@ -47,18 +47,14 @@ final class KvStateMachine
   private final KvState state;
   private final Store store;
   private final WatchHub watchers;
-  private final LeaseExpiryTracker leases;
+  private final LeaseTimekeeper leases;
   private final Applier applier;
   private final MembershipApplier membership;
   private final CompactionFlow compactions;
   private final ApplyMeter meter;
   private final Environment environment;
   private final Clock clock;
-  private final LeaseExpiryTracker.Revocation revoke;
   private final Consumer<Throwable> onFailure;
-
-  /** Added to every lease's time after a change of leader. */
-  private final long leaseGraceNanos;
 
   /** The commands of the open batch. */
   private final List<AppliedEntry> commands = new ArrayList<>();
@@ -67,7 +63,6 @@ final class KvStateMachine
   private volatile WatchStats watchStats;
 
   /**
-   * @param revoke proposes the revocation of a lease
    * @param onFailure receives errors of background work, which must stop the member
    */
   KvStateMachine(
@@ -75,11 +70,9 @@ final class KvStateMachine
       NodeConfig config,
       Environment environment,
       Metrics metrics,
-      LeaseExpiryTracker.Revocation revoke,
       Consumer<Throwable> onFailure) {
     this.state = state;
     this.environment = environment;
-    this.revoke = revoke;
     this.onFailure = onFailure;
     store = state.store();
     watchers = state.watchers();
@@ -97,7 +90,6 @@ final class KvStateMachine
             environment,
             onFailure);
     meter = new ApplyMeter(metrics, clock, maintenance.slowApplyNanos(), environment::execute);
-    leaseGraceNanos = config.electionNanos();
     nextTickNanos = clock.nanoTime();
     watchStats = watchers.stats();
   }
@@ -113,11 +105,8 @@ final class KvStateMachine
         results.reconfigure(new Reconfiguration(result.change(), result.members()));
         results.add(entry, result.applied().requestId(), result.applied().outcome(), 0);
       } else if (entry.sizeBytes() > 0) {
-        applyCommand(entry, results);
+        applyCommand(entry, results, nowNanos);
       }
-    }
-    for (int i = 0; i < commands.size(); i++) {
-      updateLeaseExpiry(commands.get(i), nowNanos);
     }
     Entry last = batch.get(batch.size() - 1);
     store.publishBatch(last.index(), last.term());
@@ -125,14 +114,14 @@ final class KvStateMachine
     for (int i = 0; i < commands.size(); i++) {
       AppliedEntry applied = commands.get(i);
       meter.applied(applied);
-      if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
-        leases.notifyRevoked(applied.leaseId());
-      }
+      leases.published(applied);
     }
     commands.clear();
+    leases.promoteIfElected(nowNanos);
   }
 
-  private void applyCommand(Entry entry, Results<CommandOutcome> results) throws IOException {
+  private void applyCommand(Entry entry, Results<CommandOutcome> results, long nowNanos)
+      throws IOException {
     state.times().entry(entry.term(), entry.data());
     long began = clock.nanoTime();
     AppliedEntry applied = applier.apply(entry.index(), entry.data());
@@ -145,24 +134,10 @@ final class KvStateMachine
         && applied.outcome() instanceof CommandOutcome.Done done) {
       state.times().moveFinished(done.revision());
     }
+    leases.applied(entry, applied, nowNanos);
     commands.add(applied);
     if (!compactions.holdsBack(applied, results)) {
       results.add(entry, applied.requestId(), applied.outcome(), took);
-    }
-  }
-
-  /**
-   * Runs before the batch is visible, because other threads renew leases meanwhile: a client that
-   * sees a lease revoked must not be able to renew it.
-   */
-  private void updateLeaseExpiry(AppliedEntry applied, long nowNanos) {
-    if (applied.leaseId() == 0) {
-      return;
-    } else if (applied.kind() == CommandKind.LEASE_GRANT) {
-      CommandOutcome.LeaseGranted granted = (CommandOutcome.LeaseGranted) applied.outcome();
-      leases.granted(granted.id(), granted.ttlSeconds(), nowNanos);
-    } else if (applied.kind() == CommandKind.LEASE_REVOKE) {
-      leases.removeRevoked(applied.leaseId());
     }
   }
 
@@ -268,16 +243,13 @@ final class KvStateMachine
   /** Only the leader expires leases. */
   @Override
   public void onLeadershipChange(long term, long nowNanos) {
-    if (term != 0) {
-      leases.promote(id -> store.leases().get(id), nowNanos, leaseGraceNanos, term);
-    } else {
-      leases.demote();
-    }
+    leases.onLeadershipChange(term);
+    leases.promoteIfElected(clock.nanoTime());
   }
 
   @Override
   public int doWork(long nowNanos, boolean idle) {
-    int work = watchers.doWork() + leases.queueInherited(nowNanos) + expireLeases(nowNanos);
+    int work = watchers.doWork() + leases.doWork(nowNanos) + expireLeases(nowNanos);
     if (nowNanos - nextTickNanos >= 0) {
       nextTickNanos = nowNanos + TICK_NANOS;
       watchers.tick(nowNanos / NANOS_PER_MILLI); // progress notifications for idle watchers
@@ -287,14 +259,11 @@ final class KvStateMachine
   }
 
   private int expireLeases(long nowNanos) {
-    List<Long> expired = leases.expired(nowNanos);
-    for (long id : expired) {
-      revoke.revoke(id, leases.term());
+    int count = leases.expire(nowNanos);
+    if (count > 0) {
+      meter.expired(count);
     }
-    if (!expired.isEmpty()) {
-      meter.expired(expired.size());
-    }
-    return expired.size();
+    return count;
   }
 
   @Override
@@ -305,6 +274,7 @@ final class KvStateMachine
   @Override
   public void onStop() {
     compactions.close();
+    leases.stop();
   }
 
   /** Watcher statistics, at most one tick old. Any thread. */

@@ -94,6 +94,20 @@ final class LocalWrites implements WriteApi {
     submit(new Proposal(requestId, EntryType.NORMAL, data, leaderTerm), reply);
   }
 
+  /**
+   * Puts the leader's lease checkpoints into the log. The limits for clients do not apply: only one
+   * such entry is under way, and a busy member must not lose its clients' leases.
+   */
+  void proposeCheckpoint(byte[] body, long leaderTerm, CommandReply reply) {
+    long requestId = node.nextRequestId();
+    byte[] data =
+        cluster
+            .etcdMode()
+            .rules()
+            .encode(requestId, CommandKind.LEASE_CHECKPOINT, body, Caller.ANONYMOUS);
+    submit(new Proposal(requestId, EntryType.NORMAL, data, leaderTerm), reply);
+  }
+
   /** Puts a membership change into the log. */
   void proposeChange(ConfChangeCodec.Decoded change, CommandReply reply) {
     byte[] data = ConfChangeCodec.encode(change);

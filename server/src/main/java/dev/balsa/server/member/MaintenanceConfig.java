@@ -15,6 +15,7 @@ package dev.balsa.server.member;
  * @param observerTimeoutNanos how long an observer may be gone before the leader removes it; 0 for
  *     no limit
  * @param earlyCompaction whether the history is compacted when the store nears its quota
+ * @param leaseCheckpoints whether the leader records the time of leases in the log
  */
 public record MaintenanceConfig(
     long slowApplyNanos,
@@ -24,7 +25,8 @@ public record MaintenanceConfig(
     long compactHashCheckNanos,
     long downgradeCheckNanos,
     long observerTimeoutNanos,
-    boolean earlyCompaction) {
+    boolean earlyCompaction,
+    boolean leaseCheckpoints) {
 
   /** Settings without early compaction. */
   public MaintenanceConfig(
@@ -43,7 +45,8 @@ public record MaintenanceConfig(
         compactHashCheckNanos,
         downgradeCheckNanos,
         observerTimeoutNanos,
-        false);
+        false,
+        true);
   }
 
   /** Settings without periodic checks by the leader. */

@@ -1,6 +1,5 @@
 package dev.balsa.server.member;
 
-import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.RaftConfig;
@@ -15,12 +14,10 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterFormat;
-import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
-import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.history.EntryClock;
 import dev.balsa.server.storage.store.StoreLocation;
@@ -114,8 +111,10 @@ public final class Member implements AutoCloseable {
       start.wal().close();
       throw new MemberRemovedException();
     }
-    KvState state = KvState.load(start, location, config, environment);
+    LeaseProposer leaseProposer = new LeaseProposer();
+    KvState state = KvState.load(start, location, config, environment, leaseProposer);
     Member member = new Member(config, environment, metrics, network, ownCommands, start, state);
+    leaseProposer.connect(member.writes);
     member.startNode(config, environment, metrics, periodicTasks);
     return member;
   }
@@ -133,8 +132,7 @@ public final class Member implements AutoCloseable {
       Bootstrap.Start start,
       KvState state) {
     this.start = start;
-    machine =
-        new KvStateMachine(state, config.node(), environment, metrics, this::revoke, this::fail);
+    machine = new KvStateMachine(state, config.node(), environment, metrics, this::fail);
     node = buildNode(config.node(), state.etcdMode(), environment);
     metrics.disk.walWriteBytes.from(node::walBytesWritten);
     cluster =
@@ -381,11 +379,6 @@ public final class Member implements AutoCloseable {
     CompletableFuture<Void> retired = profile.retire();
     var unused = node.failure().thenRun(() -> retired.complete(null));
     return retired;
-  }
-
-  private void revoke(long leaseId, long leaderTerm) {
-    byte[] body = LeaseRevokeRequest.newBuilder().setID(leaseId).build().toByteArray();
-    writes.propose(CommandKind.LEASE_REVOKE, body, Caller.SERVER, leaderTerm, outcome -> {});
   }
 
   private void fail(Throwable cause) {

@@ -75,7 +75,8 @@ class DeprecatedFlagNamesTest {
             ConfigException.class,
             () ->
                 CommandLine.parse(
-                    List.of("--feature-gates=LeaseCheckpointPersist=true"), Map.of()));
+                    List.of("--feature-gates=LeaseCheckpoint=false,LeaseCheckpointPersist=true"),
+                    Map.of()));
     assertEquals(
         "enabling feature gate LeaseCheckpointPersist requires enabling feature gate"
             + " LeaseCheckpoint",

@@ -69,7 +69,9 @@ class LeaseRacesTest {
       cluster.turnUntil(() -> heardOfThree.size() == 1, "the grant");
       renewAndRevoke(leader, heardOfThree);
       cluster.turnUntil(() -> heardOfThree.size() == 3, "both answers");
-      assertEquals(TTL_SECONDS, heardOfThree.get(1), "three members");
+      // The answer to the renewal may wait until the leader is confirmed.
+      heardOfThree.removeIf(CommandOutcome.class::isInstance);
+      assertEquals(List.of(TTL_SECONDS), heardOfThree, "three members");
     }
   }
 

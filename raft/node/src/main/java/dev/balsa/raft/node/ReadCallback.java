@@ -37,6 +37,14 @@ public interface ReadCallback<V> extends RequestCallback {
   }
 
   /**
+   * Whether the caller only wants to know that a majority still follows the leader. It does not
+   * wait until this member has applied the log, so its view may be stale.
+   */
+  default boolean onlyConfirmsLeader() {
+    return false;
+  }
+
+  /**
    * Whether {@link #ready} only passes the view on to another thread. If the member has applied
    * enough already, it is then called by the thread that runs consensus, which saves a wake-up.
    */

@@ -168,7 +168,16 @@ final class ReadFlow<V> {
       Round round = each.next();
       if (round.context == state.context()) {
         each.remove();
+        releaseConfirmations(round.reads);
         confirmed.accept(new WaitingReads.Round<>(state.index(), round.reads));
+      }
+    }
+  }
+
+  private void releaseConfirmations(List<ReadCallback<V>> reads) {
+    for (int i = reads.size() - 1; i >= 0; i--) {
+      if (reads.get(i).onlyConfirmsLeader()) {
+        confirmed.accept(new WaitingReads.Round<>(0, List.of(reads.remove(i))));
       }
     }
   }

@@ -15,13 +15,18 @@ import dev.balsa.server.state.auth.RequiredPermissions;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * {@code LeaseKeepAlive}: renews leases strictly one after another. The next request is read when
- * the last response has been sent; an error about one lease ends the stream.
+ * {@code LeaseKeepAlive}: renews leases, and responds in the order of the requests; an error about
+ * one lease ends the stream. Several renewals are under way at once, because a client may renew
+ * thousands of leases over one stream, and a renewal may wait for the leader or for a commit.
  */
 final class KeepAliveHandler implements StreamHandler.Method {
+
+  /** The most unanswered requests of a stream; the next one is read when there are fewer. */
+  static final int MAX_IN_FLIGHT = 128;
 
   private final ApiContext context;
 
@@ -39,10 +44,15 @@ final class KeepAliveHandler implements StreamHandler.Method {
     private final StreamCall call;
     private final CallIdentity identity;
 
-    /** Guards the three fields below, which transport threads and replica threads use. */
+    /** Guards the fields below, which transport threads and replica threads use. */
     private final Object lock = new Object();
 
-    private boolean renewing;
+    /** The unanswered requests, oldest first. */
+    private final ArrayDeque<Renewal> renewals = new ArrayDeque<>(2);
+
+    /** Whether a thread is sending responses; it also sends those that others complete. */
+    private boolean responding;
+
     private boolean readLater;
     private boolean halfClosed;
 
@@ -57,11 +67,11 @@ final class KeepAliveHandler implements StreamHandler.Method {
         return;
       }
       try {
-        long id = LeaseKeepAliveRequest.parseFrom(message).getID();
+        Renewal renewal = new Renewal(LeaseKeepAliveRequest.parseFrom(message).getID());
         synchronized (lock) {
-          renewing = true;
+          renewals.add(renewal);
         }
-        renewIfAllowed(id);
+        renewIfAllowed(renewal);
       } catch (IOException e) {
         call.end(StatusMapper.malformed(e));
       }
@@ -71,13 +81,17 @@ final class KeepAliveHandler implements StreamHandler.Method {
      * Checks the permission on the calling thread: a renewal that waited for the apply thread would
      * wait for the writes of other clients.
      */
-    private void renewIfAllowed(long id) {
-      EtcdError refused = identity.check((now, caller) -> refusal(now, caller, id));
-      if (refused == null) {
-        context.leases().keepAlive(id, new Renewed(id));
-      } else {
-        call.fail(refused);
+    private void renewIfAllowed(Renewal renewal) {
+      EtcdError refused = identity.check((now, caller) -> refusal(now, caller, renewal.id));
+      if (refused != null) {
+        renewal.failed(refused);
+        return;
       }
+      context.leases().keepAlive(renewal.id, renewal);
+      synchronized (lock) {
+        readLater = true;
+      }
+      onReady();
     }
 
     private EtcdError refusal(AuthSnapshot now, Caller caller, long id) {
@@ -92,7 +106,7 @@ final class KeepAliveHandler implements StreamHandler.Method {
     public void onHalfClose() {
       synchronized (lock) {
         halfClosed = true;
-        if (renewing) {
+        if (responding || !renewals.isEmpty()) {
           return;
         }
       }
@@ -102,7 +116,7 @@ final class KeepAliveHandler implements StreamHandler.Method {
     @Override
     public void onReady() {
       synchronized (lock) {
-        if (!readLater) {
+        if (!readLater || renewals.size() >= MAX_IN_FLIGHT || !call.isReady()) {
           return;
         }
         readLater = false;
@@ -115,39 +129,56 @@ final class KeepAliveHandler implements StreamHandler.Method {
       call.cancelled();
     }
 
-    private void answered() {
-      boolean done;
+    /** Sends the responses that are due, without holding the lock meanwhile. */
+    private void respond(Renewal completed, Runnable response) {
       synchronized (lock) {
-        renewing = false;
-        done = halfClosed;
-        readLater = !done && !call.isReady();
-        if (readLater) {
+        completed.response = response;
+        if (responding) {
           return;
         }
+        responding = true;
+      }
+      boolean done;
+      while (true) {
+        Runnable next;
+        synchronized (lock) {
+          next = renewals.isEmpty() ? null : renewals.peek().response;
+          if (next == null) {
+            responding = false;
+            done = halfClosed && renewals.isEmpty();
+            break;
+          }
+          renewals.remove();
+        }
+        next.run();
       }
       if (done) {
         call.end(Status.OK);
       } else {
-        call.request(1);
+        onReady();
       }
     }
 
-    private final class Renewed implements LeaseReply {
+    private final class Renewal implements LeaseReply {
       private final long id;
 
-      Renewed(long id) {
+      /** Null until the outcome is known. */
+      private Runnable response;
+
+      Renewal(long id) {
         this.id = id;
       }
 
       @Override
       public void lease(long revision, long ttlSeconds, long grantedTtlSeconds, List<byte[]> keys) {
-        call.send(new LeaseResponse(context.headers().at(revision), id, ttlSeconds));
-        answered();
+        respond(
+            this,
+            () -> call.send(new LeaseResponse(context.headers().at(revision), id, ttlSeconds)));
       }
 
       @Override
       public void failed(EtcdError error) {
-        call.fail(error);
+        respond(this, () -> call.fail(error));
       }
     }
   }

@@ -1,8 +1,6 @@
 package dev.balsa.server.member.leases;
 
-import dev.balsa.mvcc.Lease;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -15,8 +13,21 @@ final class InheritedLeases {
   /** The most leases that may expire in one second; the rest move to the following seconds. */
   static final int MAX_EXPIRIES_PER_SECOND = 750;
 
+  /** What the new leader knows about each lease. */
+  interface Terms {
+
+    /** How long the lease lasts after the change of leader, unless it is renewed. */
+    long leftNanos(long id);
+
+    /** Whether its next renewal must be committed. */
+    boolean isCheckpointed(long id);
+
+    /** Whether all leases start again at once, so that their expiries have to be spread. */
+    boolean restartsAll();
+  }
+
   private final long[] ids;
-  private final LongFunction<Lease> stored;
+  private final Terms terms;
   private final long startNanos;
   private int next;
 
@@ -27,12 +38,11 @@ final class InheritedLeases {
   private final Long2LongHashMap lastSecond = new Long2LongHashMap(0);
 
   /**
-   * @param stored finds a lease in the store, which knows its last checkpoint
-   * @param startNanos when the time of all of them starts again
+   * @param startNanos when the leader changed
    */
-  InheritedLeases(long[] ids, LongFunction<Lease> stored, long startNanos) {
+  InheritedLeases(long[] ids, Terms terms, long startNanos) {
     this.ids = ids;
-    this.stored = stored;
+    this.terms = terms;
     this.startNanos = startNanos;
   }
 
@@ -47,8 +57,11 @@ final class InheritedLeases {
 
   /** Chooses when a lease expires unless it is renewed. */
   long chooseDeadlineNanos(long id) {
-    Lease lease = stored.apply(id);
-    long own = lease.remainingTtlSeconds() > 0 ? lease.remainingTtlSeconds() : lease.ttlSeconds();
+    long leftNanos = terms.leftNanos(id);
+    if (!terms.restartsAll()) {
+      return startNanos + leftNanos;
+    }
+    long own = TimeUnit.NANOSECONDS.toSeconds(leftNanos);
     long second = Math.max(own, lastSecond.get(own));
     while (expiries.get(second) >= MAX_EXPIRIES_PER_SECOND) {
       second++;
@@ -57,6 +70,10 @@ final class InheritedLeases {
     if (second > own) {
       lastSecond.put(own, second);
     }
-    return startNanos + TimeUnit.SECONDS.toNanos(second);
+    return startNanos + leftNanos + TimeUnit.SECONDS.toNanos(second - own);
+  }
+
+  boolean isCheckpointed(long id) {
+    return terms.isCheckpointed(id);
   }
 }

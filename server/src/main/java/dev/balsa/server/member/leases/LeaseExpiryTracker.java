@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongFunction;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
@@ -20,15 +19,16 @@ import org.agrona.collections.LongHashSet;
  *
  * <p>A renewal only moves the lease's deadline. The queue keeps the earlier time; when that is
  * reached, the lease is queued again with its real deadline. So each renewal costs only one
- * look-up.
+ * look-up. That is not enough for a <em>checkpointed</em> lease, whose time the log has: its
+ * renewal must be committed, see {@link LeaseCheckpointer}.
  *
  * <pre>
- *   rows     id -> deadline, seconds granted, time of its queue entry              guarded by the lock
+ *   rows     id -> deadline, seconds granted, checkpointed, time in the queue    guarded by the lock
  *   queue    time, id                                                         apply thread
  *   late     id -> renewals that wait for the end of a lease                  apply thread
  * </pre>
  */
-public final class LeaseExpiryTracker {
+final class LeaseExpiryTracker {
 
   /** A renewal that came after the lease expired, and the revision at which it was received. */
   private record Waiting(long revision, LeaseReply reply) {}
@@ -54,18 +54,15 @@ public final class LeaseExpiryTracker {
   /** Attempts to get the lock before {@link #renewNow} gives up; the lock is held only briefly. */
   private static final int MAX_LOCK_ATTEMPTS = 64;
 
-  /** How far {@link #expiring} looks ahead. */
-  private static final int FORECAST_SECONDS = 60;
-
   private static final int DEADLINE = 0;
   private static final int TTL = 1;
   private static final int QUEUED = 2;
 
-  /** Proposes that a lease be revoked because it has run out. */
-  @FunctionalInterface
-  public interface Revocation {
-    void revoke(long leaseId, long leaderTerm);
-  }
+  /** A bit in the column {@link #TTL}, because a fourth column would double the size of a row. */
+  private static final long CHECKPOINTED = Long.MIN_VALUE;
+
+  /** From when the time of a lease counts, and whether the log has to know that. */
+  record LastRenewal(long nanos, boolean isCheckpointed) {}
 
   private final long revokeRetryNanos;
   private long term;
@@ -81,32 +78,34 @@ public final class LeaseExpiryTracker {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final LeaseRows rows = new LeaseRows(3);
-  private boolean primary;
+  private volatile boolean primary;
+
+  /** Renewals count from this time at the earliest. */
+  private long startNanos;
 
   /**
    * @param revokeRetryNanos the time after which a revocation that has not been applied is proposed
    *     again
    */
-  public LeaseExpiryTracker(long revokeRetryNanos) {
+  LeaseExpiryTracker(long revokeRetryNanos) {
     this.revokeRetryNanos = revokeRetryNanos;
   }
 
   /**
-   * Starts expiry, because this member now leads: every lease gets its full time, plus {@code
-   * graceNanos} for clients to find the new leader.
+   * Starts expiry, because this member now leads.
    *
-   * @param stored finds each lease of this tracker in the store
+   * @param startNanos until when an earlier leader may still acknowledge renewals
    */
-  public void promote(LongFunction<Lease> stored, long nowNanos, long graceNanos, long newTerm) {
+  void promote(InheritedLeases.Terms terms, long nowNanos, long startNanos, long newTerm) {
     term = newTerm;
-    nextScanNanos = nowNanos + SCAN_INTERVAL_NANOS;
+    nextScanNanos = nowNanos;
     queue.clear();
     lock.lock();
     try {
       primary = true;
       rows.fill(DEADLINE, UNDECIDED);
-      inherited =
-          rows.size() == 0 ? null : new InheritedLeases(rows.ids(), stored, nowNanos + graceNanos);
+      this.startNanos = startNanos;
+      inherited = rows.size() == 0 ? null : new InheritedLeases(rows.ids(), terms, nowNanos);
     } finally {
       lock.unlock();
     }
@@ -117,7 +116,7 @@ public final class LeaseExpiryTracker {
    *
    * @return how many; 0 when all are queued
    */
-  public int queueInherited(long nowNanos) {
+  int queueInherited(long nowNanos) {
     if (inherited == null) {
       return 0;
     }
@@ -140,15 +139,59 @@ public final class LeaseExpiryTracker {
   private long deadlineOfFound(long id) {
     if (rows.get(DEADLINE) == UNDECIDED) {
       rows.set(DEADLINE, inherited.chooseDeadlineNanos(id));
+      rows.set(TTL, ttl() | (inherited.isCheckpointed(id) ? CHECKPOINTED : 0));
     }
     return rows.get(DEADLINE);
+  }
+
+  private long ttl() {
+    return rows.get(TTL) & ~CHECKPOINTED;
+  }
+
+  private boolean isCheckpointed() {
+    return (rows.get(TTL) & CHECKPOINTED) != 0;
+  }
+
+  /**
+   * Makes a lease checkpointed, unless it was renewed after {@code idleSinceNanos}.
+   *
+   * @return null if there is no such lease
+   */
+  LastRenewal checkpointIfIdle(long id, long idleSinceNanos) {
+    lock.lock();
+    try {
+      if (!rows.find(id)) {
+        return null;
+      }
+      long renewedNanos = deadlineOfFound(id) - ttl() * NANOS_PER_SECOND;
+      if (renewedNanos - idleSinceNanos <= 0) {
+        rows.set(TTL, ttl() | CHECKPOINTED);
+      }
+      return new LastRenewal(renewedNanos, isCheckpointed());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Notes that the log no longer has the time of a lease; false if it was not checkpointed. */
+  boolean checkpointRemoved(long id) {
+    lock.lock();
+    try {
+      boolean was = rows.find(id) && isCheckpointed();
+      if (was) {
+        rows.set(TTL, ttl());
+      }
+      return was;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
    * Stops expiry, because this member no longer leads. Clients that wait for a revocation must ask
    * the new leader.
    */
-  public void demote() {
+  void demote() {
     lock.lock();
     try {
       primary = false;
@@ -163,7 +206,7 @@ public final class LeaseExpiryTracker {
   }
 
   /** The term in which this member leads; its decisions on expiry hold in no other term. */
-  public long term() {
+  long term() {
     return term;
   }
 
@@ -175,7 +218,7 @@ public final class LeaseExpiryTracker {
    * Adopts the leases of a newer store that replaced the old one: some were granted or revoked in
    * between. Leases in both keep their deadlines.
    */
-  public void replaced(Iterable<Lease> leases, long nowNanos) {
+  void replaced(Iterable<Lease> leases, long nowNanos) {
     LongHashSet before = new LongHashSet();
     for (long id : ids()) {
       before.add(id);
@@ -191,7 +234,7 @@ public final class LeaseExpiryTracker {
     }
   }
 
-  private long[] ids() {
+  long[] ids() {
     lock.lock();
     try {
       return rows.ids();
@@ -203,14 +246,14 @@ public final class LeaseExpiryTracker {
   private long ttlOf(long id) {
     lock.lock();
     try {
-      return rows.find(id) ? rows.get(TTL) : 0;
+      return rows.find(id) ? ttl() : 0;
     } finally {
       lock.unlock();
     }
   }
 
   /** Adds a granted lease. */
-  public void granted(long id, long ttlSeconds, long nowNanos) {
+  void granted(long id, long ttlSeconds, long nowNanos) {
     lock.lock();
     try {
       rows.add(id);
@@ -228,7 +271,7 @@ public final class LeaseExpiryTracker {
    * Removes a revoked lease just before readers see the revocation, so that it can no longer be
    * renewed. Clients that wait for its end are answered by {@link #notifyRevoked}.
    */
-  public void removeRevoked(long id) {
+  void removeRevoked(long id) {
     lock.lock();
     try {
       rows.remove(id);
@@ -241,7 +284,7 @@ public final class LeaseExpiryTracker {
    * Answers clients that waited for a revocation, now that readers see it. A lease with the same id
    * may have been granted since.
    */
-  public void notifyRevoked(long id) {
+  void notifyRevoked(long id) {
     List<Waiting> waiting = late.remove(id);
     if (waiting != null) {
       replyGone(waiting);
@@ -253,28 +296,32 @@ public final class LeaseExpiryTracker {
    *
    * <p>If the lease has expired, the reply waits until its revocation has been applied, and then
    * says that the lease is gone.
+   *
+   * @param checkpointed takes the answer instead of {@code reply} if the log has the lease's time
    */
-  void renew(long id, long revision, long nowNanos, LeaseReply reply) {
+  void renew(long id, long revision, long nowNanos, LeaseReply reply, LeaseReply checkpointed) {
     boolean known;
     long seconds;
+    LeaseReply answered;
     lock.lock();
     try {
       known = rows.find(id);
-      seconds = known ? renewFound(nowNanos) : 0;
+      seconds = known ? renewFound(id, nowNanos) : 0;
+      answered = known && isCheckpointed() ? checkpointed : reply;
     } finally {
       lock.unlock();
     }
     if (known && seconds == 0) {
       late.computeIfAbsent(id, any -> new ArrayList<>(1)).add(new Waiting(revision, reply));
     } else {
-      reply.lease(revision, seconds, seconds, List.of());
+      answered.lease(revision, seconds, seconds, List.of());
     }
   }
 
   /**
    * Renews a lease on the calling thread if that is possible without waiting. Any thread.
    *
-   * @return the renewed time in seconds; 0 if it was not renewed, and {@link #renew} has to say why
+   * @return the renewed time in seconds; 0 if it was not renewed, and {@link #renew} has to decide
    */
   long renewNow(long id, Clock clock) {
     for (int attempts = 0; !lock.tryLock(); attempts++) {
@@ -285,19 +332,21 @@ public final class LeaseExpiryTracker {
     try {
       // The time is read under the lock, so it is later than the time at which a scan found a
       // lease expired.
-      return primary && rows.find(id) ? renewFound(clock.nanoTime()) : 0;
+      boolean inMemory =
+          primary && rows.find(id) && rows.get(DEADLINE) != UNDECIDED && !isCheckpointed();
+      return inMemory ? renewFound(id, clock.nanoTime()) : 0;
     } finally {
       lock.unlock();
     }
   }
 
   /** Returns the renewed time in seconds; 0 if the lease has expired. */
-  private long renewFound(long nowNanos) {
-    if (rows.get(DEADLINE) != UNDECIDED && rows.get(DEADLINE) - nowNanos <= 0) {
+  private long renewFound(long id, long nowNanos) {
+    if (deadlineOfFound(id) - nowNanos <= 0) {
       return 0;
     }
-    rows.set(DEADLINE, nowNanos + rows.get(TTL) * NANOS_PER_SECOND);
-    return rows.get(TTL);
+    rows.set(DEADLINE, nowNanos + Math.max(0, startNanos - nowNanos) + ttl() * NANOS_PER_SECOND);
+    return ttl();
   }
 
   /** Whole seconds that a lease has left; -1 if there is no such lease. */
@@ -309,13 +358,13 @@ public final class LeaseExpiryTracker {
       }
       return primary
           ? Math.max(0, Math.floorDiv(deadlineOfFound(id) - nowNanos, NANOS_PER_SECOND))
-          : rows.get(TTL);
+          : ttl();
     } finally {
       lock.unlock();
     }
   }
 
-  /** A copy of all leases, for another thread to sort. */
+  /** A copy of all leases, for another thread to work on. Any thread. */
   LeaseListing listing() {
     lock.lock();
     try {
@@ -323,45 +372,16 @@ public final class LeaseExpiryTracker {
       if (!primary) {
         Arrays.fill(deadlinesNanos, FOREVER);
       }
-      return new LeaseListing(rows.ids(), deadlinesNanos);
+      long[] seconds = rows.numbers(TTL);
+      Arrays.setAll(seconds, i -> seconds[i] & ~CHECKPOINTED);
+      return new LeaseListing(rows.ids(), deadlinesNanos, seconds);
     } finally {
       lock.unlock();
     }
-  }
-
-  /**
-   * How many leases will expire in each of the next seconds because their owners missed a renewal.
-   * Clients renew after a third of the time, so a lease with less than half of its time left has
-   * missed one. Null if another member leads. Any thread.
-   */
-  int[] expiring(long nowNanos) {
-    long[] deadlinesNanos;
-    long[] seconds;
-    lock.lock();
-    try {
-      if (!primary) {
-        return null;
-      }
-      deadlinesNanos = rows.numbers(DEADLINE);
-      seconds = rows.numbers(TTL);
-    } finally {
-      lock.unlock();
-    }
-    int[] expiring = new int[FORECAST_SECONDS];
-    for (int i = 0; i < deadlinesNanos.length; i++) {
-      long leftNanos = Math.max(0, deadlinesNanos[i] - nowNanos);
-      long second = leftNanos / NANOS_PER_SECOND;
-      if (deadlinesNanos[i] != UNDECIDED
-          && second < FORECAST_SECONDS
-          && leftNanos < seconds[i] * NANOS_PER_SECOND / 2) {
-        expiring[(int) second]++;
-      }
-    }
-    return expiring;
   }
 
   /** When {@link #expired} should be called next. */
-  public long deadlineNanos() {
+  long deadlineNanos() {
     return queue.isEmpty() ? FOREVER : nextScanNanos;
   }
 
@@ -369,7 +389,7 @@ public final class LeaseExpiryTracker {
    * The expired leases whose revocation must be proposed now; at most {@link
    * #MAX_EXPIRED_PER_SCAN}.
    */
-  public List<Long> expired(long nowNanos) {
+  List<Long> expired(long nowNanos) {
     if (queue.isEmpty() || nowNanos - nextScanNanos < 0) {
       return List.of();
     }
@@ -410,7 +430,7 @@ public final class LeaseExpiryTracker {
    */
   private void enqueueFound(long id, long nowNanos) {
     long leftNanos = deadlineOfFound(id) - nowNanos;
-    enqueue(id, nowNanos + Math.min(leftNanos, rows.get(TTL) * NANOS_PER_SECOND));
+    enqueue(id, nowNanos + Math.min(leftNanos, ttl() * NANOS_PER_SECOND));
   }
 
   /**

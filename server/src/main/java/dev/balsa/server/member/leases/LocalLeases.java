@@ -28,6 +28,8 @@ public final class LocalLeases implements LeaseApi {
   private final RaftNode<?, ?> node;
   private final Store store;
   private final LeaseExpiryTracker tracker;
+  private final LeaseCheckpointer checkpointer;
+  private final LeadershipCheck leadership;
   private final ReadBarrier barrier;
   private final LeaseForwarder peers;
   private final Environment environment;
@@ -38,7 +40,7 @@ public final class LocalLeases implements LeaseApi {
   public LocalLeases(
       RaftNode<?, ?> node,
       Store store,
-      LeaseExpiryTracker tracker,
+      LeaseTimekeeper timekeeper,
       ReadBarrier barrier,
       LeaseForwarder peers,
       Environment environment,
@@ -46,7 +48,9 @@ public final class LocalLeases implements LeaseApi {
       long minTtlSeconds) {
     this.node = node;
     this.store = store;
-    this.tracker = tracker;
+    this.tracker = timekeeper.tracker();
+    this.checkpointer = timekeeper.checkpointer();
+    this.leadership = new LeadershipCheck(node, environment.clock());
     this.barrier = barrier;
     this.peers = peers;
     this.environment = environment;
@@ -97,13 +101,13 @@ public final class LocalLeases implements LeaseApi {
     long seconds = tracker.renewNow(leaseId, environment.clock());
     if (seconds > 0) {
       metrics.lease.renewed.inc();
-      reply.lease(revision, seconds, seconds, List.of());
+      leadership.confirmed(reply).lease(revision, seconds, seconds, List.of());
       return;
     }
     onApply(
         reply::failed,
         now -> {
-          if (store.leases().contains(leaseId)) {
+          if (tracker.isPrimary() && store.leases().contains(leaseId)) {
             renew(leaseId, now, reply);
           } else {
             afterAllAcknowledged(reply, later -> renew(leaseId, later, reply));
@@ -117,7 +121,12 @@ public final class LocalLeases implements LeaseApi {
       return;
     }
     metrics.lease.renewed.inc();
-    tracker.renew(leaseId, store.view().revision(), nowNanos, reply);
+    tracker.renew(
+        leaseId,
+        store.view().revision(),
+        nowNanos,
+        leadership.confirmed(reply),
+        checkpointer.committed(leaseId, reply));
   }
 
   /**
@@ -164,7 +173,7 @@ public final class LocalLeases implements LeaseApi {
 
   @Override
   public int[] expiringLeases() {
-    return tracker.expiring(environment.clock().nanoTime());
+    return tracker.isPrimary() ? tracker.listing().expiring(environment.clock().nanoTime()) : null;
   }
 
   @Override

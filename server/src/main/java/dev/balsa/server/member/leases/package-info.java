@@ -1,6 +1,8 @@
 /**
  * The expiry and renewal of leases. Leases and their keys are replicated data in the store; only
  * the leader tracks their deadlines ({@link dev.balsa.server.member.leases.LeaseExpiryTracker}), so
- * other members forward renewals to it ({@link dev.balsa.server.member.leases.LocalLeases}).
+ * other members forward renewals to it ({@link dev.balsa.server.member.leases.LocalLeases}). The
+ * log carries enough of their time for the next leader to continue ({@link
+ * dev.balsa.server.member.leases.LeaseTimekeeper}).
  */
 package dev.balsa.server.member.leases;

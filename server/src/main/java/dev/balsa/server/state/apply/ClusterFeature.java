@@ -11,7 +11,7 @@ import java.util.List;
  * already, raise the constant first.
  */
 public enum ClusterFeature {
-  ;
+  LEASE_CHECKPOINTS(2, "leases that keep their remaining time when the leader changes");
 
   private final int format;
   private final String description;
@@ -19,7 +19,6 @@ public enum ClusterFeature {
   /**
    * @param description completes "finishing the upgrade enables" for the operator
    */
-  @SuppressWarnings("UnusedMethod")
   ClusterFeature(int format, String description) {
     this.format = format;
     this.description = description;

@@ -121,6 +121,7 @@ class LeaseExpiryModelTest {
       lease.deadline = now + lease.ttlSeconds * SECOND;
     }
     if (atOnce) {
+      keeper.queueInherited(now); // other threads do not renew a lease before that
       assertEquals(alive ? lease.ttlSeconds : 0, keeper.renewNow(id, clock()));
     } else if (primary) { // only the leader is asked
       long call = ++calls;
@@ -129,7 +130,7 @@ class LeaseExpiryModelTest {
       } else {
         lease.waiting.add(call);
       }
-      keeper.renew(id, 1, now, new Asked(call));
+      keeper.renew(id, 1, now, new Asked(call), null);
     }
   }
 
@@ -171,19 +172,19 @@ class LeaseExpiryModelTest {
 
   private void lead(Random random) {
     long grace = random.nextLong(SECOND);
-    Map<Long, Lease> leases = new TreeMap<>();
+    Map<Long, Long> leftNanos = new TreeMap<>();
     naive.replaceAll(
         (id, old) -> {
           long left = random.nextBoolean() ? 0L : 1L + random.nextInt(5);
-          leases.put(id, new Lease(id, old.ttlSeconds, left));
           long seconds = left == 0 ? old.ttlSeconds : left;
+          leftNanos.put(id, seconds * SECOND + grace);
           Naive lease = new Naive(old.ttlSeconds, now + seconds * SECOND + grace);
           lease.waiting.addAll(old.waiting);
           return lease;
         });
     primary = true;
     leadingSince = now;
-    keeper.promote(leases::get, now, grace, 2);
+    keeper.promote(new FixedTerms(leftNanos::get), now, now, 2);
   }
 
   private void follow() {

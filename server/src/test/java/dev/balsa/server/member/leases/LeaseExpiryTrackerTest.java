@@ -3,7 +3,6 @@ package dev.balsa.server.member.leases;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.mvcc.Lease;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -90,10 +89,11 @@ class LeaseExpiryTrackerTest {
 
   private void lead() {
     keeper.promote(
-        id -> {
-          lookups++;
-          return new Lease(id, 10, 0);
-        },
+        new FixedTerms(
+            id -> {
+              lookups++;
+              return 10 * SECOND;
+            }),
         0,
         0,
         2);

@@ -1,0 +1,30 @@
+package dev.balsa.server.member;
+
+import dev.balsa.api.LeaseRevokeRequest;
+import dev.balsa.server.member.leases.LeaseTimekeeper;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.auth.Caller;
+import java.util.function.Consumer;
+
+/** Proposes the leader's commands about leases. */
+final class LeaseProposer implements LeaseTimekeeper.Proposer {
+
+  private volatile LocalWrites writes;
+
+  /** A second step before the node starts, because the node is built around the state machine. */
+  void connect(LocalWrites ofNode) {
+    writes = ofNode;
+  }
+
+  @Override
+  public void revoke(long leaseId, long leaderTerm) {
+    byte[] body = LeaseRevokeRequest.newBuilder().setID(leaseId).build().toByteArray();
+    writes.propose(CommandKind.LEASE_REVOKE, body, Caller.SERVER, leaderTerm, outcome -> {});
+  }
+
+  @Override
+  public void checkpoint(byte[] body, long leaderTerm, Consumer<CommandOutcome> whenDone) {
+    writes.proposeCheckpoint(body, leaderTerm, whenDone::accept);
+  }
+}

@@ -1,0 +1,277 @@
+package dev.balsa.server.member.leases;
+
+import dev.balsa.api.LeaseCheckpoint;
+import dev.balsa.api.LeaseCheckpointRequest;
+import dev.balsa.mvcc.Store;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.command.LeaseTimeProto.CheckpointExtension;
+import dev.balsa.server.state.command.LeaseTimeProto.LeaseProgress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Writes the leader's checkpoint commands, one at a time. Each may advance the {@link LeaseClock},
+ * add the checkpoints of leases that have become idle, and remove those of renewed leases.
+ *
+ * <pre>
+ *   renewed in memory   -- idle for 4 s, or a new leader --&gt;   checkpointed
+ *                       &lt;-- a renewal is committed ---------
+ * </pre>
+ *
+ * <p>So a lease that is renewed often never appears in the log, and an idle one appears once. Apply
+ * thread only.
+ */
+final class LeaseCheckpointer {
+
+  /**
+   * The time without a renewal after which a lease gets a checkpoint, and so the most that a change
+   * of leader adds to it. Sessions of ten seconds, renewed after a third of that, stay below it.
+   */
+  private static final long IDLE_NANOS = 4_000_000_000L;
+
+  /** The longest time between two entries while the clock runs. */
+  static final long MAX_TICK_NANOS = 1_000_000_000L;
+
+  /** The interval between searches for idle leases, and the shortest between two ticks. */
+  private static final long SCAN_NANOS = 200_000_000L;
+
+  /**
+   * A crash of all members loses the time since the last tick. To keep the sum small if that
+   * happens often, a leader ticks at this fraction of its time in office.
+   */
+  private static final int TICKS_PER_TERM = 10;
+
+  /** The most renewals in one entry, and the most leases that are examined for it. */
+  private static final int MAX_PER_ENTRY = 1_000;
+
+  private static final int MAX_WAITING_RENEWALS = 1 << 18;
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  private record Renewal(long id, Runnable answer, LeaseReply reply) {}
+
+  /** An entry under way. */
+  private static final class Proposed {
+    final List<Renewal> renewals = new ArrayList<>();
+    final LongHashSet renewed = new LongHashSet();
+
+    /** When each idle lease was last renewed, by ID. */
+    final TreeMap<Long, Long> idle = new TreeMap<>();
+
+    /** Set on any thread; null until then. */
+    volatile CommandOutcome outcome;
+  }
+
+  private final Store store;
+  private final LeaseClock clock;
+  private final LeaseExpiryTracker tracker;
+  private final LeaseTimekeeper.Proposer proposer;
+  private final BooleanSupplier enabled;
+  private final ArrayDeque<Renewal> renewals = new ArrayDeque<>();
+
+  /** The leases without a checkpoint, by the time at which each may have become idle. */
+  private final LeaseQueue active = new LeaseQueue();
+
+  /** Leases to examine at once: inherited ones, and those whose checkpoint has failed. */
+  private LongArrayList overdue = new LongArrayList();
+
+  private Proposed proposed;
+  private boolean leads;
+
+  /** Whether {@link #active} and {@link #overdue} are maintained. */
+  private boolean recording;
+
+  private long leadsSinceNanos;
+
+  /** The time up to which entries have advanced the clock. */
+  private long countedNanos;
+
+  private long nextScanNanos;
+
+  /**
+   * @param enabled whether to add checkpoints; renewals remove those that exist in any case
+   */
+  LeaseCheckpointer(
+      Store store,
+      LeaseClock clock,
+      LeaseExpiryTracker tracker,
+      LeaseTimekeeper.Proposer proposer,
+      BooleanSupplier enabled) {
+    this.store = store;
+    this.clock = clock;
+    this.tracker = tracker;
+    this.proposer = proposer;
+    this.enabled = enabled;
+  }
+
+  /**
+   * Starts, because this member now leads.
+   *
+   * @param clockNanos the local time that corresponds to the reading of the lease clock
+   */
+  void promote(long nowNanos, long clockNanos) {
+    leads = true;
+    leadsSinceNanos = nowNanos;
+    nextScanNanos = nowNanos;
+    countedNanos = clockNanos;
+  }
+
+  /** Stops, and fails the renewals that wait. */
+  void demote(EtcdError error) {
+    leads = false;
+    recording = false;
+    active.clear();
+    overdue = new LongArrayList();
+    if (proposed != null) {
+      renewals.addAll(proposed.renewals);
+      proposed = null;
+    }
+    for (Renewal each = renewals.poll(); each != null; each = renewals.poll()) {
+      each.reply().failed(error);
+    }
+  }
+
+  /** Watches a lease that was granted or renewed at that time. */
+  void watch(long id, long renewedNanos) {
+    if (recording) {
+      active.add(renewedNanos + IDLE_NANOS, id);
+    }
+  }
+
+  /** Wraps the reply to the renewal of a checkpointed lease, so that it waits for the log. */
+  LeaseReply committed(long id, LeaseReply reply) {
+    return new LeaseReply() {
+      @Override
+      public void lease(long revision, long ttlSeconds, long grantedSeconds, List<byte[]> keys) {
+        if (renewals.size() == MAX_WAITING_RENEWALS) {
+          reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+        } else {
+          Runnable answer = () -> reply.lease(revision, ttlSeconds, grantedSeconds, keys);
+          renewals.add(new Renewal(id, answer, reply));
+        }
+      }
+
+      @Override
+      public void failed(EtcdError error) {
+        reply.failed(error);
+      }
+    };
+  }
+
+  /** Completes the entry under way, and proposes the next one if it is due. */
+  int doWork(long nowNanos) {
+    if (!leads || (proposed != null && proposed.outcome == null)) {
+      return 0;
+    }
+    int work = proposed == null ? 0 : complete(nowNanos);
+    if (!recording && enabled.getAsBoolean()) { // after the election, or after an upgrade
+      recording = true;
+      long[] ids = tracker.ids();
+      overdue = new LongArrayList(ids, ids.length, 0);
+    }
+    boolean scans = recording && nowNanos - nextScanNanos >= 0;
+    if (!scans && renewals.isEmpty()) {
+      return work;
+    }
+    Proposed next = new Proposed();
+    while (!renewals.isEmpty() && next.renewals.size() < MAX_PER_ENTRY) {
+      next.renewed.add(renewals.element().id());
+      next.renewals.add(renewals.remove());
+    }
+    work += scans ? findIdle(next, nowNanos) : 0;
+    if (!next.renewals.isEmpty() || !next.idle.isEmpty() || isTickDue(nowNanos)) {
+      proposed = next;
+      proposer.checkpoint(encode(next, nowNanos), tracker.term(), result -> next.outcome = result);
+      work++;
+    }
+    return work;
+  }
+
+  /** The next scan must not be too late for the tick. */
+  private boolean isTickDue(long nowNanos) {
+    long intervalNanos = Math.min(MAX_TICK_NANOS, (nowNanos - leadsSinceNanos) / TICKS_PER_TERM);
+    return clock.isNeeded() && nowNanos - countedNanos > intervalNanos - SCAN_NANOS / 2;
+  }
+
+  private int findIdle(Proposed next, long nowNanos) {
+    int count = 0;
+    for (; count < MAX_PER_ENTRY && !overdue.isEmpty(); count++) {
+      examine(overdue.removeAt(overdue.size() - 1), next, nowNanos);
+    }
+    for (; count < MAX_PER_ENTRY && !active.isEmpty() && active.firstNanos() <= nowNanos; count++) {
+      long id = active.firstId();
+      active.removeFirst();
+      examine(id, next, nowNanos);
+    }
+    nextScanNanos = count == MAX_PER_ENTRY ? nowNanos : nowNanos + SCAN_NANOS;
+    return count;
+  }
+
+  /** Adds a lease to the entry if it needs a checkpoint; otherwise it is examined again later. */
+  private void examine(long id, Proposed next, long nowNanos) {
+    if (clock.hasCheckpoint(id)) {
+      return; // watched again when it is renewed
+    } else if (next.renewed.contains(id)) {
+      watch(id, nowNanos);
+      return;
+    }
+    LeaseExpiryTracker.LastRenewal last = tracker.checkpointIfIdle(id, nowNanos - IDLE_NANOS);
+    if (last != null && last.isCheckpointed()) {
+      next.idle.put(id, last.nanos());
+    } else if (last != null) {
+      watch(id, last.nanos());
+    }
+  }
+
+  private byte[] encode(Proposed entry, long nowNanos) {
+    LeaseCheckpointRequest.Builder resets = LeaseCheckpointRequest.newBuilder();
+    for (Renewal renewal : entry.renewals) {
+      resets.addCheckpoints(LeaseCheckpoint.newBuilder().setID(renewal.id()));
+    }
+    if (!recording) {
+      return resets.build().toByteArray();
+    }
+    long elapsedMillis = (nowNanos - countedNanos) / NANOS_PER_MILLI;
+    countedNanos += elapsedMillis * NANOS_PER_MILLI;
+    LeaseProgress.Builder progress =
+        LeaseProgress.newBuilder()
+            .setElapsedMillis(elapsedMillis)
+            .setAppliedIndex(store.view().appliedIndex());
+    long before = 0;
+    for (Map.Entry<Long, Long> idle : entry.idle.entrySet()) {
+      progress.addIdleIds(idle.getKey() - before);
+      progress.addIdleMillis(Math.floorDiv(countedNanos - idle.getValue(), NANOS_PER_MILLI));
+      before = idle.getKey();
+    }
+    CheckpointExtension extension = CheckpointExtension.newBuilder().setProgress(progress).build();
+    return resets.build().toByteString().concat(extension.toByteString()).toByteArray();
+  }
+
+  private int complete(long nowNanos) {
+    Proposed entry = proposed;
+    proposed = null;
+    for (long id : entry.idle.keySet()) {
+      if (!clock.hasCheckpoint(id)) {
+        overdue.addLong(id);
+      }
+    }
+    if (entry.outcome instanceof CommandOutcome.Failed failed) {
+      nextScanNanos = nowNanos + SCAN_NANOS;
+      entry.renewals.forEach(renewal -> renewal.reply().failed(failed.error()));
+      return 1;
+    }
+    for (Renewal renewal : entry.renewals) {
+      if (tracker.checkpointRemoved(renewal.id())) {
+        watch(renewal.id(), nowNanos);
+      }
+      renewal.answer().run();
+    }
+    return 1;
+  }
+}

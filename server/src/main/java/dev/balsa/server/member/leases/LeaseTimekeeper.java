@@ -1,0 +1,212 @@
+package dev.balsa.server.member.leases;
+
+import dev.balsa.mvcc.Store;
+import dev.balsa.raft.Entry;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.AppliedEntry;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the time of leases for the state machine: applies the {@link LeaseClock}, and on the leader
+ * drives the {@link LeaseExpiryTracker} and the {@link LeaseCheckpointer}. Apply thread only.
+ *
+ * <p>A new leader continues the time of a lease that has a checkpoint. Any other lease was renewed
+ * within the last seconds, so it gets its full time, and a checkpoint at once.
+ *
+ * <p>etcd's own checkpoints are removed by a renewal, for the sake of later leaders, but never
+ * used: earlier releases renewed leases without removing them.
+ */
+public final class LeaseTimekeeper {
+
+  /** Proposes commands that only count if this member still leads in the given term. */
+  public interface Proposer {
+
+    /** Proposes that a lease be revoked because it has expired. */
+    void revoke(long leaseId, long leaderTerm);
+
+    /** Proposes a checkpoint command; the callback may run on any thread. */
+    void checkpoint(byte[] body, long leaderTerm, Consumer<CommandOutcome> whenDone);
+  }
+
+  /**
+   * The settings.
+   *
+   * @param revokeRetryNanos when a revocation that has not been applied is proposed again
+   * @param checkpoints whether this member adds and uses checkpoints when it leads
+   */
+  public record Settings(long electionNanos, long revokeRetryNanos, boolean checkpoints) {}
+
+  private final Store store;
+  private final Settings settings;
+  private final BooleanSupplier supported;
+  private final Proposer proposer;
+  private final LeaseClock clock;
+  private final LeaseExpiryTracker tracker;
+  private final LeaseCheckpointer checkpointer;
+
+  /** The term that this member has won, until it has applied that term's first entry; else 0. */
+  private long electedTerm;
+
+  /** A local time that is not before the moment that the lease clock shows. */
+  private long clockReadNanos;
+
+  /**
+   * Loads the leases of a store.
+   *
+   * @param supported whether every possible leader removes checkpoints and confirms its leadership
+   */
+  public LeaseTimekeeper(
+      Store store, Settings settings, BooleanSupplier supported, Proposer proposer, long nowNanos) {
+    this.store = store;
+    this.settings = settings;
+    this.supported = supported;
+    this.proposer = proposer;
+    clock = new LeaseClock(store);
+    tracker = new LeaseExpiryTracker(settings.revokeRetryNanos());
+    checkpointer = new LeaseCheckpointer(store, clock, tracker, proposer, this::addsCheckpoints);
+    reload(nowNanos);
+  }
+
+  private boolean addsCheckpoints() {
+    return settings.checkpoints() && supported.getAsBoolean();
+  }
+
+  LeaseExpiryTracker tracker() {
+    return tracker;
+  }
+
+  LeaseCheckpointer checkpointer() {
+    return checkpointer;
+  }
+
+  /** Adopts the contents of the store, after a snapshot has replaced them. */
+  public void reload(long nowNanos) {
+    clock.reload();
+    clockReadNanos = nowNanos;
+    tracker.replaced(store.leases().all(), nowNanos);
+  }
+
+  /**
+   * Takes note of a command before its batch is visible, because other threads renew leases
+   * meanwhile: a client that sees a lease revoked must not be able to renew it.
+   */
+  public void applied(Entry entry, AppliedEntry applied, long nowNanos) throws IOException {
+    if (applied.kind() == CommandKind.LEASE_CHECKPOINT) {
+      clockReadNanos = clock.apply(entry.index(), entry.data()) ? nowNanos : clockReadNanos;
+    } else if (applied.outcome() instanceof CommandOutcome.LeaseGranted granted) {
+      if (supported.getAsBoolean()) {
+        clock.granted(granted.id(), entry.index());
+      }
+      tracker.granted(granted.id(), granted.ttlSeconds(), nowNanos);
+      checkpointer.watch(granted.id(), nowNanos);
+    } else if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
+      tracker.removeRevoked(applied.leaseId());
+    }
+  }
+
+  /** Answers the clients that waited for the end of a lease, now that readers see a command. */
+  public void published(AppliedEntry applied) {
+    if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
+      tracker.notifyRevoked(applied.leaseId());
+    }
+  }
+
+  /**
+   * Notes that this member has gained or lost leadership.
+   *
+   * @param term 0 if it does not lead
+   */
+  public void onLeadershipChange(long term) {
+    electedTerm = term;
+    tracker.demote();
+    checkpointer.demote(EtcdError.NO_LEADER);
+  }
+
+  /** Takes the leases over once all entries of earlier leaders are applied. */
+  public void promoteIfElected(long nowNanos) {
+    if (electedTerm == 0 || store.view().appliedTerm() != electedTerm) {
+      return;
+    }
+    // The old leader may have lived until just before its next tick.
+    long uncountedNanos =
+        Math.max(0, Math.min(nowNanos - clockReadNanos, LeaseCheckpointer.MAX_TICK_NANOS));
+    Takeover takeover = new Takeover(uncountedNanos);
+    tracker.promote(takeover, nowNanos, nowNanos + LeadershipCheck.OVERLAP_NANOS, electedTerm);
+    checkpointer.promote(nowNanos, nowNanos - uncountedNanos);
+    electedTerm = 0;
+  }
+
+  /** Does a bounded part of the leader's work, and returns how much. */
+  public int doWork(long nowNanos) {
+    return tracker.queueInherited(nowNanos) + checkpointer.doWork(nowNanos);
+  }
+
+  /** Proposes the revocation of expired leases, and returns their number. */
+  public int expire(long nowNanos) {
+    List<Long> expired = tracker.expired(nowNanos);
+    for (int i = 0; i < expired.size(); i++) {
+      proposer.revoke(expired.get(i), tracker.term());
+    }
+    return expired.size();
+  }
+
+  /** When {@link #expire} should be called next. */
+  public long deadlineNanos() {
+    return tracker.deadlineNanos();
+  }
+
+  /** Fails the renewals that wait for the log. */
+  public void stop() {
+    checkpointer.demote(EtcdError.STOPPED);
+  }
+
+  /** The time that leases have left at the moment when this member takes over. */
+  private final class Takeover implements InheritedLeases.Terms {
+    private final boolean continues = addsCheckpoints();
+    private final long clockMillis = clock.millis();
+    private final long uncountedNanos;
+
+    /** How long the old leader may still renew leases; earlier releases do not check that. */
+    private final long overlapNanos =
+        Math.max(LeadershipCheck.OVERLAP_NANOS, continues ? 0 : settings.electionNanos());
+
+    Takeover(long uncountedNanos) {
+      this.uncountedNanos = uncountedNanos;
+    }
+
+    /**
+     * A lease that is about to expire lasts up to an election timeout longer, so that its holder
+     * can find the new leader. That is not recorded, so it does not add up.
+     */
+    @Override
+    public long leftNanos(long id) {
+      long ttlNanos = TimeUnit.SECONDS.toNanos(store.leases().get(id).ttlSeconds());
+      if (!continues || !clock.hasCheckpoint(id)) {
+        return ttlNanos + overlapNanos;
+      }
+      long idleNanos = TimeUnit.MILLISECONDS.toNanos(clockMillis - clock.checkpointMillis(id));
+      long leftNanos = ttlNanos - idleNanos - uncountedNanos;
+      return leftNanos >= settings.electionNanos()
+          ? leftNanos
+          : Math.max(0, settings.electionNanos() + Math.min(0, leftNanos));
+    }
+
+    @Override
+    public boolean isCheckpointed(long id) {
+      return continues
+          || clock.hasCheckpoint(id)
+          || store.leases().get(id).remainingTtlSeconds() != 0;
+    }
+
+    @Override
+    public boolean restartsAll() {
+      return !continues;
+    }
+  }
+}
