@@ -7,6 +7,7 @@ import dev.balsa.client.Lease;
 import dev.balsa.client.Reply;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
@@ -25,23 +26,67 @@ import org.springframework.context.SmartLifecycle;
  * <p>A leader that loses its connection to the cluster notices this before another candidate can
  * win. If a write must not happen twice even then, make it conditional on {@link
  * Leadership#held()}.
+ *
+ * <p>When the application stops, the leader resigns only after the actions of {@link #runIfLeader}
+ * have ended. If they outlast Spring's shutdown timeout, the leadership ends with its lease.
  */
 public final class LeaderElection implements SmartLifecycle {
 
   private static final System.Logger LOG = System.getLogger(LeaderElection.class.getName());
   private static final long PAUSE_SECONDS = 1;
+  private static final long STOP_TIMEOUT_SECONDS = 30;
 
   private final BalsaClient client;
   private final BalsaProperties.Leader settings;
   private final ApplicationEventPublisher events;
-  private volatile Term term;
-  private CompletableFuture<Void> stopping;
-  private Thread candidate;
+
+  /** Null before the first start. */
+  private volatile Candidacy candidacy;
 
   /**
    * @param lease its clock tells at once that a pause of the process was too long
    */
   private record Term(Leadership leadership, Lease lease) {}
+
+  /** The time from a start until the resignation after the next stop. */
+  private static final class Candidacy {
+    final CompletableFuture<Void> stopping = new CompletableFuture<>();
+
+    /** Completes when this is stopping and no action runs any more. */
+    final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+    final CompletableFuture<Void> resigned = new CompletableFuture<>();
+    volatile Term term;
+    private int actions;
+
+    synchronized boolean beginAction() {
+      if (stopping.isDone()) {
+        return false;
+      }
+      actions++;
+      return true;
+    }
+
+    synchronized void endAction() {
+      if (--actions == 0 && stopping.isDone()) {
+        drained.complete(null);
+      }
+    }
+
+    synchronized void stop() {
+      if (actions == 0) {
+        drained.complete(null);
+      }
+      stopping.complete(null);
+    }
+
+    Optional<Leadership> leadership() {
+      Term last = term; // a listener may still be handling the event of its start
+      return last == null || drained.isDone() || !last.lease().isAlive()
+          ? Optional.empty()
+          : Optional.of(last.leadership());
+    }
+  }
 
   LeaderElection(
       BalsaClient client, BalsaProperties.Leader settings, ApplicationEventPublisher events) {
@@ -50,64 +95,104 @@ public final class LeaderElection implements SmartLifecycle {
     this.events = events;
   }
 
-  /** Whether this application is the leader. */
+  /** Whether this application is the leader and is not stopping. */
   public boolean isLeader() {
-    return leadership().isPresent();
+    return isRunning() && leadership().isPresent();
   }
 
   /**
    * The current leadership, for conditional writes; empty if this application is not the leader.
+   * While the application stops, it lasts until the actions of {@link #runIfLeader} have ended.
    */
   public Optional<Leadership> leadership() {
-    Term last = term; // a listener may still be handling the event of its start
-    return last == null || !last.lease().isAlive()
-        ? Optional.empty()
-        : Optional.of(last.leadership());
+    Candidacy current = candidacy;
+    return current == null ? Optional.empty() : current.leadership();
   }
 
   /**
-   * Runs an action if this application is the leader.
+   * Runs an action if this application is the leader. A shutdown does not hand the leadership over
+   * while the action runs.
    *
    * @return whether it is the leader
    */
   public boolean runIfLeader(Runnable work) {
-    if (!isLeader()) {
+    Candidacy current = candidacy;
+    if (current == null || !current.beginAction()) {
       return false;
     }
-    work.run();
-    return true;
+    try {
+      boolean leads = current.leadership().isPresent();
+      if (leads) {
+        work.run();
+      }
+      return leads;
+    } finally {
+      current.endAction();
+    }
   }
 
   @Override
   public synchronized void start() {
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    stopping = end;
-    candidate = new Thread(() -> campaign(end), "balsa-leader-election");
+    if (isRunning()) {
+      return;
+    }
+    Candidacy fresh = new Candidacy();
+    candidacy = fresh;
+    Thread candidate =
+        new Thread(
+            () -> {
+              try {
+                campaign(fresh);
+              } finally {
+                fresh.resigned.complete(null);
+              }
+            },
+            "balsa-leader-election");
     candidate.setDaemon(true);
     candidate.start();
   }
 
-  /** Resigns at once, so that another candidate need not wait for the lease to expire. */
+  /** Like {@link #stop(Runnable)}, and waits up to 30 s for the resignation. */
   @Override
-  public synchronized void stop() {
-    stopping.complete(null);
+  public void stop() {
+    CountDownLatch resigned = new CountDownLatch(1);
+    stop(resigned::countDown);
     try {
-      candidate.join();
+      if (!resigned.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "still leading in election " + settings.election() + ": an action has not ended");
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    candidate = null;
+  }
+
+  /**
+   * Resigns as soon as the running actions have ended, so that another candidate need not wait for
+   * the lease to expire.
+   */
+  @Override
+  public synchronized void stop(Runnable callback) {
+    if (candidacy == null) {
+      callback.run();
+    } else {
+      candidacy.stop();
+      var unused = candidacy.resigned.thenRun(callback);
+    }
   }
 
   @Override
-  public synchronized boolean isRunning() {
-    return candidate != null;
+  public boolean isRunning() {
+    Candidacy current = candidacy;
+    return current != null && !current.stopping.isDone();
   }
 
-  private void campaign(CompletableFuture<Void> end) {
+  private void campaign(Candidacy current) {
+    CompletableFuture<Void> end = current.stopping;
     while (!end.isDone()) {
       try (Lease lease = client.leases().grant(settings.lease()).await()) {
-        lead(lease, end);
+        lead(lease, current);
       } catch (BalsaException e) {
         LOG.log(
             System.Logger.Level.WARNING,
@@ -121,7 +206,8 @@ public final class LeaderElection implements SmartLifecycle {
     }
   }
 
-  private void lead(Lease lease, CompletableFuture<Void> end) {
+  private void lead(Lease lease, Candidacy current) {
+    CompletableFuture<Void> end = current.stopping;
     Reply<Leadership> won =
         client.elections().campaign(settings.election(), lease, settings.proposal());
     awaitEither(won, end);
@@ -130,11 +216,12 @@ public final class LeaderElection implements SmartLifecycle {
       return;
     }
     Leadership mine = won.await();
-    term = new Term(mine, lease);
+    current.term = new Term(mine, lease);
     publish(new LeadershipChanged(settings.election(), true, mine.fence()));
     awaitEither(mine.lost(), end);
-    term = null;
+    // The event comes first, because a listener may be what ends the running actions.
     publish(new LeadershipChanged(settings.election(), false, 0));
+    awaitEither(mine.lost(), current.drained);
   }
 
   private static void awaitEither(CompletableFuture<?> one, CompletableFuture<?> other) {

@@ -7,6 +7,7 @@ import dev.balsa.client.Lease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,19 +32,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderWork implements AutoCloseable {
 
-  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
   private static final long RETRY_DELAY_MILLIS = 1_000;
-  private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final BalsaClient client;
   private final String election;
   private final String proposal;
+  private final Duration ttl;
   private final Work work;
   private final Thread thread;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // Guarded by this.
   private boolean working;
+  private boolean resigning;
   private boolean closed;
 
   /** A task that only the leader runs. */
@@ -58,7 +61,9 @@ public final class LeaderWork implements AutoCloseable {
     void run(Leadership leadership) throws Exception;
   }
 
-  private LeaderWork(BalsaClient client, String election, String proposal, Work work) {
+  private LeaderWork(
+      BalsaClient client, String election, String proposal, Duration ttl, Work work) {
+    this.ttl = ttl;
     this.client = client;
     this.election = election;
     this.proposal = proposal;
@@ -68,12 +73,29 @@ public final class LeaderWork implements AutoCloseable {
   }
 
   /**
-   * Starts campaigning, and runs the task whenever this client is the leader.
+   * Starts campaigning, and runs the task whenever this client is the leader. If this process dies,
+   * another one leads after 10 s.
    *
    * @param proposal a value that observers see, such as the leader's address
    */
   public static LeaderWork start(BalsaClient client, String election, String proposal, Work work) {
-    LeaderWork started = new LeaderWork(client, election, proposal, work);
+    return start(client, election, proposal, DEFAULT_TTL, work);
+  }
+
+  /**
+   * Starts campaigning, and runs the task whenever this client is the leader.
+   *
+   * @param proposal a value that observers see, such as the leader's address
+   * @param ttl how long the leadership lasts after its owner died or lost contact; rounded up to
+   *     whole seconds, and servers have a minimum
+   * @throws IllegalArgumentException if the time is not positive
+   */
+  public static LeaderWork start(
+      BalsaClient client, String election, String proposal, Duration ttl, Work work) {
+    if (ttl.isNegative() || ttl.isZero()) {
+      throw new IllegalArgumentException("the time to live must be positive, not " + ttl);
+    }
+    LeaderWork started = new LeaderWork(client, election, proposal, ttl, work);
     started.thread.start();
     return started;
   }
@@ -88,7 +110,7 @@ public final class LeaderWork implements AutoCloseable {
 
   private void loop() {
     try {
-      while (!isClosed() && !lead()) {
+      while (!lead() && !isClosed()) {
         Thread.sleep(RETRY_DELAY_MILLIS);
       }
     } catch (InterruptedException e) {
@@ -104,7 +126,7 @@ public final class LeaderWork implements AutoCloseable {
   /** Returns null if the client is closed, which also ends this. */
   private Lease grant() {
     try {
-      return client.leases().grant(TTL).await();
+      return client.leases().grant(ttl).await();
     } catch (ClientClosedException e) {
       return null;
     }
@@ -112,13 +134,18 @@ public final class LeaderWork implements AutoCloseable {
 
   /** Campaigns and runs the task once. Returns whether the loop is finished. */
   private boolean lead() {
-    try (Lease lease = grant()) {
+    try {
+      Lease lease = grant();
       if (lease == null) {
         return true;
       }
-      Leadership leadership = client.elections().campaign(election, lease, proposal).await();
-      var unused = leadership.lost().thenRun(this::interruptWork);
-      return worked(leadership);
+      try {
+        Leadership leadership = client.elections().campaign(election, lease, proposal).await();
+        var unused = leadership.lost().thenRun(this::interruptWork);
+        return worked(leadership);
+      } finally {
+        resign(lease);
+      }
     } catch (Exception e) {
       if (!isClosed()) {
         System.getLogger(LeaderWork.class.getName())
@@ -128,10 +155,22 @@ public final class LeaderWork implements AutoCloseable {
     }
   }
 
+  /** No interrupt may cut this short, because the client may be closed right afterwards. */
+  private void resign(Lease lease) {
+    synchronized (this) {
+      resigning = true;
+      boolean unused = Thread.interrupted();
+    }
+    lease.close();
+    synchronized (this) {
+      resigning = false;
+    }
+  }
+
   private boolean worked(Leadership leadership) throws Exception {
     synchronized (this) {
-      if (closed) {
-        return true;
+      if (closed || leadership.lost().isDone()) {
+        return closed;
       }
       working = true;
     }
@@ -141,8 +180,6 @@ public final class LeaderWork implements AutoCloseable {
     } finally {
       synchronized (this) {
         working = false;
-        boolean unused =
-            !closed && Thread.interrupted(); // clears an interrupt that was meant for the task
       }
     }
   }
@@ -157,19 +194,38 @@ public final class LeaderWork implements AutoCloseable {
     return closed;
   }
 
-  /**
-   * Interrupts the task, waits up to 5 s for it to end, and lets another client become the leader.
-   */
+  /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
+    if (!close(CLOSE_TIMEOUT) && Thread.currentThread() != thread) {
+      System.getLogger(LeaderWork.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "the task has not ended yet and still leads: " + election);
+    }
+  }
+
+  /**
+   * Interrupts the task, waits for it to end, and then lets another client become the leader. A
+   * task that takes longer keeps the leadership until it ends, or until the client is closed and
+   * the lease expires.
+   *
+   * @return whether the task has ended; false if the task itself calls this
+   */
+  public boolean close(Duration timeout) {
     synchronized (this) {
       closed = true;
-      thread.interrupt();
+      if (!resigning) {
+        thread.interrupt();
+      }
     }
     try {
-      thread.join(CLOSE_TIMEOUT_MILLIS);
+      if (Thread.currentThread() != thread) {
+        TimeUnit.NANOSECONDS.timedJoin(thread, TimeUnit.NANOSECONDS.convert(timeout));
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    return ended.isDone();
   }
 }

@@ -48,18 +48,33 @@ final class LockCommand extends CtlCommand {
     command.addAll(ctl().toRun());
     Reply<HeldLock> acquiring =
         client().locks().acquire(words.get(0), Duration.ofSeconds(ttlSeconds));
+    CompletableFuture<Void> workEnded = new CompletableFuture<>();
     CompletableFuture<Void> unused =
         terminal()
             .interrupted()
             .thenRun(
                 () -> {
                   if (!acquiring.cancel(true)) {
-                    acquiring.await().close();
+                    HeldLock held = acquiring.await();
+                    workEnded.join(); // the next owner must not start while the command runs
+                    release(held);
                   }
                 });
-    try (HeldLock lock = acquiring.await()) {
-      return command.isEmpty() ? hold(lock) : run(lock, command);
+    if (command.isEmpty()) {
+      workEnded.complete(null);
     }
+    HeldLock lock = acquiring.await();
+    try {
+      return command.isEmpty() ? hold(lock) : run(lock, command);
+    } finally {
+      workEnded.complete(null);
+      release(lock);
+    }
+  }
+
+  /** Revokes the lease, too: the process takes no further lock. */
+  private static void release(HeldLock lock) {
+    lock.lease().close();
   }
 
   private int hold(HeldLock lock) {

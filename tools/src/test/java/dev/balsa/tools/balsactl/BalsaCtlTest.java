@@ -190,6 +190,24 @@ class BalsaCtlTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+  void aSignalReleasesTheLockOnlyWhenTheCommandHasEnded(@TempDir Path directory) throws Exception {
+    Path running = directory.resolve("running");
+    String job = "touch \"$0\"; while [ -e \"$0\" ]; do sleep 0.05; done";
+    Running holder =
+        ctl.start(Map.of(), "", "lock", "job", "--", "sh", "-c", job, running.toString());
+    await("the command runs", () -> Files.exists(running));
+    Thread signal = new Thread(() -> holder.terminal().interrupted().complete(null));
+    signal.start();
+    signal.join(500);
+    assertTrue(ok("get", "job/", "--prefix").startsWith("job/"));
+    Files.delete(running);
+    signal.join();
+    assertEquals("", ok("get", "job/", "--prefix"));
+    assertEquals(0, holder.end().exit());
+  }
+
+  @Test
   void aWaiterThatIsStoppedLeavesTheQueue() {
     Running holder = ctl.start(Map.of(), "", "lock", "gate");
     awaitPrinted(holder, "gate/");

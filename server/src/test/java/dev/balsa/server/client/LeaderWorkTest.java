@@ -1,0 +1,88 @@
+package dev.balsa.server.client;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.recipes.LeaderWork;
+import dev.balsa.testkit.BalsaTest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** {@code LeaderWork} keeps the leadership for as long as its task runs, and no longer. */
+@BalsaTest
+@Timeout(120)
+class LeaderWorkTest {
+
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
+  private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+
+  /** Finishes its job despite an interrupt, and returns with the interrupt still set. */
+  private final LeaderWork.Work job =
+      leadership -> {
+        started.complete(null);
+        mayEnd.join();
+      };
+
+  private static Optional<KeyValue> leader(BalsaClient client) {
+    return client.elections().leader("boss").await();
+  }
+
+  @Test
+  @Tag("extended")
+  void closingWaitsForAJobThatTakesSeveralSecondsToEnd(BalsaClient client) throws Exception {
+    LeaderWork work = LeaderWork.start(client, "boss", "me", job);
+    started.get();
+    FutureTask<Void> closing = new FutureTask<>(work::close, null);
+    new Thread(closing).start();
+    assertThrows(TimeoutException.class, () -> closing.get(7, SECONDS));
+    mayEnd.complete(null);
+    closing.get();
+    assertEquals(Optional.empty(), leader(client));
+  }
+
+  @Test
+  void aJobThatOutlastsTheTimeoutKeepsTheLeadershipUntilItEnds(BalsaClient client)
+      throws Exception {
+    LeaderWork work = LeaderWork.start(client, "boss", "me", job);
+    started.get();
+    assertFalse(work.close(Duration.ZERO));
+    assertTrue(leader(client).isPresent());
+    mayEnd.complete(null);
+    assertTrue(work.close(Duration.ofMinutes(1)));
+    assertEquals(Optional.empty(), leader(client));
+  }
+
+  @Test
+  void aJobMayCloseItsOwnWork(BalsaClient client) throws Exception {
+    CompletableFuture<LeaderWork> own = new CompletableFuture<>();
+    own.complete(
+        LeaderWork.start(client, "boss", "me", any -> own.get().close(Duration.ofDays(1))));
+    own.get().ended().toCompletableFuture().get();
+    assertEquals(Optional.empty(), leader(client));
+  }
+
+  @Test
+  void theLeaseHasTheChosenTimeToLive(BalsaClient client) throws Exception {
+    try (LeaderWork work = LeaderWork.start(client, "boss", "me", Duration.ofSeconds(77), job)) {
+      started.get();
+      assertFalse(work.ended().toCompletableFuture().isDone());
+      long lease = leader(client).orElseThrow().lease();
+      assertEquals(77, client.leases().info(lease).await().grantedSeconds());
+      mayEnd.complete(null);
+    }
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> LeaderWork.start(client, "boss", "me", Duration.ZERO, job));
+  }
+}
