@@ -11,6 +11,7 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.node.Replica;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -266,6 +267,8 @@ public final class BalsaServer implements AutoCloseable {
       LOG.warn("stopping this member: it was removed from the cluster");
     } else if (cause instanceof MemberRemovedException) {
       logRemoval(cause);
+    } else if (DataDamagedException.in(cause).isPresent()) {
+      LOG.error("stopping this member: its data are damaged", cause);
     } else {
       LOG.error("fatal error; stopping member (acknowledged writes are safe)", cause);
     }

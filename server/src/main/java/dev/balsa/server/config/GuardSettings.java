@@ -3,7 +3,7 @@ package dev.balsa.server.config;
 import java.time.Duration;
 import java.util.List;
 
-/** Settings for the corruption checks, in which members compare their data. */
+/** Settings for the corruption checks, in which members verify and compare their data. */
 public final class GuardSettings {
 
   private GuardSettings() {}
@@ -39,9 +39,22 @@ public final class GuardSettings {
           "NAME=true|false,...",
           "InitialCorruptCheck=true: compare data with the other members before serving clients.");
 
+  /** Zero for never. */
+  public static final Setting<Duration> VERIFY_INTERVAL =
+      Setting.of(
+          "balsa-verify-interval",
+          ValueTypes.duration(),
+          "24h",
+          "Interval at which the member verifies the checksums of its log and store in the background; 0 disables it.");
+
   static SettingGroup group() {
     return new SettingGroup(
         "Corruption guard",
-        List.of(CORRUPT_CHECK_TIME, COMPACT_HASH_CHECK_TIME, INITIAL_CORRUPT_CHECK, FEATURE_GATES));
+        List.of(
+            CORRUPT_CHECK_TIME,
+            COMPACT_HASH_CHECK_TIME,
+            INITIAL_CORRUPT_CHECK,
+            FEATURE_GATES,
+            VERIFY_INTERVAL));
   }
 }

@@ -7,6 +7,7 @@ import dev.balsa.raft.HardState;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -230,9 +231,9 @@ record Bootstrap(
     }
     throw new StartException(
         ("the store has applied the log up to index %d, but the log in %s reaches from %d to %d: a"
-                + " part of it is lost, or log and store do not belong together; remove this member"
-                + " and add it again with an empty directory, or restore a backup")
-            .formatted(applied, walDirectory, firstIndex, lastIndex));
+                + " part of it is lost, or log and store do not belong together; remove this member and add it again with an empty directory (balsactl member rebuild), or restore a backup")
+            .formatted(applied, walDirectory, firstIndex, lastIndex),
+        new DataDamagedException("a part of its log or store is lost"));
   }
 
   /**

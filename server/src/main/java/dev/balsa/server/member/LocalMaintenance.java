@@ -10,7 +10,12 @@ import dev.balsa.server.platform.metrics.Metrics;
 import java.util.function.Consumer;
 
 /** The {@link MaintenanceApi} of the running member. */
-record LocalMaintenance(RaftNode<?, ?> node, Store store, Environment environment, Metrics metrics)
+record LocalMaintenance(
+    RaftNode<?, ?> node,
+    Store store,
+    Environment environment,
+    Metrics metrics,
+    DamageMonitor damage)
     implements MaintenanceApi {
 
   private static final double NANOS_PER_SECOND = 1e9;

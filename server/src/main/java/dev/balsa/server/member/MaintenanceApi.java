@@ -35,4 +35,7 @@ public interface MaintenanceApi {
 
   /** Whether the revisions of a compaction are still being removed. */
   boolean isCompacting();
+
+  /** What this member knows about damage in its own data. */
+  DamageMonitor damage();
 }

@@ -61,6 +61,7 @@ public final class Member implements AutoCloseable {
   private final ProfilePublisher profile;
   private final HealthMonitor health;
   private final Autopilot autopilot;
+  private final DamageMonitor damage;
   private final FoundingFormat founding;
 
   /** Starts a member without a listener for its own commands. */
@@ -151,6 +152,7 @@ public final class Member implements AutoCloseable {
     autopilot = new Autopilot(cluster, writes, peers, health, profile::isRetiring);
     NumberedMark mark = NumberedMark.founding(environment.disk(), config.walDirectory());
     founding = new FoundingFormat(cluster, writes, peers, mark, start.foundingFormat());
+    damage = new DamageMonitor(cluster, peers, environment, metrics.disk);
     LocalHost.Services services = buildServices(config, environment, metrics, state);
     host.serve(services);
     api = services.api();
@@ -197,7 +199,7 @@ public final class Member implements AutoCloseable {
             new LocalWatches(node, state.watchers()),
             leases,
             membership,
-            new LocalMaintenance(node, store, environment, metrics),
+            new LocalMaintenance(node, store, environment, metrics, damage),
             state.authority(),
             environment);
     return new LocalHost.Services(all, leases, membership, this::release);
@@ -222,6 +224,8 @@ public final class Member implements AutoCloseable {
     tasks.add(profile);
     tasks.add(health);
     tasks.add(autopilot);
+    tasks.add(damage);
+    tasks.add(new StaleAlarmReset(cluster, writes));
     MemberAttributesPublisher publisher =
         new MemberAttributesPublisher(
             config,
@@ -393,6 +397,7 @@ public final class Member implements AutoCloseable {
     }
     start.store().stopMerging(); // merging takes time in proportion to the store's size
     node.close();
+    damage.close();
     peers.close();
   }
 }

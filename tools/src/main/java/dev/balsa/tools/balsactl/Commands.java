@@ -45,6 +45,7 @@ final class Commands {
           Map.entry("move-leader", MoveLeaderCommand.class),
           Map.entry("alarm", AlarmCommand.class),
           Map.entry("defrag", DefragCommand.class),
+          Map.entry("verify", VerifyFilesCommand.class),
           Map.entry("snapshot", SnapshotCommand.class),
           Map.entry("make-mirror", MakeMirrorCommand.class),
           Map.entry("user", UserCommand.class),

@@ -53,7 +53,11 @@ public final class StatusMapper {
       case LEASE_NOT_FOUND -> EtcdError.LEASE_NOT_FOUND.status();
       case LEASE_EXISTS -> EtcdError.LEASE_EXIST.status();
       case CLOSED -> EtcdError.STOPPED.status();
-      case CORRUPT, NEWER_FORMAT, STORAGE -> {
+      case CORRUPT -> { // clients try another member
+        LOG.error("request failed with a storage error", refused);
+        yield Status.UNAVAILABLE.withDescription("mvcc: " + refused.getMessage());
+      }
+      case NEWER_FORMAT, STORAGE -> {
         LOG.error("request failed with a storage error", refused);
         yield Status.UNKNOWN.withDescription("mvcc: " + refused.getMessage());
       }

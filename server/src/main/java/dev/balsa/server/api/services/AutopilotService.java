@@ -1,14 +1,17 @@
 package dev.balsa.server.api.services;
 
 import com.google.protobuf.Empty;
+import com.google.protobuf.StringValue;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
+import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.maintenance.UpgradeFinisher;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -25,6 +28,7 @@ record AutopilotService(ApiContext context) {
     return binder
         .service(AutopilotMethods.SERVICE_NAME)
         .unaryOnLearners("ClusterStatus", this::status)
+        .unaryOnLearners("Verify", this::verify)
         .unary("SetVoters", this::setVoters)
         .unary("PauseAutopilot", (bytes, call) -> setPaused(bytes, call, true))
         .unary("ResumeAutopilot", (bytes, call) -> setPaused(bytes, call, false))
@@ -36,6 +40,23 @@ record AutopilotService(ApiContext context) {
     RequestChecks.verify(Empty.parser(), bytes);
     if (context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
       context.membership().queryClusterStatus(status -> call.answer(WireMessage.of(status)));
+    }
+  }
+
+  private void verify(byte[] bytes, UnaryCall call) throws IOException {
+    RequestChecks.verify(Empty.parser(), bytes);
+    if (context.authorizer().isPermitted(call, CallAuthorizer.ROOT)) {
+      context.maintenance().damage().verify(outcome -> verified(call, outcome));
+    }
+  }
+
+  private static void verified(UnaryCall call, Throwable outcome) {
+    if (outcome == null) {
+      call.answer(StringValue.getDefaultInstance());
+    } else if (outcome instanceof DataDamagedException damage) {
+      call.answer(StringValue.of(damage.details()));
+    } else {
+      call.fail(StatusMapper.of(outcome));
     }
   }
 

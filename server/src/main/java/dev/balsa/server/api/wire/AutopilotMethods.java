@@ -2,6 +2,7 @@ package dev.balsa.server.api.wire;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import dev.balsa.server.state.command.ClusterStatusProto.SetVotersRequest;
 import io.grpc.MethodDescriptor;
@@ -36,13 +37,21 @@ public final class AutopilotMethods {
   public static final MethodDescriptor<Empty, ClusterStatus> FINISH_UPGRADE =
       method("FinishUpgrade", Empty.getDefaultInstance());
 
+  /** Verifies the responding member's files; the response describes the damage, or is empty. */
+  public static final MethodDescriptor<Empty, StringValue> VERIFY =
+      method("Verify", Empty.getDefaultInstance(), StringValue.getDefaultInstance());
+
   private AutopilotMethods() {}
 
   private static <Q extends Message> MethodDescriptor<Q, ClusterStatus> method(
       String name, Q request) {
+    return method(name, request, ClusterStatus.getDefaultInstance());
+  }
+
+  private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
+      String name, Q request, A response) {
     return MethodDescriptor.newBuilder(
-            ProtoUtils.marshaller(request),
-            ProtoUtils.marshaller(ClusterStatus.getDefaultInstance()))
+            ProtoUtils.marshaller(request), ProtoUtils.marshaller(response))
         .setType(MethodDescriptor.MethodType.UNARY)
         .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE_NAME, name))
         .build();

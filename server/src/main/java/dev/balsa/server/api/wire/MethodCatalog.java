@@ -64,6 +64,7 @@ public final class MethodCatalog {
           List.of(
               AutopilotMethods.STATUS,
               AutopilotMethods.SET_VOTERS,
+              AutopilotMethods.VERIFY,
               AutopilotMethods.PAUSE,
               AutopilotMethods.RESUME);
       default -> List.of();

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * Compares the members' data at the last compacted revision, and raises the alarm CORRUPT for
- * members whose data differ from the majority.
+ * members whose data differ from the majority, unless {@link MinorityRepair} can have them rebuilt.
  *
  * <pre>
  *   leader, every --compact-hash-check-time, once for each compaction:
@@ -35,6 +35,8 @@ final class CompactHashCheck extends LeaderCheckTask {
   static final long WHOLE_CLUSTER = 0;
 
   private static final Log LOG = Log.of(CompactHashCheck.class);
+
+  private final MinorityRepair repair = new MinorityRepair(this);
 
   /** The last compacted revision at which all members had equal data. */
   private volatile long checkedRevision;
@@ -98,7 +100,7 @@ final class CompactHashCheck extends LeaderCheckTask {
         mine.hashRevision(),
         "members-by-hash",
         byHash);
-    for (long id : outsideMajority(byHash, members)) {
+    for (long id : repair.alarmsFor(outsideMajority(byHash, members), mine, others)) {
       if (!memberApi.cluster().alarms().contains(new Alarm(id, Alarm.CORRUPT))) {
         CorruptionGuard.raise(memberApi, id);
       }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /**
  * Compares the members' data at the current revision, and raises the alarm CORRUPT for members
- * whose data differ.
+ * whose data differ, unless {@link MinorityRepair} can have them rebuilt.
  *
  * <pre>
  *   leader, every --corrupt-check-time:
@@ -35,6 +35,8 @@ import java.util.function.Consumer;
 final class CorruptionGuard extends LeaderCheckTask {
 
   private static final Log LOG = Log.of(CorruptionGuard.class);
+
+  private final MinorityRepair repair = new MinorityRepair(this);
 
   CorruptionGuard(MemberApi memberApi, PeerLink peers, long intervalNanos, long nowNanos) {
     super(memberApi, peers, intervalNanos, nowNanos);
@@ -91,7 +93,8 @@ final class CorruptionGuard extends LeaderCheckTask {
   }
 
   private void conclude(HashKv mine, HashKv later, Map<Long, HashKv> others) {
-    for (long id : corrupt(memberApi.cluster().memberId(), mine, later, others)) {
+    SortedSet<Long> accused = corrupt(memberApi.cluster().memberId(), mine, later, others);
+    for (long id : repair.alarmsFor(accused, mine, others)) {
       Alarm alarm = new Alarm(id, Alarm.CORRUPT);
       if (!memberApi.cluster().alarms().contains(alarm)) {
         raise(memberApi, id);
@@ -160,7 +163,7 @@ final class CorruptionGuard extends LeaderCheckTask {
   /** Proposes the alarm for a member. */
   static void raise(MemberApi memberApi, long id) {
     LOG.error(
-        "a member's data differ from the others'; raising the CORRUPT alarm",
+        "a member's data differ from the others'; raising the CORRUPT alarm, which stops writes until it is disarmed or the member is replaced (balsactl member rebuild)",
         "member-id",
         Long.toHexString(id));
     memberApi

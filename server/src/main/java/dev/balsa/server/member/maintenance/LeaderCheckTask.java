@@ -13,6 +13,12 @@ abstract class LeaderCheckTask implements PeriodicTask {
   private long nextNanos;
   private volatile boolean inProgress;
 
+  /** The time of the latest tick. */
+  private volatile long tickNanos;
+
+  /** The time until a check that comes before the usual one; 0 for none. */
+  private volatile long earlierNanos;
+
   /**
    * @param intervalNanos the time between two checks
    */
@@ -25,6 +31,11 @@ abstract class LeaderCheckTask implements PeriodicTask {
 
   @Override
   public final void tick(long nowNanos, boolean leads) {
+    tickNanos = nowNanos;
+    if (earlierNanos > 0) {
+      nextNanos = nowNanos + Math.min(earlierNanos, nextNanos - nowNanos);
+      earlierNanos = 0;
+    }
     if (nowNanos - nextNanos < 0) {
       return;
     }
@@ -40,6 +51,16 @@ abstract class LeaderCheckTask implements PeriodicTask {
 
   /** Starts a check; {@link #ended} must be called afterwards, on any thread. */
   abstract void begin();
+
+  /** The time, to the precision of a tick. Any thread. */
+  final long nowNanos() {
+    return tickNanos;
+  }
+
+  /** Makes the next check begin after this time at the latest. Any thread. */
+  final void checkAgainWithin(long nanos) {
+    earlierNanos = nanos;
+  }
 
   /** Ends a check, so that the next one may start. */
   final void ended() {

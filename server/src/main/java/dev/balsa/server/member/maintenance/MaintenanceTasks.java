@@ -30,6 +30,7 @@ public final class MaintenanceTasks {
               memberApi.writes(),
               CompactionRule.of(config.autoCompaction(), nowNanos, past::revisionAgo)));
     }
+    tasks.add(new SelfHashCheck(memberApi, peers, nowNanos));
     if (config.corruptCheckNanos() > 0) {
       tasks.add(new CorruptionGuard(memberApi, peers, config.corruptCheckNanos(), nowNanos));
     }

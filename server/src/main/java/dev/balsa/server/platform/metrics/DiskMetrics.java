@@ -1,6 +1,7 @@
 package dev.balsa.server.platform.metrics;
 
 import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Gauge;
 import io.prometheus.client.Histogram;
 
 /**
@@ -69,6 +70,13 @@ public final class DiskMetrics extends Series {
           "etcd_debugging_snap_save_marshalling_duration_seconds",
           "Latency of encoding snapshots.",
           milliseconds());
+
+  public final Gauge verifiedTimestampSeconds =
+      gauge(
+          "balsa_disk_verified_timestamp_seconds",
+          "Unix time at which the last complete verification of the log and the store ended; 0 if there was none since the member started.");
+  public final Gauge verifyIntervalSeconds =
+      gauge("balsa_disk_verify_interval_seconds", "The value of --balsa-verify-interval.");
 
   DiskMetrics(CollectorRegistry registry) {
     super(registry);

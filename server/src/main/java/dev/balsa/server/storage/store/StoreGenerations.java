@@ -2,6 +2,7 @@ package dev.balsa.server.storage.store;
 
 import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
@@ -99,7 +100,8 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
             + String.join(", ", stores)
             + " in "
             + parent
-            + " has been applied that far: log and store do not belong together");
+            + " has been applied that far: log and store do not belong together",
+        new DataDamagedException("a part of its store is lost"));
   }
 
   private long appliedIndexIn(Path directory) throws IOException {

@@ -11,6 +11,7 @@ import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.ConsensusStatus;
+import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.MaintenanceApi;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MembershipApi;
@@ -316,6 +317,11 @@ public class DirectReplica
   @Override
   public long storeSizeInUseBytes() {
     return store.sizeInUseBytes();
+  }
+
+  @Override
+  public DamageMonitor damage() {
+    throw new UnsupportedOperationException("there are no files");
   }
 
   @Override
