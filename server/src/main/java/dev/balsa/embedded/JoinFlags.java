@@ -68,6 +68,7 @@ record JoinFlags(Map<String, String> flags, OptionalInt port, OptionalInt client
     all.put("election-timeout", "3000");
     if (!has("auto-compaction-mode")) {
       all.put("auto-compaction-retention", "10m");
+      all.put("balsa-early-compaction", String.valueOf(!has("auto-compaction-retention")));
     }
     // The key index is on the host's heap, and grows with the store.
     long quota = Runtime.getRuntime().maxMemory() / 4;

@@ -7,6 +7,7 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.FeatureGates;
 import dev.balsa.server.config.GuardSettings;
+import dev.balsa.server.config.HistorySettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.LimitSettings;
 import dev.balsa.server.config.LoggingSettings;
@@ -119,7 +120,7 @@ final class MemberConfigFactory {
             : 0,
         config.get(ClusterSettings.DOWNGRADE_CHECK_TIME).toNanos(),
         config.get(ClusterSettings.OBSERVER_TIMEOUT).toNanos(),
-        false,
+        config.get(HistorySettings.EARLY_COMPACTION),
         config.featureGates().isOn(FeatureGates.LEASE_CHECKPOINT));
   }
 

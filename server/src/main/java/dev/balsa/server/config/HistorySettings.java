@@ -24,6 +24,12 @@ public final class HistorySettings {
           "History to retain: a duration or hours in periodic mode, revisions in revision"
               + " mode; 0 keeps all.");
 
+  /** Not in etcd, which raises its alarm when history fills the store. */
+  public static final Setting<Boolean> EARLY_COMPACTION =
+      Setting.off(
+          "balsa-early-compaction",
+          "Compact history that would otherwise be retained when the store nears its quota.");
+
   /** 0 for the default of 1000. */
   public static final Setting<Long> COMPACTION_BATCH_LIMIT =
       Setting.of(
@@ -67,6 +73,7 @@ public final class HistorySettings {
         List.of(
             AUTO_COMPACTION_MODE,
             AUTO_COMPACTION_RETENTION,
+            EARLY_COMPACTION,
             COMPACTION_BATCH_LIMIT,
             COMPACTION_SLEEP_INTERVAL,
             WATCH_PROGRESS_NOTIFY_INTERVAL,

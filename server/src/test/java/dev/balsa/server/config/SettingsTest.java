@@ -52,6 +52,7 @@ class SettingsTest {
       balsa-bootstrap true
       balsa-console on
       balsa-discovery-dns ""
+      balsa-early-compaction false
       balsa-encryption-command ""
       balsa-encryption-key-file ""
       balsa-encryption-previous-command ""
