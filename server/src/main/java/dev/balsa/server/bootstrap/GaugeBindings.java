@@ -58,6 +58,8 @@ final class GaugeBindings {
 
   private static void connect(ClusterMetrics metrics, MembershipApi api) {
     metrics.members.from(() -> members(api.clusterStatus()));
+    metrics.memberHealth.from(() -> health(api.clusterStatus()));
+    metrics.notices.from(() -> notices(api.clusterStatus()));
     metrics.failuresTolerated.from(() -> api.clusterStatus().getFailuresTolerated());
     metrics.configuredVoters.from(() -> api.clusterStatus().getConfiguredVoters());
     metrics.paused.from(() -> api.clusterStatus().getPaused() ? 1 : 0);
@@ -70,6 +72,29 @@ final class GaugeBindings {
     for (ClusterStatus.Member member : status.getMembersList()) {
       String reachable = Boolean.toString(member.getReachable());
       counts.merge(List.of(member.getRole(), member.getZone(), reachable), 1, Integer::sum);
+    }
+    return counts.entrySet().stream()
+        .map(count -> new Reading(count.getKey(), count.getValue()))
+        .toList();
+  }
+
+  private static List<Reading> health(ClusterStatus status) {
+    return status.getMembersList().stream()
+        .map(
+            member ->
+                List.of(
+                    Long.toHexString(member.getId()),
+                    member.getName(),
+                    member.getHealth(),
+                    Boolean.toString(member.getLost())))
+        .map(labels -> new Reading(labels, 1))
+        .toList();
+  }
+
+  private static List<Reading> notices(ClusterStatus status) {
+    Map<List<String>, Integer> counts = new LinkedHashMap<>();
+    for (ClusterStatus.Notice notice : status.getNoticesList()) {
+      counts.merge(List.of(notice.getKind(), Boolean.toString(notice.getAlarm())), 1, Integer::sum);
     }
     return counts.entrySet().stream()
         .map(count -> new Reading(count.getKey(), count.getValue()))

@@ -26,19 +26,25 @@ const voters = members => members.filter(member => !member.isLearner);
  * How many members of each kind there are, and which failures stop writes. Only voters count for the majority.
  *
  * @param {Seen[]} seen @param {boolean} led whether there is a leader @param {(member: Member) => string} kindOf
+ * @param {any} overview the cluster's status, whose word counts once it has arrived
  */
-function outlook(seen, led, kindOf) {
+function outlook(seen, led, kindOf, overview) {
+  /** @param {Seen} each */
+  const reportOn = each => (overview.members || []).find((/** @type {any} */ other) => other.id === each.member.ID);
+  /** @param {Seen} each */
+  const healthOf = each => reportOn(each)?.health || (each.status === null ? 'unreachable' : 'healthy');
   const kinds = ['voter', 'observer', 'learner'].map(kind => {
-    const all = seen.filter(each => kindOf(each.member) === kind);
-    const lost = all.filter(each => each.status === null).length;
-    return all.length > 0 && some(all.length, kind) + (lost ? ` (${lost} unreachable)` : '');
+    const all = seen.filter(each => kindOf(each.member) === kind).map(healthOf);
+    const problems = [...new Set(all)].filter(health => health !== 'healthy').sort()
+      .map(health => `${all.filter(each => each === health).length} ${health}`).join(', ');
+    return all.length > 0 && some(all.length, kind) + (problems ? ` (${problems})` : '');
   }).filter(Boolean).join(', ');
   const all = voters(seen.map(each => each.member));
-  const up = voters(seen.filter(each => each.status !== null).map(each => each.member));
-  const spare = up.length - Math.floor(all.length / 2) - 1;
+  const up = voters(seen.filter(each => (reportOn(each) ? !reportOn(each).lost : each.status !== null)).map(each => each.member));
+  const spare = overview.members ? overview.failures_tolerated || 0 : up.length - Math.floor(all.length / 2) - 1;
   const names = new Intl.ListFormat('en', { type: 'disjunction' }).format(up.map(member => member.name || 'the new member'));
   return `${kinds}. ` + (!led ? 'No leader.' : spare > 0 ? `Writes continue if ${some(spare, all.length > up.length ? 'more voter' : 'voter')} ${spare > 1 ? 'fail' : 'fails'}.`
-    : spare === 0 ? `If ${names} fails, writes stop.` : '');
+    : spare < 0 ? 'Too few voters can write, so writes wait.' : `If ${names || 'a voter'} fails, writes stop.`);
 }
 
 /** @type {import('./app.js').MakePage} */
@@ -128,11 +134,12 @@ export default function cluster(_, leaving) {
     if (leaving.aborted) return;
     seen.sort((a, b) => Number(!!a.member.isLearner) - Number(!!b.member.isLearner) || (a.member.name || '~').localeCompare(b.member.name || '~'));
     const leader = seen.find(each => each.member.ID === own.leader);
-    fill(summary, seen.length === 1 ? 'One member. Add two more to survive the loss of one.' : outlook(seen, !!leader, kindOf));
+    fill(summary, seen.length === 1 ? 'One member. Add two more to survive the loss of one.' : outlook(seen, !!leader, kindOf, overview));
     refill(notices, alarms.map(alarm => remedy(alarm, seen.find(each => each.member.ID === alarm.memberID), again)),
       !leader && h('div', { class: 'note bad' }, icon('alert'), h('p', null, h('b', null, 'No leader. '), 'Writes wait until a majority of the voting members can reach each other. This page shows the last state that this member knows.')),
       overview.other_cluster_id && h('div', { class: 'note bad' }, icon('alert'), h('p', null, h('b', null, 'Two clusters have the same name. '),
         `Cluster ${BigInt(overview.other_cluster_id).toString(16)} answers at --balsa-join, too, so clients may see different data. Stop one of them.`)),
+      (overview.notices || []).filter(hasNoRemedy).map(notice),
       (overview.self_managing || overview.waiting_for) && automation());
     const head = Math.max(...seen.map(each => Number(each.status?.raft_index || 0)));
     refill(members, seen.map(each => card(each, each === leader, head, !!leader?.self, leader, voters(seen.map(other => other.member)).length)));
@@ -142,6 +149,16 @@ export default function cluster(_, leaving) {
         button('Defragment', () => defragment(own).then(again), { icon: 'cluster', kind: 'writes' }),
         button('Take a snapshot', () => snapshot(own, leaving), { icon: 'down' })));
   }
+
+  /**
+   * The alarms in the log have notes with buttons, as long as there is a leader to ask for them.
+   *
+   * @param {any} each
+   */
+  const hasNoRemedy = each => !alarms.some(alarm => alarm.alarm === each.kind);
+
+  /** @param {any} each */
+  const notice = each => h('div', { class: 'note' + (each.alarm ? ' bad' : '') }, each.alarm && icon('alert'), h('p', null, h('b', null, each.alarm ? 'Alarm: ' : 'Notice: '), each.text));
 
   /** What a cluster that manages its own membership does, or waits for. */
   function automation() {
@@ -174,13 +191,18 @@ export default function cluster(_, leaving) {
     const kind = kindOf(member);
     const role = leads ? 'leader' : kind === 'voter' ? 'follower' : kind;
     const zone = status?.zone || (self && about.zone) || profileOf(member).zone;
+    const { health = 'healthy', health_detail: detail, lost, leader_priority: priority = 1 } = profileOf(member);
+    const troubled = health !== 'healthy' && (health !== 'unreachable' || status !== null);
     return h('article', { class: 'card member ' + (status === null ? 'lost' : '') },
       h('header', null, h('h2', null, name), status === undefined ? h('span', { class: 'role' }, 'connecting…') : status ? h('span', { class: 'role ' + role }, role)
-        : [h('span', { class: 'role gone' }, 'unreachable'), member.isLearner && h('span', { class: 'role' }, kind)], self && h('span', { class: 'pill' }, 'this member')),
+        : [h('span', { class: 'role gone' }, 'unreachable'), member.isLearner && h('span', { class: 'role' }, kind)],
+        troubled && h('span', { class: 'role health ' + (lost ? 'gone' : 'warn') }, health), self && h('span', { class: 'pill' }, 'this member')),
       h('dl', null,
+        detail && [h('dt', null, 'Problem'), h('dd', null, detail)],
         h('dt', null, 'Client URL'), h('dd', null, client && /^https?:/.test(client) ? h('a', { href: client + '/console/#/cluster', rel: 'noreferrer', title: 'Open its console' }, client) : '—'),
         h('dt', null, 'Peer URL'), h('dd', null, (member.peerURLs || []).join(', ')),
         zone && [h('dt', null, 'Zone'), h('dd', null, zone)],
+        priority !== 1 && [h('dt', null, 'Leader priority'), h('dd', null, String(priority))],
         profileOf(member).ephemeral && [h('dt', null, 'Data'), h('dd', null, 'temporary')],
         status && [
           self && about.version && [h('dt', null, 'Balsa'), h('dd', null, about.version)],

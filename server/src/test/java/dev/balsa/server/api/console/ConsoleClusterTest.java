@@ -103,6 +103,32 @@ class ConsoleClusterTest {
   }
 
   @Test
+  @Tag("extended")
+  void aMemberThatAnswersButIsLostDoesNotCountAsASpare() throws Exception {
+    try (EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder().members(3).listen().leaderPriority(0).start()) {
+      EmbeddedMember leader = balsa.leader().orElseThrow();
+      EmbeddedMember other = balsa.member(balsa.member(0).equals(leader) ? 1 : 0);
+      for (int crash = 0; crash < 3; crash++) {
+        other.stop();
+        seeAnew(leader, "3 voters (1 unreachable).");
+        other.start();
+        seeAnew(leader, crash < 2 ? "3 voters. Writes continue" : "3 voters (1 flapping). If ");
+      }
+      String card = browser.see(".member:has(.health)", "3 times in a row");
+      assertTrue(card.contains(other.name()) && card.contains("Leader priority"), card);
+    }
+  }
+
+  /** The page would take seconds to refresh by itself. */
+  private void seeAnew(EmbeddedMember member, String text) throws Exception {
+    browser.open(member.endpoint() + "/console/#/keys");
+    browser.see("No keys yet");
+    browser.open(member.endpoint() + "/console/#/cluster");
+    browser.see(text);
+  }
+
+  @Test
   void membersAreShownBeforeTheyHaveAnswered() throws Exception {
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start()) {
       browser.open(balsa.endpoints().get(0) + "/console/#/keys");
