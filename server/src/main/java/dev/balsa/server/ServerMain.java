@@ -21,6 +21,7 @@ import dev.balsa.server.config.RawArguments;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.PeriodicCollection;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.LineFormat;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.logging.LogTargets;
@@ -181,8 +182,8 @@ public final class ServerMain {
     banner.ifPresent(text -> logging.print(text.ready(server.endpoints())));
     checkClassArchive();
     server.awaitTermination();
-    // The next start finds out whether a removed member may join again.
-    while (JoinSettings.isOn(config) && running.get().wasRemoved() && !shutdown.isRequested()) {
+    // The next start finds out whether a removed or damaged member may join again.
+    while (JoinSettings.isOn(config) && mayJoinAgain(running.get()) && !shutdown.isRequested()) {
       try {
         running.set(start(config, ServerPlatform.ofTheMachine(config), logging));
       } catch (IOException | RuntimeException | Error e) {
@@ -210,6 +211,11 @@ public final class ServerMain {
         Log.of(ServerMain.class).debug(e.getMessage());
       }
     }
+  }
+
+  private static boolean mayJoinAgain(BalsaServer ended) {
+    Throwable cause = ended.failure().toCompletableFuture().getNow(null);
+    return ended.wasRemoved() || DataDamagedException.in(cause).isPresent();
   }
 
   /** Logs why a start failed, and returns the exit code. */

@@ -23,6 +23,7 @@ import dev.balsa.server.config.GuardSettings;
 import dev.balsa.server.state.apply.Alarm;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -48,9 +49,8 @@ class CorruptionTest extends ServerTrio {
   }
 
   /** Changes the value of a key in the files of a stopped member. */
-  private void falsify(int member, String key) {
-    try (RocksBackend backend =
-        RocksBackend.open(directory.resolve("m" + member).resolve("member").resolve("store"))) {
+  static void falsify(Path dataDir, String key) {
+    try (RocksBackend backend = RocksBackend.open(dataDir.resolve("member").resolve("store"))) {
       byte[] wanted = key.getBytes(StandardCharsets.UTF_8);
       Batch batch = new Batch();
       backend.scan(
@@ -88,7 +88,7 @@ class CorruptionTest extends ServerTrio {
     }
     int victim = (leader() + 1) % SIZE;
     stop(victim);
-    falsify(victim, "k");
+    falsify(directory.resolve("m" + victim), "k");
     return victim;
   }
 

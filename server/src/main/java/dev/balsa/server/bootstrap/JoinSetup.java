@@ -15,8 +15,10 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -114,11 +116,7 @@ final class JoinSetup implements AutoCloseable {
         String.join(",", joinConfig.peerUrls()),
         "has-data",
         hasLog);
-    network =
-        new JoinCalls(
-            peerPort.transport(),
-            JoinSettings.addresses(config),
-            config.initialAdvertisePeerUrls().get(0));
+    connect(peerPort);
     CompletableFuture<Void> hasPort = new CompletableFuture<>();
     joiner =
         Joiner.start(
@@ -134,6 +132,34 @@ final class JoinSetup implements AutoCloseable {
     }
     hasPort.complete(null);
     return await(cancelled);
+  }
+
+  /**
+   * Blocks until a member with damaged data may be rebuilt. Always ends with an exception.
+   *
+   * @throws RestartRequiredException when the next start will set the data aside
+   */
+  void awaitRebuild(
+      DataDamagedException damage, PeerPortOpener peerPort, CompletableFuture<?> cancelled)
+      throws IOException {
+    connect(peerPort);
+    CompletableFuture<Void> hasPort = new CompletableFuture<>();
+    joiner =
+        Joiner.startDamaged(
+            joinConfig, platform.environment(), new DeferredJoinNetwork(network, hasPort), damage);
+    waitingFor = joiner::waitingFor;
+    peerPort.transport().serve(joiner, joinConfig.peerUrls());
+    peerPort.open();
+    hasPort.complete(null);
+    throw new IllegalStateException("a damaged member has got the identity " + await(cancelled));
+  }
+
+  private void connect(PeerPortOpener peerPort) {
+    network =
+        new JoinCalls(
+            peerPort.transport(),
+            JoinSettings.addresses(config),
+            config.initialAdvertisePeerUrls().get(0));
   }
 
   private Backups backups() {
@@ -152,10 +178,17 @@ final class JoinSetup implements AutoCloseable {
         if (copy.open(0).appliedIndex() > 0) {
           throw new StartException(
               "the log in %s is missing, but the store has data: set --wal-dir to the directory of the log; if it is lost, move %s away, and this member joins anew"
-                  .formatted(config.walDir(), config.dataDir()));
+                  .formatted(config.walDir(), config.dataDir()),
+              mayBeMisplaced() ? null : new DataDamagedException("its log is missing"));
         }
       }
     }
+  }
+
+  /** Whether {@code --wal-dir} names a directory that has never had this member's log. */
+  private boolean mayBeMisplaced() throws IOException {
+    return config.isGiven(MemberSettings.WAL_DIR)
+        && !platform.environment().disk().exists(config.walDir().resolve("join"));
   }
 
   private Identity await(CompletableFuture<?> cancelled) throws IOException {

@@ -38,6 +38,7 @@ import dev.balsa.server.member.maintenance.UpgradeFinisher;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.NetworkLibraries;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.TlsServer;
@@ -55,6 +56,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -84,6 +86,7 @@ public final class ServerComponents implements AutoCloseable {
   /** Null without {@code --balsa-join}. */
   private JoinSetup join;
 
+  private DamageHandler damage;
   private ClientEndpoints clientEndpoints;
 
   /** Null if metrics and health checks have no port of their own. */
@@ -124,10 +127,14 @@ public final class ServerComponents implements AutoCloseable {
     }
     join = JoinSettings.isOn(given) ? new JoinSetup(given, platform) : null;
     BalsaConfig config = join == null ? given : join.config();
+    damage = new DamageHandler(config, platform);
     try {
       startAll(config, standalone);
     } catch (MemberRemovedException e) {
       throw join == null ? e : join.afterRemoval(e, member != null);
+    } catch (IOException | RuntimeException e) {
+      damage.checkFailedStart(e);
+      throw e;
     }
   }
 
@@ -210,8 +217,10 @@ public final class ServerComponents implements AutoCloseable {
     if (!config.get(BackupSettings.DIRECTORY).isEmpty()) {
       backups = BackupSetup.start(config, environment.forOptionalAgents(), metrics, memberApi);
     }
+    damage.watch(member);
     serving = true;
-    logReady(memberApi);
+    ReadyMessages.log(
+        memberApi, clientEndpoints.endpoints(), platform.inProcessAddress().isPresent());
   }
 
   private void openMonitoring(BalsaConfig config, TlsServer tls) throws IOException {
@@ -288,6 +297,7 @@ public final class ServerComponents implements AutoCloseable {
 
   private void startMember(BalsaConfig config, Metrics metrics) throws IOException {
     MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());
+    Optional<DataDamagedException> damaged = damage.recorded();
     PeerLink.Network network;
     if (platform.peers().isPresent()) {
       ClusterDiscovery.refuse(config);
@@ -295,6 +305,9 @@ public final class ServerComponents implements AutoCloseable {
       network = platform.peers().get();
     } else {
       peerPort = new PeerPortOpener(config, memberConfig.node(), environment, metrics);
+      if (damaged.isPresent()) {
+        join.awaitRebuild(damaged.get(), peerPort, cancelled);
+      }
       prepareFiles(
           config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
       boolean hasLog = Wal.exists(environment.disk(), config.walDir());
@@ -384,34 +397,6 @@ public final class ServerComponents implements AutoCloseable {
     }
   }
 
-  private void logReady(MemberApi memberApi) {
-    String memberId = Long.toHexString(memberApi.cluster().memberId());
-    String clusterId = Long.toHexString(memberApi.cluster().clusterId());
-    long revision = memberApi.reads().view().revision();
-    for (String endpoint : clientEndpoints.endpoints()) {
-      LOG.info(
-          "ready to serve client requests",
-          "address",
-          endpoint.substring(endpoint.indexOf("://") + 3),
-          "member-id",
-          memberId,
-          "cluster-id",
-          clusterId,
-          "revision",
-          revision);
-    }
-    if (platform.inProcessAddress().isPresent()) {
-      LOG.info(
-          "ready to serve clients of this JVM",
-          "member-id",
-          memberId,
-          "cluster-id",
-          clusterId,
-          "revision",
-          revision);
-    }
-  }
-
   /** Whether the next start of a removed member finds out if it may join again. */
   public boolean mayRejoin() {
     return join != null;
@@ -464,6 +449,7 @@ public final class ServerComponents implements AutoCloseable {
     }
     if (member != null) {
       steps.add(member::close); // answers pending requests in etcd's words
+      steps.add(() -> damage.recordFailureOf(member));
     } else if (peerPort != null) {
       steps.add(peerPort::closeConnections);
     }

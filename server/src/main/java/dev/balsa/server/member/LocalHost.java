@@ -147,6 +147,9 @@ final class LocalHost implements PeerHost {
   @Override
   public void snapshotEnded(long id, boolean ok) {
     inbound.snapshotEnded(id, ok);
+    if (!ok) {
+      services.api().maintenance().damage().snapshotFailed();
+    }
   }
 
   @Override
@@ -210,6 +213,9 @@ final class LocalHost implements PeerHost {
     Services self = services;
     if (self == null) {
       reply.failed(EtcdError.NO_LEADER);
+    } else if (revision == DamageMonitor.COMPARE_REVISION) {
+      self.api().maintenance().damage().requestComparison();
+      reply.hash(new HashKv(0, 0, revision, 0)); // only a receipt
     } else if (!hashing.compareAndSet(false, true)) {
       reply.failed(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     } else if (!self.api()

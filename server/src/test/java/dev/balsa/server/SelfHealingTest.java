@@ -1,0 +1,342 @@
+package dev.balsa.server;
+
+import static dev.balsa.programs.FileDamage.DELETION;
+import static dev.balsa.programs.FileDamage.FLIPPED_BYTE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.api.AlarmRequest;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Put;
+import dev.balsa.mvcc.HashKv;
+import dev.balsa.programs.FileDamage;
+import dev.balsa.server.platform.errors.DataDamagedException;
+import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Members with {@code --balsa-join} whose files are damaged. */
+class SelfHealingTest extends JoiningServers {
+  private static final List<String> ALL = List.of("a", "b", "c");
+
+  private int writes;
+
+  /** Starts three members whose stores have table files, and whose logs have entries after them. */
+  private void startWithData(String... more) {
+    flags.addAll(List.of("--snapshot-count=20", "--snapshot-catchup-entries=5"));
+    flags.addAll(List.of(more));
+    startThree();
+    write(50);
+    for (String name : ALL) {
+      await("a table file of " + name, () -> !files(name, ".*\\.sst").isEmpty());
+    }
+  }
+
+  private void write(int count) {
+    try (BalsaClient client =
+        BalsaClient.connect(
+            ALL.stream().map(name -> server(name).endpoint()).toArray(String[]::new))) {
+      for (int i = 0; i < count; i++) {
+        String value = new Random(++writes).ints(30).boxed().toList().toString();
+        client.kv().put(Put.of("k" + writes, value).idempotent()).await();
+      }
+    }
+  }
+
+  private Path data(String name) {
+    return directory.resolve(name);
+  }
+
+  /** The files of a member whose paths match, the largest first. */
+  private List<Path> files(String name, String pattern) {
+    Path member = data(name).resolve("member");
+    return Stream.of(member, member.resolve("wal"), member.resolve("store"))
+        .filter(Files::exists)
+        .flatMap(each -> Stream.of(each.toFile().listFiles(File::isFile)))
+        .map(File::toPath)
+        .filter(file -> file.toString().matches(pattern))
+        .sorted(Comparator.comparingLong((Path file) -> -file.toFile().length()))
+        .toList();
+  }
+
+  private void startAgain(String name) {
+    start(name, ALL.indexOf(name));
+  }
+
+  private String leader() {
+    await("a leader", () -> ALL.stream().anyMatch(name -> cluster(name).status().leader()));
+    return ALL.stream().filter(name -> cluster(name).status().leader()).findAny().orElse("a");
+  }
+
+  private String follower() {
+    return ALL.get((ALL.indexOf(leader()) + 1) % ALL.size());
+  }
+
+  private Throwable verify(String name) {
+    CompletableFuture<Throwable> outcome = new CompletableFuture<>();
+    server(name).memberApi().maintenance().damage().verify(outcome::complete);
+    return outcome.join();
+  }
+
+  /** Does what the main class does when a member stops by itself. */
+  private void restartAfterDamage(String name) {
+    await(name + " to stop", server(name)::hasEnded);
+    Throwable cause = server(name).failure().toCompletableFuture().join();
+    assertTrue(DataDamagedException.in(cause).isPresent(), cause::toString);
+    startAgain(name);
+  }
+
+  /** Waits for three voters with every write and equal hashes. */
+  private void awaitFullStrength() {
+    awaitVoters("a", "b", "c");
+    write(3);
+    await(
+        "equal data",
+        () -> {
+          List<HashKv> hashes =
+              ALL.stream().map(name -> server(name).memberApi().reads().view().hashKv(0)).toList();
+          return hashes.stream().distinct().count() == 1;
+        });
+    assertEquals(writes, server("a").memberApi().reads().view().keyCount());
+  }
+
+  private void assertRebuilt(String name, long formerId) {
+    assertNotEquals(formerId, cluster(name).memberId());
+    assertEquals(List.of("removed-damaged"), copies(name));
+  }
+
+  private List<String> copies(String name) {
+    return Stream.of(data(name).toFile().list()).filter(each -> each.contains("remov")).toList();
+  }
+
+  private String status(String name) {
+    CompletableFuture<ClusterStatus> status = new CompletableFuture<>();
+    server(name).memberApi().membership().queryClusterStatus(status::complete);
+    return status.join().toString();
+  }
+
+  @Test
+  void aDamagedMemberKeepsItsDataUntilTheOthersHaveALeaderAndThenRebuildsItself() throws Exception {
+    startWithData();
+    long formerId = cluster("a").memberId();
+    kill("a", "b");
+    FLIPPED_BYTE.inflict(FileDamage.largest(data("a"), ".wal"));
+    startAgain("a");
+    awaitReason("a", "its log is damaged; its data are kept until a majority");
+    await("the status to show it", () -> status("c").contains("its log is damaged"));
+    assertEquals(List.of(), copies("a"));
+    startAgain("b");
+    awaitFullStrength();
+    assertRebuilt("a", formerId);
+  }
+
+  @Test
+  @Tag("extended")
+  void nothingIsDeletedWhenTwoOfThreeAreDamagedAndTheStatusNamesTheSurvivor() throws Exception {
+    startWithData();
+    kill("a", "b");
+    for (String name : List.of("a", "b")) {
+      DELETION.inflict(data(name).resolve("member/store/CURRENT"));
+      startAgain(name);
+    }
+    String advice = "the best survivor is c: start it once with --force-new-cluster";
+    awaitReason("a", advice);
+    awaitReason("b", advice);
+    await("the status to name the survivor", () -> status("c").contains(advice));
+    for (String name : List.of("a", "b")) {
+      assertEquals(List.of(), copies(name));
+      assertFalse(files(name, ".*\\.sst").isEmpty());
+    }
+    kill("c");
+    start("c", 2, "--force-new-cluster");
+    awaitFullStrength();
+  }
+
+  @Test
+  @Tag("extended")
+  void aDamagedMemberRunsWhileTheQuorumNeedsIt() throws Exception {
+    startWithData();
+    long formerId = cluster("a").memberId();
+    kill("b");
+    FLIPPED_BYTE.inflict(files("a", ".*\\.sst").get(0));
+    assertTrue(verify("a") instanceof DataDamagedException);
+    await("the reason", () -> status("c").contains("the other voters have no undamaged quorum"));
+    put("c", "while b is away");
+    writes++;
+    startAgain("b");
+    restartAfterDamage("a");
+    awaitFullStrength();
+    assertRebuilt("a", formerId);
+  }
+
+  @Test
+  @Tag("extended")
+  void aLeaderWhoseSnapshotIsRefusedFindsItsDamage() throws Exception {
+    startWithData("--balsa-verify-interval=0");
+    String leader = leader();
+    FLIPPED_BYTE.inflict(files(leader, ".*\\.sst").get(0));
+    long formerId = cluster(leader).memberId();
+    start("d", 3);
+    server("d");
+    restartAfterDamage(leader);
+    assertRebuilt(leader, formerId);
+  }
+
+  @Test
+  @Tag("extended")
+  void damageThatKeepsReturningLeavesOneCopyAndAMemberThatStaysOut() throws Exception {
+    startWithData();
+    for (int i = 0; i < 2; i++) {
+      long formerId = cluster("a").memberId();
+      FileDamage.forgetRebuilds(data("a"));
+      kill("a");
+      FLIPPED_BYTE.inflict(data("a").resolve("member/wal/join"));
+      startAgain("a");
+      awaitFullStrength();
+      assertRebuilt("a", formerId);
+    }
+    kill("a");
+    for (int hours = 1; hours <= 3; hours++) {
+      long millis = System.currentTimeMillis() - TimeUnit.HOURS.toMillis(hours);
+      Files.createFile(data("a").resolve(".rebuilt-" + millis));
+    }
+    FLIPPED_BYTE.inflict(data("a").resolve("member/wal/join"));
+    startAgain("a");
+    awaitReason("a", "its disk needs replacing");
+    await("the alarm", () -> status("b").contains("the disk of a needs replacing"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void aMemberThatDisagreesWithTheMajorityIsRebuiltWithoutAnAlarm(boolean leads) throws Exception {
+    startWithData();
+    String victim = follower();
+    long formerId = cluster(victim).memberId();
+    server(victim).close();
+    CorruptionTest.falsify(data(victim), "k1");
+    String checker = leads ? victim : ALL.get((ALL.indexOf(victim) + 1) % ALL.size());
+    kill(checker);
+    start(checker, ALL.indexOf(checker), "--corrupt-check-time=300ms");
+    if (!leads) {
+      startAgain(victim);
+    }
+    long checkerId = cluster(checker).memberId();
+    await(
+        "the mismatch to be found",
+        () -> {
+          ALL.forEach(name -> assertEquals(List.of(), cluster(name).alarms()));
+          ALL.stream()
+              .filter(name -> !name.equals(checker) && cluster(name).status().leader())
+              .forEach(
+                  name -> server(name).memberApi().membership().moveLeader(checkerId, e -> {}));
+          return server(victim).hasEnded();
+        });
+    restartAfterDamage(victim);
+    awaitFullStrength();
+    assertRebuilt(victim, formerId);
+  }
+
+  @Test
+  @Tag("extended")
+  void anAlarmGoesWithTheMemberThatItNames() {
+    startWithData();
+    long formerId = cluster("a").memberId();
+    byte[] raise = new Alarm(formerId, Alarm.CORRUPT).request(AlarmRequest.AlarmAction.ACTIVATE);
+    server("b").memberApi().writes().propose(CommandKind.ALARM, raise, outcome -> {});
+    restartAfterDamage("a");
+    awaitVoters("a", "b", "c");
+    await("the alarm to go", () -> cluster("b").alarms().isEmpty());
+    awaitFullStrength();
+    assertRebuilt("a", formerId);
+  }
+
+  /**
+   * A running member is asked to verify its files. Whatever that does not find has to be harmless,
+   * or be found by the next start.
+   */
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  @Tag("extended")
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void damageToAnyFileEndsWithThreeEqualVoters(boolean running, boolean encrypted)
+      throws Exception {
+    if (encrypted) {
+      Path key = Files.writeString(directory.resolve("key"), "ab".repeat(32));
+      flags.add("--balsa-encryption-key-file=" + key);
+    }
+    startWithData();
+    List<String> kinds = files("a", ".*").stream().map(SelfHealingTest::kindOf).distinct().toList();
+    List<String> rebuilt = new ArrayList<>();
+    for (String kind : kinds) {
+      for (FileDamage damage : FileDamage.values()) {
+        String outcome = damageAndRecover(kind, damage, running);
+        System.out.println("RESULT " + kind + " " + damage + ": " + outcome);
+        if (outcome.startsWith("rebuilt")) {
+          rebuilt.add(kind);
+        }
+      }
+    }
+    assertEquals(3, rebuilt.stream().filter("store/N.sst"::equals).count());
+    assertEquals(3, rebuilt.stream().filter("wal/N-N.wal"::equals).count());
+  }
+
+  private static String kindOf(Path file) {
+    String path = file.getParent().getFileName() + "/" + file.getFileName();
+    return path.contains("7fffffff") ? path : path.replaceAll("[0-9a-f]{6,}", "N");
+  }
+
+  private String damageAndRecover(String kind, FileDamage damage, boolean running)
+      throws Exception {
+    if (files("a", ".*").stream().noneMatch(each -> kindOf(each).equals(kind))) {
+      kill("a"); // a start renames a received store, and writes the optional files again
+      startAgain("a");
+      awaitFullStrength();
+    }
+    long formerId = cluster("a").memberId();
+    FileDamage.forgetRebuilds(data("a"));
+    assertNull(verify("a"), "before the damage");
+    if (!running) {
+      kill("a");
+    }
+    List<Path> matching =
+        files("a", ".*").stream().filter(each -> kindOf(each).equals(kind)).toList();
+    if (!matching.isEmpty()) {
+      damage.inflict(matching.get(0));
+    }
+    boolean found = running && verify("a") != null;
+    if (found) {
+      restartAfterDamage("a");
+    } else {
+      kill("a");
+      startAgain("a");
+    }
+    if (verify("a") != null) {
+      restartAfterDamage("a");
+    }
+    awaitFullStrength();
+    if (cluster("a").memberId() == formerId) {
+      return matching.isEmpty() ? "no such file any more" : "harmless";
+    }
+    return found ? "rebuilt while it ran" : "rebuilt at the start";
+  }
+}
