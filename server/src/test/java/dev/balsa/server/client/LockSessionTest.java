@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Compare;
 import dev.balsa.client.FencedLock;
 import dev.balsa.client.Get;
 import dev.balsa.client.HeldLock;
+import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.LeaseLostException;
+import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.embedded.EmbeddedBalsa;
@@ -159,6 +162,32 @@ class LockSessionTest {
     other.kv().put(Put.of(key.key(), key.value()).withLease(key.lease())).await();
     other.locks().acquire("job", TTL).await();
     assertTrue(isTrue(kept.held()));
+  }
+
+  @Test
+  void aUserWaitsForItsOwnLocksAndARefusedOneLeavesThemAlone(EmbeddedBalsa balsa) {
+    Auth auth = other.auth();
+    auth.addUser("root", "secret").await();
+    auth.grantRole("root", "root").await();
+    auth.addUser("ada", "secret").await();
+    auth.addRole("jobs").await();
+    auth.allow("jobs", new Auth.Grant(Auth.Access.READ_WRITE, KeyRange.prefix("shop/job/")))
+        .await();
+    auth.grantRole("ada", "jobs").await();
+    auth.enable().await();
+    try (BalsaClient ada = balsa.clientBuilder().user("ada", "secret").namespace("shop/").build()) {
+      FencedLock job = ada.locks().reentrant("job", TTL);
+      job.lock();
+      assertThrows(NotAllowedException.class, ada.locks().reentrant("theirs", TTL)::lock);
+      var next = ada.locks().acquire("job", TTL);
+      while (ada.kv().get(Get.prefix("job/").countOnly()).await().count() < 2) {
+        Thread.onSpinWait();
+      }
+      assertFalse(next.isDone());
+      long fence = job.fence();
+      job.unlock();
+      assertTrue(next.await().fence() > fence);
+    }
   }
 
   @Test
