@@ -85,6 +85,10 @@ final class PeerStream {
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private ClientCall<Message, Pong> call;
+
+  /** Whether {@link #tick} has yet to start the call; until then no other thread may touch it. */
+  private boolean starting;
+
   private int waitTicks;
   private int nextBackoffTicks = 1;
 
@@ -176,10 +180,21 @@ final class PeerStream {
       channel.resetConnectBackoff(); // this class has its own backoff
       newCall = channel.newCall(method, CallOptions.DEFAULT);
       call = newCall;
+      starting = true;
     }
     newCall.start(new Events(newCall), handshake.get().toMetadata());
     newCall.request(1);
+    if (!started(newCall)) {
+      newCall.cancel("the stream ended while it was opened", null);
+    }
     return false;
+  }
+
+  /** Sends what was queued while a call was started; false if the stream has ended meanwhile. */
+  private synchronized boolean started(ClientCall<Message, Pong> newCall) {
+    starting = false;
+    drain(newCall);
+    return !closed && call == newCall;
   }
 
   /**
@@ -255,16 +270,21 @@ final class PeerStream {
   private void closeAsDead(Status status) {
     ClientCall<Message, Pong> dead;
     ManagedChannel channel;
+    boolean cancels;
+    List<Message> unsent;
     synchronized (this) {
       dead = call;
+      cancels = !starting;
       channel = channel();
+      unsent = dead == null ? null : ended(dead, status);
     }
     if (channel != null) {
       channel.enterIdle();
     }
     if (dead != null) {
-      List<Message> unsent = ended(dead, status);
-      dead.cancel(status.getDescription(), null);
+      if (cancels) {
+        dead.cancel(status.getDescription(), null);
+      }
       if (unsent != null) {
         listener.broken(status, new Metadata(), unsent);
       }
@@ -298,10 +318,10 @@ final class PeerStream {
 
   /** Sends a message, or queues it; false if it was dropped. */
   synchronized boolean send(Message message, int bytes) {
-    if (call == null) {
+    if (call == null || closed) {
       return false;
     }
-    if (waiting.isEmpty() && call.isReady()) {
+    if (!starting && waiting.isEmpty() && call.isReady()) {
       call.sendMessage(message);
       return true;
     }
@@ -317,7 +337,7 @@ final class PeerStream {
 
   private synchronized void drain(ClientCall<Message, Pong> ready) {
     silentTicks = 0; // the transport is writable again, so the other side has received data
-    while (call == ready && !waiting.isEmpty() && ready.isReady()) {
+    while (call == ready && !closed && !waiting.isEmpty() && ready.isReady()) {
       Waiting next = waiting.poll();
       waitingBytes -= next.bytes();
       ready.sendMessage(next.message());
@@ -373,7 +393,7 @@ final class PeerStream {
       if (reverseChannel != null) {
         reverseChannel.shutdownNow();
       }
-      last = call;
+      last = starting ? null : call;
     }
     if (last != null) {
       last.cancel("this member stops", null);

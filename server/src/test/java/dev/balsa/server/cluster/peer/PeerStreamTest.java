@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.raft.Message;
@@ -15,13 +16,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
 class PeerStreamTest {
 
   /** Ends each call as soon as it starts, or after it was accepted. */
-  private static final class Refusing extends ManagedChannel {
+  private static class Refusing extends ManagedChannel {
     private final Status status;
     private final boolean accepts;
     private int calls;
@@ -48,6 +50,11 @@ class PeerStreamTest {
           throw new AssertionError("nothing may be sent on a call that has ended");
         }
       };
+    }
+
+    @Override
+    public void enterIdle() {
+      // It has no connection.
     }
 
     @Override
@@ -137,6 +144,69 @@ class PeerStreamTest {
     assertEquals(List.of(0, 1, 2, 4, 5, 5, 5), pauses(away, false, 25));
     assertEquals(List.of(0, 1, 2, 4, 8, 16, 32, 50, 50), pauses(refused, false, 170));
     assertEquals(List.of(0, 1, 2, 4, 8, 16, 32, 50, 50), pauses(stranger, false, 170));
+  }
+
+  /** A channel that records how its calls are used; gRPC throws if the order is wrong. */
+  private static ManagedChannel strict(List<String> steps) {
+    return new Refusing(Status.OK, true) {
+      @Override
+      public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+        return new NoOpCall<>() {
+          @Override
+          public void start(Listener<A> listener, Metadata headers) {
+            steps.add("start");
+          }
+
+          @Override
+          public void sendMessage(Q message) {
+            steps.add("send");
+          }
+
+          @Override
+          public void cancel(String reason, Throwable cause) {
+            steps.add("cancel");
+          }
+        };
+      }
+    };
+  }
+
+  /** The calls that gRPC sees if another thread acts while the stream is being opened. */
+  private static List<String> whileOpening(Consumer<PeerStream> otherThread) {
+    List<String> steps = new ArrayList<>();
+    PeerStream[] stream = new PeerStream[1];
+    stream[0] =
+        new PeerStream(
+            List.of(strict(steps)),
+            new ReverseConnections(null, 0),
+            PeerMethods.MESSAGES,
+            () -> {
+              otherThread.accept(stream[0]);
+              return new PeerHandshake(PeerHandshake.PROTOCOL, 1, 2, 3, List.of());
+            },
+            10,
+            () -> 0,
+            NO_LISTENER);
+    stream[0].tick();
+    return steps;
+  }
+
+  @Test
+  void aCallIsStartedBeforeItIsUsedOrCancelled() {
+    assertEquals(List.of("start", "cancel"), whileOpening(PeerStream::close));
+    assertEquals(List.of("start", "cancel"), whileOpening(PeerStream::closeAsDead));
+    assertEquals(List.of("start", "send"), whileOpening(each -> each.send(PeerMethods.PING, 0)));
+  }
+
+  @Test
+  void nothingIsSentOnACancelledCall() {
+    List<String> steps = new ArrayList<>();
+    PeerStream stream = stream(strict(steps), new ReverseConnections(null, 0));
+    stream.tick();
+    stream.close();
+
+    assertFalse(stream.send(PeerMethods.PING, 0));
+    assertEquals(List.of("start", "cancel"), steps);
   }
 
   @Test
