@@ -173,12 +173,26 @@ public final class Wal implements Closeable {
    * @throws WalLockedException if the log is in use
    */
   public static Recovered open(Disk disk, Path directory, WalConfig config) throws IOException {
+    return open(disk, directory, config, false);
+  }
+
+  /**
+   * As {@link #open}, for a log whose segments have never been shorter than now. A last segment
+   * that was cut below that length is damage then, and does not pass as an unfinished write.
+   */
+  public static Recovered openPreallocated(Disk disk, Path directory, WalConfig config)
+      throws IOException {
+    return open(disk, directory, config, true);
+  }
+
+  private static Recovered open(Disk disk, Path directory, WalConfig config, boolean sameLength)
+      throws IOException {
     List<Segment> segments = Segment.openAll(disk, directory);
     Recovery past = new Recovery(disk, config, segments);
     LogLock guard = null;
     try {
       guard = LogLock.ofGuard(disk, directory);
-      past.run();
+      past.run(sameLength);
       LogDirectory.deletePrepared(disk, directory);
       disk.syncDirectory(directory);
       Wal wal = new Wal(disk, directory, config, segments, guard, past);
@@ -352,6 +366,7 @@ public final class Wal implements Closeable {
       sync();
     } catch (IOException e) {
       last().file().resize(end);
+      last().file().resize(Math.max(end, config.segmentBytes()));
       throw e;
     }
   }
