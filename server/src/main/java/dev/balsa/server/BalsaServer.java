@@ -2,6 +2,7 @@ package dev.balsa.server;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.server.bootstrap.ClientEndpoints;
+import dev.balsa.server.bootstrap.LibraryCheck;
 import dev.balsa.server.bootstrap.ServerComponents;
 import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
@@ -85,6 +86,7 @@ public final class BalsaServer implements AutoCloseable {
    *     or the disk fails; the message is one line for the operator
    */
   public static BalsaServer start(BalsaConfig config) throws IOException {
+    LibraryCheck.require(true, true);
     try {
       return start(config, ServerPlatform.ofTheMachine(config));
     } catch (RestartRequiredException filesExchanged) {

@@ -3,13 +3,13 @@ package dev.balsa.server;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.balsa.programs.Ports;
+import dev.balsa.raft.node.Agent;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.StandIn;
 import dev.balsa.server.platform.env.SystemEnvironment;
-import dev.balsa.server.storage.backup.BackupAgent;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.WalConfig;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class FailedStartTest {
         Environment.class,
         machine,
         (method, arguments) -> {
-          if (method.equals("start") && arguments[0] instanceof BackupAgent) {
+          if (method.equals("start") && ((Agent) arguments[0]).name().equals("balsa-backup")) {
             throw new OutOfMemoryError("unable to create native thread");
           }
           return null;

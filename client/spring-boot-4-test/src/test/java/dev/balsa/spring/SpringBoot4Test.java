@@ -21,5 +21,8 @@ class SpringBoot4Test extends SampleTest {
   class EmbeddedMember extends EmbeddedMemberTest {}
 
   @Nested
+  class Refresh extends RefreshTest {}
+
+  @Nested
   class Locks extends LockRegistryTest {}
 }

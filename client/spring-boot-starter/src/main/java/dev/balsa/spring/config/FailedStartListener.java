@@ -1,13 +1,11 @@
 package dev.balsa.spring.config;
 
-import java.util.Map;
+import dev.balsa.spring.embedded.DefaultProperties;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
-import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.MapPropertySource;
 
 /**
  * Closes the property sources of an application that fails to start. The bean that closes them
@@ -20,19 +18,9 @@ final class FailedStartListener implements ApplicationListener<SpringApplication
   @Override
   public void onApplicationEvent(SpringApplicationEvent event) {
     if (event instanceof ApplicationEnvironmentPreparedEvent begun) {
-      begun
-          .getEnvironment()
-          .getPropertySources()
-          .addLast(
-              new MapPropertySource(
-                  OpenSources.PROPERTY, Map.<String, Object>of(OpenSources.PROPERTY, open)));
-    } else if (event instanceof ApplicationPreparedEvent prepared) {
-      var unused =
-          prepared
-              .getApplicationContext()
-              .getEnvironment()
-              .getPropertySources()
-              .remove(OpenSources.PROPERTY);
+      if (OpenSources.in(begun.getEnvironment()).isEmpty()) { // else this refreshes an application
+        DefaultProperties.put(begun.getEnvironment(), OpenSources.PROPERTY, open);
+      }
     } else if (event instanceof ApplicationFailedEvent) {
       open.close();
     }

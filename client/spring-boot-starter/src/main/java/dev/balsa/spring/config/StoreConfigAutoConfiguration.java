@@ -35,6 +35,7 @@ public class StoreConfigAutoConfiguration {
 
     @Override
     public void afterSingletonsInstantiated() {
+      OpenSources.in(context.getEnvironment()).ifPresent(open -> open.started(this::changed));
       for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
         if (source instanceof StorePropertySource store) {
           store.follow(this::changed);

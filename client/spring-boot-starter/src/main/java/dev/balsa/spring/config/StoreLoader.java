@@ -20,6 +20,15 @@ final class StoreLoader implements ConfigDataLoader<StoreResource> {
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, StoreResource resource) {
+    return new ConfigData(
+        List.of(
+            resource
+                .open
+                .running(resource.prefix)
+                .orElseGet(() -> resource.open.loaded(read(resource)))));
+  }
+
+  private static StorePropertySource read(StoreResource resource) {
     BalsaClient client =
         ClientFactory.settings(resource.connection.client(), resource.cluster, resource.bundles)
             .build();
@@ -41,16 +50,16 @@ final class StoreLoader implements ConfigDataLoader<StoreResource> {
       cache.close();
       return withoutContent(client, resource, e);
     }
-    return new ConfigData(List.of(new StorePropertySource(resource, client, cache)));
+    return new StorePropertySource(resource, client, cache);
   }
 
   /** An optional import starts without properties, and gets them when the cluster answers. */
-  private static ConfigData withoutContent(
+  private static StorePropertySource withoutContent(
       BalsaClient client, StoreResource resource, Throwable cause) {
     if (!resource.location.isOptional()) {
       throw gaveUp(client, resource, cause);
     }
-    return new ConfigData(List.of(new StorePropertySource(resource, client, cause)));
+    return new StorePropertySource(resource, client, cause);
   }
 
   /**

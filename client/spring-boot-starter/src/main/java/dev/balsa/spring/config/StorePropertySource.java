@@ -188,6 +188,11 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     }
   }
 
+  /** Whether this source is open and has the keys with this prefix. */
+  synchronized boolean follows(String keys) {
+    return !closed && prefix.equals(keys);
+  }
+
   @Override
   public String[] getPropertyNames() {
     return current.names();

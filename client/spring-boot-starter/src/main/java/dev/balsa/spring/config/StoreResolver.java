@@ -27,24 +27,32 @@ final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
   public List<StoreResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
     BalsaProperties cluster = context.getBinder().bindOrCreate("balsa", BalsaProperties.class);
-    return List.of(
-        new StoreResource(
-            location,
-            location.getNonPrefixedValue(SCHEME).strip(),
-            context
+    String prefix = location.getNonPrefixedValue(SCHEME).strip();
+    OpenSources open =
+        context
+            .getBinder()
+            .bind(OpenSources.PROPERTY, OpenSources.class)
+            .orElseGet(OpenSources::new);
+    BalsaConnectionDetails remote = () -> ClientFactory.at(cluster);
+    BalsaConnectionDetails connection =
+        open.running(prefix).isPresent()
+            ? remote // not used, so a refresh never starts a member for a source that it has
+            : context
                 .getBinder()
                 .bind(BalsaConnectionDetails.EARLY_PROPERTY, BalsaConnectionDetails.class)
                 .orElseGet(
                     () ->
                         MemberHolder.forImport(context.getBinder(), !location.isOptional())
-                            .orElse(() -> ClientFactory.at(cluster))),
+                            .orElse(remote));
+    return List.of(
+        new StoreResource(
+            location,
+            prefix,
+            connection,
             cluster,
             EarlyBundle.of(context.getBinder(), cluster.ssl().bundle()),
             profiles,
-            context
-                .getBinder()
-                .bind(OpenSources.PROPERTY, OpenSources.class)
-                .orElseGet(OpenSources::new)));
+            open));
   }
 
   /** Adds no resources. The loaded ones select their documents for the active profiles instead. */

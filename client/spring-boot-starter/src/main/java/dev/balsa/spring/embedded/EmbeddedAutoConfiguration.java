@@ -31,7 +31,7 @@ public class EmbeddedAutoConfiguration {
   static final class Enabled implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      boolean enabled = EmbeddedProperties.from(Binder.get(context.getEnvironment())).isEnabled();
+      boolean enabled = EmbeddedProperties.isEnabled(Binder.get(context.getEnvironment()));
       if (enabled) {
         MemberHolder.requireServer();
       }

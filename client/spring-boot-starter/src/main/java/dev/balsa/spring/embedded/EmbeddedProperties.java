@@ -14,7 +14,8 @@ import org.springframework.util.StringUtils;
  *
  * @param join the addresses or DNS names at which the instances look for each other; without them
  *     the member is a cluster of its own
- * @param directory where the member keeps its data; without it they end with the process
+ * @param directory where the member keeps its data, on a volume that outlasts the instance; without
+ *     it they end with the process
  * @param port the port at which the other members reach this one; by default 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
  *     one, -1 for none
@@ -64,8 +65,12 @@ public record EmbeddedProperties(
     return join.stream().anyMatch(StringUtils::hasText);
   }
 
-  boolean isEnabled() {
-    return joins() || StringUtils.hasText(directory);
+  /** Whether the properties ask for a member. */
+  static boolean isEnabled(Binder binder) {
+    EmbeddedProperties properties = from(binder);
+    return properties.joins()
+        || StringUtils.hasText(properties.directory)
+        || StringUtils.hasText(StorageProperties.from(binder).temporaryDirectory());
   }
 
   /** Ignores the name, which may be random. */

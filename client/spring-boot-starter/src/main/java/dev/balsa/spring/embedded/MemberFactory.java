@@ -13,6 +13,7 @@ final class MemberFactory {
 
   static EmbeddedBalsa start(
       EmbeddedProperties properties,
+      StorageProperties storage,
       LeadershipProperties leadership,
       String zone,
       Optional<EarlyLog> log) {
@@ -22,6 +23,7 @@ final class MemberFactory {
       log.ifPresent(builder::log); // only such a member waits for others
     }
     text(properties.directory()).map(Path::of).ifPresent(builder::directory);
+    text(storage.temporaryDirectory()).map(Path::of).ifPresent(builder::temporaryDirectory);
     Optional.ofNullable(properties.port()).ifPresent(builder::port);
     Optional.ofNullable(properties.clientPort()).ifPresent(builder::clientPort);
     text(properties.name()).ifPresent(builder::name);

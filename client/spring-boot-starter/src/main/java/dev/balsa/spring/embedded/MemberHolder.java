@@ -16,9 +16,11 @@ public final class MemberHolder implements AutoCloseable {
   static final String PROPERTY = "balsa.embedded-member";
 
   private EmbeddedProperties startedWith;
+  private StorageProperties storedIn;
   private EmbeddedBalsa balsa;
   private Optional<EarlyLog> earlyLog = Optional.empty();
   private boolean loggingReady;
+  private boolean closed;
 
   MemberHolder() {}
 
@@ -28,7 +30,7 @@ public final class MemberHolder implements AutoCloseable {
    * @param required whether the import has to wait even for a member that starts in the background
    */
   public static Optional<BalsaConnectionDetails> forImport(Binder binder, boolean required) {
-    if (!EmbeddedProperties.from(binder).isEnabled()) {
+    if (!EmbeddedProperties.isEnabled(binder)) {
       return Optional.empty();
     }
     MemberHolder holder =
@@ -59,6 +61,8 @@ public final class MemberHolder implements AutoCloseable {
   /** Returns the member, and starts it at the first call. */
   synchronized EmbeddedBalsa member(Binder binder, boolean forImport) {
     EmbeddedProperties properties = EmbeddedProperties.from(binder);
+    StorageProperties storage = StorageProperties.from(binder);
+    boolean refresh = forImport && loggingReady; // the member keeps the settings of its start
     if (balsa == null) {
       requireServer();
       if (forImport && !loggingReady) {
@@ -67,11 +71,14 @@ public final class MemberHolder implements AutoCloseable {
       balsa =
           MemberFactory.start(
               properties,
+              storage,
               LeadershipProperties.from(binder),
               binder.bind("balsa.zone", String.class).orElse(""),
               earlyLog);
       startedWith = properties;
-    } else if (!properties.describesSameMemberAs(startedWith)) {
+      storedIn = storage;
+    } else if (!refresh
+        && !(properties.describesSameMemberAs(startedWith) && storage.equals(storedIn))) {
       throw new IllegalStateException(
           "balsa.embedded was changed by a profile or an import after the member had started for"
               + " spring.config.import: put the import into the file that has the final values");
@@ -79,8 +86,13 @@ public final class MemberHolder implements AutoCloseable {
     return balsa;
   }
 
+  synchronized boolean isClosed() {
+    return closed;
+  }
+
   @Override
   public synchronized void close() {
+    closed = true;
     if (balsa != null) {
       balsa.close();
     }

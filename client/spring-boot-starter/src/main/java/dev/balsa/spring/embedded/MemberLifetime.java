@@ -1,6 +1,6 @@
 package dev.balsa.spring.embedded;
 
-import java.util.Map;
+import java.util.Optional;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -9,7 +9,6 @@ import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.MapPropertySource;
 
 /** Makes the member available before the configuration is read, and stops it after all beans. */
 final class MemberLifetime implements ApplicationListener<SpringApplicationEvent>, Ordered {
@@ -19,16 +18,20 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
   /** Null until the application starts; a {@code SpringApplication} may run several times. */
   private MemberHolder holder;
 
+  /** Whether the holder belongs to another application, whose configuration this one refreshes. */
+  private boolean borrowed;
+
   @Override
   public void onApplicationEvent(SpringApplicationEvent event) {
     if (event instanceof ApplicationEnvironmentPreparedEvent begun) {
-      holder = new MemberHolder();
-      begun
-          .getEnvironment()
-          .getPropertySources()
-          .addLast(
-              new MapPropertySource(
-                  MemberHolder.PROPERTY, Map.<String, Object>of(MemberHolder.PROPERTY, holder)));
+      Optional<MemberHolder> running =
+          DefaultProperties.get(begun.getEnvironment(), MemberHolder.PROPERTY, MemberHolder.class)
+              .filter(earlier -> !earlier.isClosed());
+      borrowed = running.isPresent();
+      holder = running.orElseGet(MemberHolder::new);
+      if (!borrowed) {
+        DefaultProperties.put(begun.getEnvironment(), MemberHolder.PROPERTY, holder);
+      }
     } else if (event instanceof ApplicationContextInitializedEvent && holder != null) {
       holder.loggingIsReady();
     } else if (event instanceof ApplicationPreparedEvent prepared
@@ -37,8 +40,10 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
         && holder != null
         && !beans.containsSingleton(BEAN)) {
       beans.registerSingleton(BEAN, new HolderBean(holder));
-      beans.registerDisposableBean(BEAN, holder::close); // the first is destroyed last
-    } else if (event instanceof ApplicationFailedEvent && holder != null) {
+      if (!borrowed) {
+        beans.registerDisposableBean(BEAN, holder::close); // the first is destroyed last
+      }
+    } else if (event instanceof ApplicationFailedEvent && holder != null && !borrowed) {
       holder.close();
     }
   }

@@ -1,18 +1,20 @@
 package dev.balsa.spring.test;
 
+import dev.balsa.spring.embedded.DefaultProperties;
 import java.util.Optional;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
 /**
  * Starts the server of {@link WithBalsa} before the application reads its configuration, which may
- * be in that store. Spring Boot creates this listener for every application; it does nothing unless
- * a test requests a server.
+ * be in that store. Spring Boot creates this listener for every application; it does nothing
+ * outside tests.
  */
 final class EarlyStart implements ApplicationListener<SpringApplicationEvent>, Ordered {
 
@@ -20,6 +22,8 @@ final class EarlyStart implements ApplicationListener<SpringApplicationEvent>, O
       ClassUtils.isPresent(
           "org.springframework.test.context.TestContextAnnotationUtils",
           EarlyStart.class.getClassLoader());
+
+  private static final String START_TIMEOUT = "balsa.embedded.start-timeout";
 
   private Runnable started = () -> {};
 
@@ -35,8 +39,21 @@ final class EarlyStart implements ApplicationListener<SpringApplicationEvent>, O
       } else if (AskedServer.isForTheTestAlone(test)) {
         NoDefaultServer.in(environment);
       }
+      limitStart(test, environment);
     } else if (event instanceof ApplicationFailedEvent) {
       started.run();
+    }
+  }
+
+  /** A test with the settings for production would wait for the other instances for ever. */
+  private static void limitStart(Class<?> test, ConfigurableEnvironment environment) {
+    boolean isTest =
+        MergedAnnotations.search(MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+            .withEnclosingClasses(ClassUtils::isInnerClass)
+            .from(test)
+            .isPresent("org.springframework.test.context.BootstrapWith");
+    if (isTest && DefaultProperties.get(environment, START_TIMEOUT, Object.class).isEmpty()) {
+      DefaultProperties.put(environment, START_TIMEOUT, "30s");
     }
   }
 
