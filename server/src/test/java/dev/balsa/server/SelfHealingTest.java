@@ -38,6 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SelfHealingTest extends JoiningServers {
   private static final List<String> ALL = List.of("a", "b", "c");
 
+  /** The largest table has keys; the smallest has the store's other records. */
+  private static final String SMALL_TABLE = "the smallest store/N.sst";
+
   private int writes;
 
   /** Starts three members whose stores have table files, and whose logs have entries after them. */
@@ -285,18 +288,20 @@ class SelfHealingTest extends JoiningServers {
       flags.add("--balsa-encryption-key-file=" + key);
     }
     startWithData();
-    List<String> kinds = files("a", ".*").stream().map(SelfHealingTest::kindOf).distinct().toList();
+    List<String> kinds =
+        new ArrayList<>(files("a", ".*").stream().map(SelfHealingTest::kindOf).distinct().toList());
+    kinds.add(SMALL_TABLE);
     List<String> rebuilt = new ArrayList<>();
     for (String kind : kinds) {
       for (FileDamage damage : FileDamage.values()) {
         String outcome = damageAndRecover(kind, damage, running);
-        System.out.println("RESULT " + kind + " " + damage + ": " + outcome);
+        System.out.println(kind + " " + damage + ": " + outcome);
         if (outcome.startsWith("rebuilt")) {
           rebuilt.add(kind);
         }
       }
     }
-    assertEquals(3, rebuilt.stream().filter("store/N.sst"::equals).count());
+    assertEquals(6, rebuilt.stream().filter(kind -> kind.endsWith(".sst")).count());
     assertEquals(3, rebuilt.stream().filter("wal/N-N.wal"::equals).count());
   }
 
@@ -307,7 +312,7 @@ class SelfHealingTest extends JoiningServers {
 
   private String damageAndRecover(String kind, FileDamage damage, boolean running)
       throws Exception {
-    if (files("a", ".*").stream().noneMatch(each -> kindOf(each).equals(kind))) {
+    if (files("a", ".*").stream().noneMatch(each -> kind.endsWith(kindOf(each)))) {
       kill("a"); // a start renames a received store, and writes the optional files again
       startAgain("a");
       awaitFullStrength();
@@ -319,9 +324,9 @@ class SelfHealingTest extends JoiningServers {
       kill("a");
     }
     List<Path> matching =
-        files("a", ".*").stream().filter(each -> kindOf(each).equals(kind)).toList();
+        files("a", ".*").stream().filter(each -> kind.endsWith(kindOf(each))).toList();
     if (!matching.isEmpty()) {
-      damage.inflict(matching.get(0));
+      damage.inflict(matching.get(kind.equals(SMALL_TABLE) ? matching.size() - 1 : 0));
     }
     boolean found = running && verify("a") != null;
     if (found) {

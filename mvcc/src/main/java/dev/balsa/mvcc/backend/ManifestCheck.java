@@ -59,11 +59,18 @@ final class ManifestCheck {
     }
   }
 
-  /** As {@link #check}, for a database that is known to have been created. */
-  static void checkExisting(Path directory) {
+  /**
+   * As {@link #check}, for a database that is open and has written so many bytes to its manifest.
+   */
+  static void checkExisting(Path directory, long writtenBytes) throws IOException {
     check(directory);
-    if (!Files.exists(directory.resolve("CURRENT"))) {
+    String name = nameIn(directory);
+    if (name == null) {
       throw withoutManifest(directory);
+    }
+    Path manifest = directory.resolve(name);
+    if (Files.size(manifest) < writtenBytes) {
+      throw new ManifestCheck(manifest).damaged(Files.size(manifest), "its end is missing");
     }
   }
 

@@ -437,7 +437,10 @@ public final class RocksBackend implements Backend {
 
   @Override
   public FileCheck checkFiles() {
-    return new RocksFileCheck(directory, () -> guarded("list the files", db::getLiveFilesMetaData));
+    return new RocksFileCheck(
+        directory,
+        () -> guarded("list the files", db::getLiveFilesMetaData),
+        () -> guarded("list the files", () -> db.getLiveFiles(false).manifestFileSize));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -26,6 +27,7 @@ final class RocksFileCheck implements FileCheck {
 
   private final Path directory;
   private final Supplier<List<LiveFileMetaData>> liveFiles;
+  private final LongSupplier manifestBytes;
 
   /** The files that were live at the first step; later ones are new. Null before it. */
   private Deque<LiveFileMetaData> remaining;
@@ -35,8 +37,11 @@ final class RocksFileCheck implements FileCheck {
 
   /**
    * @param liveFiles throws CLOSED once the database is closed, and its files may be gone
+   * @param manifestBytes how much the database has written to its manifest; throws in the same way
    */
-  RocksFileCheck(Path directory, Supplier<List<LiveFileMetaData>> liveFiles) {
+  RocksFileCheck(
+      Path directory, Supplier<List<LiveFileMetaData>> liveFiles, LongSupplier manifestBytes) {
+    this.manifestBytes = manifestBytes;
     this.directory = directory;
     this.liveFiles = liveFiles;
   }
@@ -54,12 +59,11 @@ final class RocksFileCheck implements FileCheck {
   }
 
   /** The first attempt may have met the database while it replaced its manifest. */
-  private void checkManifest() {
+  private void checkManifest() throws IOException {
     try {
-      ManifestCheck.checkExisting(directory);
+      ManifestCheck.checkExisting(directory, manifestBytes.getAsLong());
     } catch (MvccException firstAttempt) {
-      var unused = liveFiles.get();
-      ManifestCheck.checkExisting(directory);
+      ManifestCheck.checkExisting(directory, manifestBytes.getAsLong());
     }
   }
 

@@ -17,10 +17,13 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.DiskMetrics;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.HealthProto.HealthReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,15 +56,22 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
   private final AtomicReference<DataDamagedException> damage = new AtomicReference<>();
   private final AtomicBoolean comparisonRequested = new AtomicBoolean();
 
-  private volatile boolean busy;
-  private volatile String obstacle = "";
+  /** What the other voters have answered since the previous survey. */
+  private final Map<Long, StatusResponse> answers = new ConcurrentSkipListMap<>();
+
   private volatile long nextSnapshotCheckNanos;
 
   // Node agent only.
+  private String obstacle = "";
+  private boolean leaving;
+  private long surveys;
   private long nextSurveyNanos;
 
-  /** The applied index at the previous survey, which sound voters have reached; -1 before it. */
-  private long surveyedIndex = -1;
+  /** The applied index at the previous survey. */
+  private long surveyedIndex;
+
+  /** That at the survey before, which the answers of sound voters have reached. */
+  private long earlierIndex;
 
   DamageMonitor(
       LocalClusterView cluster, PeerLink peers, Environment environment, DiskMetrics metrics) {
@@ -151,7 +161,7 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     verifier.tick(nowNanos);
     if (damage.get() == null) {
       integrity.damage().flatMap(DataDamagedException::in).ifPresent(this::report);
-    } else if (!busy && nowNanos - nextSurveyNanos >= 0) {
+    } else if (!leaving && nowNanos - nextSurveyNanos >= 0) {
       nextSurveyNanos = nowNanos + SURVEY_NANOS;
       survey();
     }
@@ -162,14 +172,21 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
    * time, at least one learns of the other.
    */
   private void survey() {
-    long reached = surveyedIndex;
+    Map<Long, StatusResponse> received = new TreeMap<>(answers);
+    answers.clear();
+    if (surveys >= 2) {
+      decide(received, earlierIndex);
+    }
+    surveys++;
+    earlierIndex = surveyedIndex;
     surveyedIndex = cluster.status().appliedIndex();
-    if (reached >= 0) {
-      busy = true;
-      MemberStatus.ofOthers(
-          cluster,
-          id -> peers.isConnected(id) ? peers.queriesTo(id) : PeerQueryService.UNREACHABLE,
-          statuses -> decide(statuses, reached));
+    for (MemberInfo other : cluster.members()) {
+      if (!other.learner() && other.id() != cluster.memberId() && peers.isConnected(other.id())) {
+        peers.health(
+            other.id(),
+            answer ->
+                Optional.ofNullable(answer).ifPresent(known -> answers.put(other.id(), known)));
+      }
     }
   }
 
@@ -191,16 +208,14 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     if (status == null) { // etcd's peer protocol has no status
       return cluster.isEtcdLog() && peers.isConnected(voter.id()) ? State.SOUND : State.ABSENT;
     }
-    Condition own =
-        HealthField.of(status)
-            .map(report -> ClusterHealth.foundIn(report, voter.id()).condition())
-            .orElse(Condition.HEALTHY);
+    // An older release sends its status in place of a report.
+    HealthReport report = HealthField.of(status).orElse(HealthReport.getDefaultInstance());
+    long applied = Math.max(report.getAppliedIndex(), status.getRaftAppliedIndex());
+    Condition own = ClusterHealth.foundIn(report, voter.id()).condition();
     if (own == Condition.DAMAGED) {
       return State.DAMAGED;
     }
-    return own.canAcknowledge() && status.getRaftAppliedIndex() >= reached
-        ? State.SOUND
-        : State.ABSENT;
+    return own.canAcknowledge() && applied >= reached ? State.SOUND : State.ABSENT;
   }
 
   private void stay(String reason) {
@@ -210,11 +225,11 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
       String detail = damage.get().getMessage() + ", but it keeps running: " + reason;
       cluster.health().report(cluster.memberId(), Condition.DAMAGED, detail);
     }
-    busy = false;
   }
 
   /** If the transfer fails, the others elect a leader. */
   private void leave() {
+    leaving = true;
     cluster.node().transferLeadership(0, outcome -> cluster.node().fail(damage.get()));
   }
 

@@ -97,7 +97,7 @@ public final class SelfManagedProcesses implements AutoCloseable {
     Scratch.delete(data(member));
   }
 
-  private Path data(int member) {
+  public Path data(int member) {
     return directory.resolve(name(member) + ".etcd");
   }
 

@@ -34,8 +34,8 @@ final class SelfManagement {
   private static final int MAX_WAIT_SECONDS = 180;
   private static final int POLL_MILLIS = 100;
 
-  private final ScenarioRun run;
-  private final SelfManagedProcesses cluster;
+  final ScenarioRun run;
+  final SelfManagedProcesses cluster;
 
   private SelfManagement(ScenarioRun run, SelfManagedProcesses cluster) {
     this.run = run;
@@ -47,6 +47,18 @@ final class SelfManagement {
     if (setup.isShort()) {
       flags.add("--balsa-voter-timeout=" + SHORT_VOTER_TIMEOUT_SECONDS + "s");
     }
+    return play(name, setup, flags, SelfManagement::allSteps);
+  }
+
+  /** What happens to the members. */
+  @FunctionalInterface
+  interface Script {
+    void play(SelfManagement members) throws IOException, InterruptedException;
+  }
+
+  /** Plays other steps; no member runs before the first. */
+  static ScenarioResult play(String name, Setup setup, List<String> flags, Script script)
+      throws IOException, InterruptedException {
     try (SelfManagedProcesses cluster =
             new SelfManagedProcesses(
                 setup.program(),
@@ -57,7 +69,9 @@ final class SelfManagement {
             new ScenarioRun(
                 name, setup, IntStream.range(0, CAPACITY).mapToObj(cluster::endpoint).toList())) {
       try {
-        new SelfManagement(run, cluster).allSteps();
+        run.members.forEach(member -> run.connections.avoid(member, true));
+        run.members.clear();
+        script.play(new SelfManagement(run, cluster));
         return run.judged();
       } catch (AssertionError | RuntimeException | IOException e) {
         return run.broken(e);
@@ -66,8 +80,6 @@ final class SelfManagement {
   }
 
   private void allSteps() throws IOException, InterruptedException {
-    run.members.forEach(member -> run.connections.avoid(member, true));
-    run.members.clear();
     found();
     run.load(WRITERS, List.of(LiveWorkload.PUT, LiveWorkload.REGISTER), PAUSE_MILLIS);
     run.fault("scaled up", "to " + LARGEST);
@@ -81,7 +93,7 @@ final class SelfManagement {
     wipeMajority();
   }
 
-  private void found() throws IOException, InterruptedException {
+  void found() throws IOException, InterruptedException {
     List<Integer> founders = IntStream.range(0, VOTERS).boxed().toList();
     cluster.assignAddresses(founders);
     // The others have finished starting, so that they do not compete with the last for processors.
@@ -128,7 +140,7 @@ final class SelfManagement {
 
   private void wipeOne() throws IOException, InterruptedException {
     int wiped = run.awaitLeader();
-    long formerId = listed(members(), wiped).getID();
+    long formerId = idOf(wiped);
     run.fault("disk wiped", "member " + wiped);
     cluster.process(wiped).kill();
     cluster.wipe(wiped);
@@ -136,7 +148,7 @@ final class SelfManagement {
     launch(List.of(wiped));
     admit(List.of(wiped));
     awaitFullStrength(true);
-    if (listed(members(), wiped).getID() == formerId) {
+    if (idOf(wiped) == formerId) {
       throw new AssertionError("member " + wiped + " has its former ID on an empty disk");
     }
   }
@@ -215,7 +227,7 @@ final class SelfManagement {
   }
 
   /** Waits until started members serve, and lets the clients use them. */
-  private void admit(List<Integer> members) throws IOException, InterruptedException {
+  void admit(List<Integer> members) throws IOException, InterruptedException {
     run.members.addAll(members);
     for (int member : members) {
       cluster.process(member).awaitReady();
@@ -267,6 +279,10 @@ final class SelfManagement {
         && entry.getPeerURLsList().equals(List.of(cluster.peerUrl(member)));
   }
 
+  long idOf(int member) throws InterruptedException {
+    return listed(members(), member).getID();
+  }
+
   private Member listed(List<Member> list, int member) {
     return list.stream()
         .filter(entry -> describes(entry, member))
@@ -278,7 +294,7 @@ final class SelfManagement {
     return awaitMembers(any -> true);
   }
 
-  private List<Member> awaitMembers(Predicate<List<Member>> wanted) throws InterruptedException {
+  List<Member> awaitMembers(Predicate<List<Member>> wanted) throws InterruptedException {
     long start = System.nanoTime();
     String last = "";
     while (secondsSince(start) < MAX_WAIT_SECONDS) {
@@ -300,11 +316,11 @@ final class SelfManagement {
     throw new AssertionError("members " + run.members + " run, but the cluster lists " + last);
   }
 
-  private void figure(String format, Object... values) {
+  void figure(String format, Object... values) {
     run.report("measured: " + String.format(Locale.ROOT, format, values));
   }
 
-  private static double secondsSince(long nanos) {
+  static double secondsSince(long nanos) {
     return (System.nanoTime() - nanos) / 1e9;
   }
 }
