@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.client.LiveWorkload;
+import dev.balsa.jepsen.live.cluster.SlowSyncs;
 import dev.balsa.programs.OnPath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,6 +93,20 @@ public enum LiveScenario {
       RollingReplacement.FLAGS),
   /** Three etcds are restarted as Balsa on their data, and then as etcd again. */
   SWAP_BINARIES(1, 1, run -> new Swap(run).thereAndBack(), RollingReplacement.FLAGS),
+  /** With {@code --balsa-join}: a follower's disk hangs, the leader's is slow, a voter crashes. */
+  HALF_ALIVE(1, 1, null) {
+    @Override
+    public ScenarioResult play(Setup setup) throws IOException, InterruptedException {
+      return HalfAliveMembers.play(toString(), setup, HalfAliveMembers::oneAtATime);
+    }
+  },
+  /** All disks are slow, and then the load is heavy; leadership and votes must stay. */
+  ALL_SLOW(1, 1, null) {
+    @Override
+    public ScenarioResult play(Setup setup) throws IOException, InterruptedException {
+      return HalfAliveMembers.play(toString(), setup, HalfAliveMembers::allAtOnce);
+    }
+  },
   /** Members with {@code --balsa-join} are added, lost, wiped, replaced and moved. */
   SELF_MANAGING(1, 1, null) {
     @Override
@@ -138,8 +153,12 @@ public enum LiveScenario {
     if (!Files.isExecutable(first)) {
       return first + " does not exist";
     }
-    if (this == SELF_MANAGING && first.endsWith("etcd")) {
+    boolean delaysSyncs = this == HALF_ALIVE || this == ALL_SLOW;
+    if ((this == SELF_MANAGING || delaysSyncs) && first.endsWith("etcd")) {
       return "etcd has no --balsa-join";
+    }
+    if (delaysSyncs && !SlowSyncs.isAvailable()) {
+      return "strace is not on the PATH, or may not attach to a process";
     }
     boolean changesMembers = isAmongEtcds() || this == MEMBER_REPLACED;
     return changesMembers && OnPath.find("etcdctl").isEmpty() ? "etcdctl is not on the PATH" : null;
