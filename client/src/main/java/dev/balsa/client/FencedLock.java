@@ -35,21 +35,6 @@ public final class FencedLock implements Lock {
 
   private static final long FOREVER = Long.MAX_VALUE;
 
-  /** A thread that holds the lock with this name. */
-  record Owner(String name, Thread thread) {
-
-    // The generated methods would cost the first lock tens of milliseconds.
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Owner that && name.equals(that.name) && thread == that.thread;
-    }
-
-    @Override
-    public int hashCode() {
-      return 31 * name.hashCode() + System.identityHashCode(thread);
-    }
-  }
-
   /** An acquisition, and how often its thread has locked it; used only by that thread. */
   static final class Hold {
     private final HeldLock lock;
@@ -63,13 +48,14 @@ public final class FencedLock implements Lock {
   private final String name;
   private final Duration ttl;
   private final NamedLock queue;
-  private final Map<Owner, Hold> holds;
+  private final Map<Map.Entry<String, Thread>, Hold> holds;
 
   /**
-   * @param holds shared by all locks of the client; synchronized, which also makes the writes of
-   *     one owner visible to the next
+   * @param holds by lock name and thread; shared by all locks of the client; synchronized, which
+   *     also makes the writes of one owner visible to the next
    */
-  FencedLock(String name, Duration ttl, NamedLock queue, Map<Owner, Hold> holds) {
+  FencedLock(
+      String name, Duration ttl, NamedLock queue, Map<Map.Entry<String, Thread>, Hold> holds) {
     this.name = name;
     this.ttl = ttl;
     this.queue = queue;
@@ -246,8 +232,9 @@ public final class FencedLock implements Lock {
     throw new UnsupportedOperationException("a distributed lock has no conditions; use a watch");
   }
 
-  private Owner owner() {
-    return new Owner(name, Thread.currentThread());
+  /** Not a record, whose generated methods would cost the first lock tens of milliseconds. */
+  private Map.Entry<String, Thread> owner() {
+    return Map.entry(name, Thread.currentThread());
   }
 
   private Hold hold() {

@@ -38,7 +38,7 @@ public final class Locks {
   private final Watches watches;
   private final QueueWatches queues;
   private final SessionPool sessions;
-  private final Map<FencedLock.Owner, FencedLock.Hold> holds =
+  private final Map<Map.Entry<String, Thread>, FencedLock.Hold> holds =
       Collections.synchronizedMap(new HashMap<>());
 
   Locks(ClientRuntime calls, Kv kv, Watches watches, QueueWatches queues, SessionPool sessions) {
