@@ -201,6 +201,15 @@ groups:
         annotations:
           summary: "Threads wait for one another for ever."
           description: "{{ $value }} threads of {{ $labels.instance }} are deadlocked: take a thread dump and restart it."
+      - alert: BalsaVerificationOverdue
+        expr: |-
+          time() - (balsa_disk_verified_timestamp_seconds{job=~".*(etcd|balsa).*"} > 0 or process_start_time_seconds{job=~".*(etcd|balsa).*"}) > 2 * (balsa_disk_verify_interval_seconds{job=~".*(etcd|balsa).*"} > 0)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A member's files are not being verified."
+          description: "{{ $labels.instance }} has not completed a verification for two intervals, so damage may go unnoticed: run balsactl verify."
       - alert: BalsaBackupsFailing
         expr: |-
           max without (job) ({__name__=~"balsa_(backup|archive|archive_delivery)_failing", job=~".*(etcd|balsa).*"}) > 0

@@ -12,6 +12,7 @@ import dev.balsa.client.MemberInfo;
 import dev.balsa.client.Put;
 import dev.balsa.client.UnavailableException;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.programs.FileDamage;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.config.BalsaConfig;
@@ -129,9 +130,7 @@ class JoinedMembersTest {
     }
   }
 
-  @Test
-  @Tag("extended")
-  void withTlsUsersAndEncryptionARemovedInstanceIsNotifiedAndUsesTheOthers() throws Exception {
+  private void startThreeSecured(UnaryOperator<EmbeddedBalsa.Builder> settings) throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "authority");
     var own = authority.issue("app", TestAuthority.Wish.of("app", "127.0.0.1"));
     Path key = directory.resolve("key");
@@ -141,12 +140,19 @@ class JoinedMembersTest {
             .encodeToString("0123456789abcdefghijklmnopqrstuv".getBytes(StandardCharsets.UTF_8)));
     startThree(
         builder ->
-            builder
+            settings
+                .apply(builder)
                 .tls(own.certificate(), own.key(), authority.certificate())
                 .encryptionKey(key)
                 .flag("root-password", "secret")
                 .flag("strict-reconfig-check", "false")
                 .user("root", "secret"));
+  }
+
+  @Test
+  @Tag("extended")
+  void withTlsUsersAndEncryptionARemovedInstanceIsNotifiedAndUsesTheOthers() throws Exception {
+    startThreeSecured(same -> same);
     EmbeddedBalsa removed =
         instances.stream().filter(each -> each.leader().isEmpty()).findAny().orElseThrow();
     assertTrue(removed.endpoints().get(0).startsWith("https://"));
@@ -157,6 +163,24 @@ class JoinedMembersTest {
     put(removed.client(), "a", "1");
     assertEquals("1", get(other, "a"));
     assertEquals(EmbeddedState.REMOVED, removed.state());
+  }
+
+  @Test
+  @Tag("extended")
+  void withTlsUsersAndEncryptionADamagedInstanceRebuildsItselfWhileItsClientWrites()
+      throws Exception {
+    startThreeSecured(builder -> builder.flag("balsa-verify-interval", "500ms"));
+    EmbeddedBalsa victim = instances.get(0);
+    awaitClientUrls(victim);
+    put(victim.client(), "before", "1");
+    long formerId = victim.member(0).id();
+    FileDamage.FLIPPED_BYTE.inflict(FileDamage.largest(directory.resolve("app-0"), ".wal"));
+    while (victim.member(0).id() == formerId || !victim.member(0).isVoter()) {
+      put(victim.client(), "meanwhile", "2");
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    assertEquals("1", get(victim, "before"));
+    assertTrue(Files.isDirectory(directory.resolve("app-0/removed-damaged")));
   }
 
   @Test

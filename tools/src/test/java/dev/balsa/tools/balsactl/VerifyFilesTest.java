@@ -1,0 +1,87 @@
+package dev.balsa.tools.balsactl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.FileDamage;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code balsactl verify}, and damage in a cluster without {@code --balsa-join}. */
+@Timeout(120)
+class VerifyFilesTest {
+  private static final String VERIFIED = "balsa_disk_verified_timestamp_seconds";
+
+  @TempDir Path directory;
+
+  /** Starts members; the first has all keys in a table file. */
+  private EmbeddedBalsa start(int members) {
+    EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .members(members)
+            .directory(directory)
+            .listen()
+            .flag("balsa-verify-interval", "0")
+            .start();
+    for (int i = 0; i < 20; i++) {
+      balsa.client().kv().put("k" + i, new Random(i).ints(40).boxed().toList().toString()).await();
+    }
+    assertEquals(0, new Ctl(balsa.member(0).endpoint()).balsactl("", "get", "k19").exit());
+    balsa.member(0).stop();
+    balsa.member(0).start();
+    return balsa;
+  }
+
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(25));
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+    }
+  }
+
+  @Test
+  void theOnlyMemberShowsItsDamageAndKeepsRunning() throws Exception {
+    try (EmbeddedBalsa balsa = start(1)) {
+      Ctl ctl = new Ctl(balsa.member(0).endpoint());
+      assertEquals(0, balsa.member(0).metrics().get(VERIFIED));
+      assertTrue(ctl.balsactl("", "verify").out().contains(" is intact"));
+      assertTrue(balsa.member(0).metrics().get(VERIFIED) > 0);
+
+      Path table = FileDamage.largest(directory, ".sst");
+      FileDamage.FLIPPED_BYTE.inflict(table);
+      var output = ctl.balsactl("", "verify");
+      assertEquals(1, output.exit());
+      assertTrue(output.err().contains(table.getFileName().toString()), output.err());
+      await(() -> ctl.balsactl("", "cluster", "status").out().contains("it is the only voter"));
+      assertEquals(0, ctl.balsactl("", "put", "still", "writable").exit());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aMemberWhoseReadMeetsDamageStopsAndNamesTheCommandThatRebuildsIt() throws Exception {
+    try (EmbeddedBalsa balsa = start(3)) {
+      EmbeddedMember victim = balsa.member(0);
+      FileDamage.FLIPPED_BYTE.inflict(FileDamage.largest(directory.resolve(victim.name()), ".sst"));
+      assertEquals(1, new Ctl(victim.endpoint()).balsactl("", "endpoint", "hashkv").exit());
+      await(() -> !victim.isRunning());
+      victim.stop();
+      String message = assertThrows(UncheckedIOException.class, victim::start).getMessage();
+      assertTrue(message.matches(".*its store is damaged.*balsactl member rebuild.*"), message);
+      assertEquals(0, new Ctl(balsa.member(1).endpoint()).balsactl("", "put", "a", "1").exit());
+    }
+  }
+}
