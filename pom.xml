@@ -121,7 +121,7 @@
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
     <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
-    <!-- Source and Javadoc jars; only with -Prelease. -->
+    <!-- Source and Javadoc jars, for install and for releases. -->
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
     <!-- The SBOM of a release; only with -Prelease. -->
@@ -158,6 +158,11 @@
     <test.jvms>1</test.jvms>
     <!-- The phase in which the dependency rules are enforced. -->
     <checks.phase>validate</checks.phase>
+    <!-- The phase that builds source and Javadoc jars, so that package and verify do not wait for them. -->
+    <attach.phase>install</attach.phase>
+    <!-- A mistake in a comment fails a release, but not a user's install. TidyTest checks that public types have Javadoc. -->
+    <javadoc.checks>none</javadoc.checks>
+    <javadoc.strict>false</javadoc.strict>
     <!-- Modules with a module-info set this to "package". -->
     <module-info.phase>none</module-info.phase>
   </properties>
@@ -515,6 +520,58 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>${maven-source-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>${attach.phase}</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>${maven-javadoc-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>${attach.phase}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <doclint>${javadoc.checks}</doclint>
+              <failOnError>${javadoc.strict}</failOnError>
+              <failOnWarnings>${javadoc.strict}</failOnWarnings>
+              <excludePackageNames>dev.balsa.api:dev.balsa.server.state.command</excludePackageNames>
+              <quiet>true</quiet>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The default execution would run before the two above, and miss their jars. -->
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
@@ -685,6 +742,11 @@
     <profile>
       <!-- For publishing: mvn -Prelease -DskipTests package also builds source and Javadoc jars, and SBOMs. -->
       <id>release</id>
+      <properties>
+        <attach.phase>package</attach.phase>
+        <javadoc.checks>all,-missing</javadoc.checks>
+        <javadoc.strict>true</javadoc.strict>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -704,37 +766,6 @@
                   <includeProvidedScope>false</includeProvidedScope>
                   <!-- The tools are not in Maven Central, but they are in the archives. -->
                   <skipNotDeployed>false</skipNotDeployed>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>${maven-source-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <version>${maven-javadoc-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>javadoc</id>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-                <configuration>
-                  <!-- Broken links, HTML and tags fail the build. TidyTest checks that public types have Javadoc. -->
-                  <doclint>all,-missing</doclint>
-                  <failOnWarnings>true</failOnWarnings>
-                  <excludePackageNames>dev.balsa.api:dev.balsa.server.state.command</excludePackageNames>
-                  <quiet>true</quiet>
                 </configuration>
               </execution>
             </executions>

@@ -29,9 +29,11 @@ public final class Examples {
   private static final Pattern MARGIN = Pattern.compile("(?m)^ *\\* ?");
   private static final Pattern IN_CELL = Pattern.compile("`([^`]*\\([^`]*)`");
 
-  /** A type, recognized by its first line after annotations. */
+  /** A type, recognized by its first line after imports and annotations. */
   private static final Pattern TYPE =
-      Pattern.compile("(@.*\\n)*(public |final )*(class|interface|record) .*", Pattern.DOTALL);
+      Pattern.compile(
+          "(import [^\\n]*\\n+)*(@.*\\n)*(public |final )*(class|interface|record) .*",
+          Pattern.DOTALL);
 
   private final List<JavaFileObject> sources = new ArrayList<>();
   private final String header;

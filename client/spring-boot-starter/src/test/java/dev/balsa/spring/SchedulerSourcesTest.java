@@ -52,11 +52,15 @@ class SchedulerSourcesTest {
                 "java.time.*"),
             "EmbeddedBalsa balsa; BalsaClient client; System.Logger log; String name; String id;"
                 + " Duration ttl; LeaderWork.Work work; KeyRange range; Txn txn;");
-    examples.addBlocks(PAGE, "Start");
-    examples.addBlocks(PAGE, "When the member fails");
     examples.addColumn(PAGE, "If you know Curator or Hazelcast", 2);
-    assertEquals(9, examples.size());
+    assertEquals(7, examples.size());
     assertEquals("", examples.mistakes());
+
+    Examples withOwnImports = new Examples(List.of(), "");
+    withOwnImports.addBlocks(PAGE, "Start");
+    withOwnImports.addBlocks(PAGE, "When the member fails");
+    assertEquals(2, withOwnImports.size());
+    assertEquals("", withOwnImports.mistakes());
   }
 
   @Test
