@@ -70,7 +70,7 @@ final class LineageSearch {
     if (end.lastIndex() > applied) {
       isAhead |= known || (link != null && link.index() > applied);
       return null;
-    } else if (!known) {
+    } else if (!known || log.hasGapAfter(end.lastIndex())) {
       return null;
     }
     return new Found(newest.line(), end.lastIndex(), link, end.based(), end.origin().memberId());

@@ -40,6 +40,12 @@ final class MemberLogReader implements Closeable {
   /** The index up to which entries in {@link #ahead} are final. */
   private long decided;
 
+  /**
+   * The index of the last entry that is known to be missing. The files may still have entries from
+   * before the snapshot that replaced it.
+   */
+  private long gapEnd;
+
   MemberLogReader(Disk disk, Path directory) {
     this.disk = disk;
     this.directory = directory;
@@ -48,9 +54,12 @@ final class MemberLogReader implements Closeable {
   /**
    * Continues after an index.
    *
-   * @return false if the log starts later
+   * @return false if the log starts later, or is known to have a gap later
    */
   boolean startAfter(long index) throws IOException {
+    if (hasGapAfter(index)) {
+      return false;
+    }
     while (!ahead.isEmpty() && ahead.peek().index() <= index) {
       aheadBytes -= ahead.poll().sizeBytes();
     }
@@ -60,6 +69,11 @@ final class MemberLogReader implements Closeable {
     }
     taken = index;
     return tail != null;
+  }
+
+  /** Whether an earlier read has found that entries after this index are missing. */
+  boolean hasGapAfter(long index) {
+    return index < gapEnd;
   }
 
   /**
@@ -98,7 +112,7 @@ final class MemberLogReader implements Closeable {
     }
   }
 
-  private void add(Entry next) throws GapException {
+  private void add(Entry next) throws IOException {
     if (next.index() <= taken) {
       return; // already read, or rewritten after a leader change
     }
@@ -107,6 +121,8 @@ final class MemberLogReader implements Closeable {
     }
     long last = ahead.isEmpty() ? taken : ahead.peekLast().index();
     if (next.index() != last + 1) {
+      gapEnd = next.index() - 1;
+      close();
       throw new GapException(last);
     }
     ahead.add(next);
