@@ -281,6 +281,14 @@ public final class EmbeddedBalsa implements AutoCloseable {
       return flag("balsa-voters", String.valueOf(count));
     }
 
+    /**
+     * Finishes an upgrade as soon as all members run this release, which enables what the previous
+     * one cannot read. Afterwards you cannot roll back. A new cluster does not need this.
+     */
+    public Builder finishUpgrade(boolean finish) {
+      return flag("balsa-finish-upgrade", String.valueOf(finish));
+    }
+
     /** Sets the member's zone. The cluster spreads the votes over the zones. */
     public Builder zone(String label) {
       return flag("balsa-zone", label);

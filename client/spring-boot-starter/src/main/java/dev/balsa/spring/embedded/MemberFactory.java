@@ -15,6 +15,7 @@ final class MemberFactory {
       EmbeddedProperties properties,
       StorageProperties storage,
       LeadershipProperties leadership,
+      UpgradeProperties upgrade,
       String zone,
       Optional<EarlyLog> log) {
     EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
@@ -32,6 +33,7 @@ final class MemberFactory {
     text(zone).ifPresent(builder::zone);
     text(leadership.leaderPriority())
         .ifPresent(value -> builder.flag("balsa-leader-priority", value));
+    Optional.ofNullable(upgrade.finishUpgrade()).ifPresent(builder::finishUpgrade);
     text(properties.joinSecret()).map(Path::of).ifPresent(builder::joinSecret);
     text(properties.encryptionKey()).map(Path::of).ifPresent(builder::encryptionKey);
     secure(builder, properties.tls());

@@ -73,6 +73,7 @@ public final class MemberHolder implements AutoCloseable {
               properties,
               storage,
               LeadershipProperties.from(binder),
+              UpgradeProperties.from(binder),
               binder.bind("balsa.zone", String.class).orElse(""),
               earlyLog);
       startedWith = properties;
