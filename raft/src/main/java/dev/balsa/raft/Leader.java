@@ -227,6 +227,9 @@ final class Leader implements MemberRole {
         hasTermHint
             ? log.lastIndexWithTermAtMost(message.rejectHint(), message.logTerm())
             : Math.min(message.rejectHint(), log.lastIndex()); // etcd 3.4 gives an index alone
+    if (hasTermHint && peers.isStoredAfter(hint)) {
+      hint = log.history().lastIndexWithTermAtMost(hint, message.logTerm());
+    }
     if (peer.refused(message.index(), hint)) {
       sendDue = true;
     }
@@ -242,7 +245,7 @@ final class Leader implements MemberRole {
               + ", but the log ends at "
               + log.lastIndex());
     }
-    if (peer.accepted(index, log.floor())) {
+    if (peer.accepted(index, peers.floor())) {
       maybeCommit();
       if (peer.id == successor) {
         transferIfCaughtUp(peer);
@@ -337,6 +340,17 @@ final class Leader implements MemberRole {
       sendDue = true;
     }
     withholdsCommits = withhold;
+  }
+
+  Replicator peers() {
+    return peers;
+  }
+
+  int sendStored(long id, List<Entry> read) {
+    Progress peer = peers.find(id);
+    int taken = peer == null ? 0 : peers.sendStored(peer, read);
+    sendDue |= taken > 0; // the member may have reached the entries in memory
+    return taken;
   }
 
   ReadRounds reads() {

@@ -97,6 +97,10 @@ final class Progress {
     ackedRound = Math.max(ackedRound, round);
   }
 
+  long inflightBytes() {
+    return window.bytes();
+  }
+
   boolean maySend() {
     return switch (state) {
       case PROBE -> !awaitsProbe;

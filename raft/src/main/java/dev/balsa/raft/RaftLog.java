@@ -39,6 +39,9 @@ final class RaftLog {
 
   private long floorTerm;
 
+  /** The terms up to the floor. */
+  private TermHistory history;
+
   /** Known to be committed; only grows. Invariant: {@code commit <= lastIndex()}. */
   private long commit;
 
@@ -65,6 +68,7 @@ final class RaftLog {
   RaftLog(SnapshotMetadata start, List<Entry> entries, long committed, long appliedIndex) {
     floor = start.index();
     floorTerm = start.term();
+    history = new TermHistory(start);
     packed = new PackedEntries(floor);
     commit = floor;
     for (Entry entry : entries) {
@@ -119,6 +123,10 @@ final class RaftLog {
 
   long floor() {
     return floor;
+  }
+
+  TermHistory history() {
+    return history;
   }
 
   long firstIndex() {
@@ -405,6 +413,9 @@ final class RaftLog {
           "cannot compact the log up to index " + index + ": the applied index is " + applied);
     }
     memoryBytes -= bytesBetween(floor, index);
+    for (long each = termAt(index) == floorTerm ? index : floor; each < index; each++) {
+      history.add(each + 1, termAt(each + 1));
+    }
     floorTerm = termAt(index);
     if (!isPacked(index)) {
       int next = slot(index + 1);
@@ -438,6 +449,7 @@ final class RaftLog {
     floor = mark.index();
     packed = new PackedEntries(floor);
     floorTerm = mark.term();
+    history = new TermHistory(mark);
     commit = mark.index();
     handedToDisk = mark.index();
     persisted = handedToApply;

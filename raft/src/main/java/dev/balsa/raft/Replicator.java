@@ -8,7 +8,16 @@ import java.util.List;
 /** Replicates the leader's log to all other members and tracks their progress. */
 final class Replicator {
 
+  /**
+   * Stored entries are sent while fewer than this many full messages are in flight. Unlike those in
+   * memory, they are copies that take heap of their own.
+   */
+  private static final int MAX_STORED_MESSAGES = 8;
+
   private final MemberState member;
+
+  /** The first entry that the caller can read from its disk, see {@link StoredLog}. */
+  private long firstStored = Long.MAX_VALUE;
 
   /** All other members, by id. */
   private Progress[] peers = {};
@@ -191,9 +200,15 @@ final class Replicator {
       if (!isNew && peer.state() == PeerState.REPLICATE && peer.knowsCommit(log.commit())) {
         return;
       }
-      if (peer.next() - 1 < log.floor()) {
+      if (peer.next() - 1 < floor()) {
         sendSnapshot(peer);
         return;
+      }
+      if (peer.next() - 1 < log.floor()) {
+        if (peer.state() == PeerState.PROBE) {
+          send(peer, List.of(), 0);
+        }
+        return; // the entries come through sendStored
       }
       if (!isNew && peer.state() == PeerState.REPLICATE) {
         if (sendCommitUpdates) {
@@ -220,8 +235,8 @@ final class Replicator {
    * Sends an APPEND without entries to find out what the follower has, because a reply is overdue.
    */
   void probe(Progress peer) {
-    if (peer.next() - 1 >= member.log.floor()) {
-      send(peer, peer.next() - 1);
+    if (peer.next() - 1 >= floor()) {
+      send(peer, List.of(), 0);
     } else {
       // The leader has compacted even the last sent entry: it probes again from the matching index.
       peer.probeFrom(peer.match() + 1);
@@ -237,12 +252,80 @@ final class Replicator {
         end > prev
             ? log.slice(prev, end, config.maxMessageBytes(), config.maxMessageEntries())
             : List.of();
+    send(peer, entries, log.bytesBetween(prev, prev + entries.size()));
+  }
+
+  private void send(Progress peer, List<Entry> entries, long bytes) {
+    RaftLog log = member.log;
+    long prev = peer.next() - 1;
+    long prevTerm = prev < log.floor() ? log.history().termAt(prev) : log.termAt(prev);
     long last = prev + entries.size();
     member.outbox.send(
-        Message.append(
-            member.id, peer.id, member.term(), prev, log.termAt(prev), entries, log.commit()));
+        Message.append(member.id, peer.id, member.term(), prev, prevTerm, entries, log.commit()));
     peer.sentCommit(Math.min(log.commit(), last));
-    peer.sent(last, log.bytesBetween(prev, last), member.ticks);
+    peer.sent(last, bytes, member.ticks);
+  }
+
+  void setFirstStored(long index) {
+    firstStored = index;
+  }
+
+  /**
+   * The index after which entries can be sent, from memory or from disk. A member without any entry
+   * is better served by a snapshot.
+   */
+  long floor() {
+    long stored = Math.max(Math.max(firstStored - 1, 1), member.log.history().firstIndex());
+    return Math.min(member.log.floor(), stored);
+  }
+
+  /** Whether the entry after this index can be sent, but is not in memory. */
+  boolean isStoredAfter(long index) {
+    return index < member.log.floor() && index >= floor();
+  }
+
+  private boolean awaitsStored(Progress peer) {
+    return isStoredAfter(peer.next() - 1)
+        && peer.state() == PeerState.REPLICATE
+        && peer.maySend()
+        && peer.inflightBytes() < (long) MAX_STORED_MESSAGES * member.config.maxMessageBytes();
+  }
+
+  List<StoredLog.Demand> demands() {
+    List<StoredLog.Demand> demands = List.of();
+    for (Progress peer : peers) {
+      if (awaitsStored(peer)) {
+        demands = new ArrayList<>(demands);
+        demands.add(new StoredLog.Demand(peer.id, peer.next()));
+      }
+    }
+    return demands;
+  }
+
+  /** See {@link StoredLog#send}. */
+  int sendStored(Progress peer, List<Entry> read) {
+    int taken = 0;
+    while (taken < read.size() && awaitsStored(peer)) {
+      List<Entry> entries = new ArrayList<>();
+      long bytes = 0;
+      for (; taken < read.size(); taken++) {
+        Entry entry = read.get(taken);
+        long index = peer.next() + entries.size();
+        boolean isFull =
+            entries.size() == member.config.maxMessageEntries()
+                || bytes + entry.sizeBytes() > member.config.maxMessageBytes();
+        if (index > member.log.floor() || (isFull && !entries.isEmpty())) {
+          break;
+        } else if (entry.index() == index && entry.term() == member.log.history().termAt(index)) {
+          entries.add(entry);
+          bytes += entry.sizeBytes();
+        }
+      }
+      if (!entries.isEmpty()) {
+        send(peer, entries, bytes);
+      }
+    }
+    return taken;
   }
 
   private void sendSnapshot(Progress peer) {

@@ -35,6 +35,9 @@ public final class Wal implements Closeable {
   /** All segments on disk, oldest first, all locked; the last one is written to. */
   private final List<Segment> segments;
 
+  /** The same for other threads. */
+  private volatile LogSegments published;
+
   /** Kept open only for its lock; may be null. */
   private final DiskFile replaced;
 
@@ -76,6 +79,7 @@ public final class Wal implements Closeable {
     this.directory = directory;
     this.config = config;
     this.segments = segments;
+    this.published = new LogSegments(disk, directory, segments);
     this.replaced = past.replaced();
     this.metadata = past.metadata();
     this.state = past.replay().hardState();
@@ -258,6 +262,11 @@ public final class Wal implements Closeable {
     return writer.writtenBytes();
   }
 
+  /** The current segments, for reading old entries. Any thread. */
+  public LogSegments segments() {
+    return published;
+  }
+
   /** The length at which a new segment starts. */
   public long segmentBytes() {
     return config.segmentBytes();
@@ -312,6 +321,7 @@ public final class Wal implements Closeable {
     }
     try {
       Segment oldest = segments.remove(0);
+      published = new LogSegments(disk, directory, segments);
       disk.delete(directory.resolve(oldest.name().fileName()));
       return oldest;
     } catch (IOException | RuntimeException | Error e) {
@@ -448,6 +458,7 @@ public final class Wal implements Closeable {
     disk.syncDirectory(directory);
     allocator.advance();
     segments.add(new Segment(name, file));
+    published = new LogSegments(disk, directory, segments);
     syncedPosition = writer.position();
     markedPosition = writer.position();
   }

@@ -62,6 +62,9 @@ final class KvStateMachine
   private long nextTickNanos;
   private volatile WatchStats watchStats;
 
+  /** As of the last checkpoint, because asking the storage engine may block. */
+  private volatile long snapshotBytes;
+
   /**
    * @param onFailure receives errors of background work, which must stop the member
    */
@@ -179,6 +182,7 @@ final class KvStateMachine
   @Override
   public void checkpoint() {
     store.flush();
+    snapshotBytes = state.location().hasRoomForLog() ? store.sizeBytes() : 0;
     // The next flush must not wait for this. If too many saves are queued, one of those does it.
     var unused = environment.maintain(BackgroundTask.SAVING, this::saveForNextStart);
   }
@@ -226,6 +230,11 @@ final class KvStateMachine
   @Override
   public boolean requiresSnapshot() {
     return state.etcdMode().beganWithEtcd() && !state.etcdMode().isOn();
+  }
+
+  @Override
+  public long snapshotBytes() {
+    return snapshotBytes;
   }
 
   @Override

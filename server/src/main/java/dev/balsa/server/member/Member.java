@@ -235,7 +235,8 @@ public final class Member implements AutoCloseable {
     LongSupplier random = () -> environment.secrets("history").nextLong();
     node.start(
         peers,
-        new MemberListener(start.memberId(), metrics, publisher, founding, tasks, this::fail),
+        new MemberListener(
+            start.memberId(), metrics, cluster.health(), publisher, founding, tasks, this::fail),
         core -> new HistoryGuard(start.history(), core, start.restored(), peers, random));
   }
 

@@ -30,6 +30,7 @@ record MemberEnvironment(Environment environment) implements NodeEnvironment {
     return switch (kind) {
       case CHECKPOINT -> environment.maintain(BackgroundTask.FLUSHING, task);
       case SNAPSHOT -> environment.execute(task);
+      case CATCH_UP -> environment.maintain(BackgroundTask.REPLICATING, task);
       case CLEANUP -> environment.maintain(BackgroundTask.SYNCING, task);
     };
   }

@@ -4,10 +4,12 @@ import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.SoftState;
 import dev.balsa.raft.node.NodeListener;
 import dev.balsa.raft.node.NodeStatus;
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
 
 /**
@@ -15,10 +17,12 @@ import java.util.function.Consumer;
  */
 final class MemberListener implements NodeListener {
 
+  private static final String CATCH_UP = "catch-up";
   private static final Log LOG = Log.of(MemberListener.class);
 
   private final long memberId;
   private final Metrics metrics;
+  private final HealthBoard health;
   private final MemberAttributesPublisher publisher;
   private final FoundingFormat founding;
   private final List<PeriodicTask> tasks;
@@ -32,12 +36,14 @@ final class MemberListener implements NodeListener {
   MemberListener(
       long memberId,
       Metrics metrics,
+      HealthBoard health,
       MemberAttributesPublisher publisher,
       FoundingFormat founding,
       List<PeriodicTask> tasks,
       Consumer<Throwable> stop) {
     this.memberId = memberId;
     this.metrics = metrics;
+    this.health = health;
     this.publisher = publisher;
     this.founding = founding;
     this.tasks = List.copyOf(tasks);
@@ -62,6 +68,26 @@ final class MemberListener implements NodeListener {
           state.role() == RaftRole.CANDIDATE ? "starting election" : "starting pre-vote",
           "term",
           term);
+    }
+  }
+
+  @Override
+  public void onCatchUp(List<CatchUp> members) {
+    StringJoiner notice = new StringJoiner("; ");
+    for (CatchUp member : members) {
+      String id = Long.toHexString(member.memberId());
+      String state =
+          member.fallsBehind()
+              ? "cannot keep up with the writes; check its disk, CPU and network"
+              : "is catching up from the log on disk";
+      Level level = member.fallsBehind() ? Level.WARNING : Level.INFO;
+      log(level, "lagging member " + state, null, "member-id", id, "entries", member.entries());
+      notice.add("member " + id + " lacks " + member.entries() + " entries and " + state);
+    }
+    if (members.isEmpty()) {
+      health.clear(CATCH_UP);
+    } else {
+      health.notice(CATCH_UP, notice.toString());
     }
   }
 

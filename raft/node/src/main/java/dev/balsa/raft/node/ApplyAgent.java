@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -64,6 +65,11 @@ final class ApplyAgent<R, V> implements Agent {
 
   private final StateMachine<R, V> machine;
   private final ApplyHooks hooks;
+  private final AtomicLong appliedBytes = new AtomicLong();
+
+  /** Node agent only. */
+  private long committedBytes;
+
   private final NodeEnvironment environment;
   private final NodeInbox<V> inbox;
   private final CheckpointFlow checkpoints;
@@ -115,9 +121,17 @@ final class ApplyAgent<R, V> implements Agent {
     return checkpoints;
   }
 
-  /** Stamps entries that were just committed with the current time. Any thread. */
+  /** Stamps entries that were just committed with the current time. Node agent only. */
   Work stamped(List<Entry> entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      committedBytes += entries.get(i).sizeBytes();
+    }
     return new Work.Entries(entries, environment.nanoTime());
+  }
+
+  /** The bytes of committed entries that wait to be applied. Node agent only. */
+  long unappliedBytes() {
+    return committedBytes - appliedBytes.get();
   }
 
   /**
@@ -229,6 +243,7 @@ final class ApplyAgent<R, V> implements Agent {
     if (last.type() != EntryType.NORMAL) {
       inbox.post(results.takeChange(last.index())); // before its index counts as applied
     }
+    appliedBytes.lazySet(appliedBytes.get() + bytes);
     appliedIndex = last.index();
     results.deliver(last.index());
     hooks.afterBatch();

@@ -6,6 +6,7 @@ import dev.balsa.raft.RaftCore;
 import dev.balsa.raft.RaftStatus;
 import dev.balsa.raft.Ready;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.wal.LogSegments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -150,6 +151,21 @@ final class LogWriter {
     markedUpTo = newMark.index();
     mark = newMark;
     return true;
+  }
+
+  /** Keeps the entries from an index on for members that lag, if the disk has room. */
+  void keepFrom(long index) {
+    if (agent.keepFrom(index)) {
+      waker.wake();
+    }
+  }
+
+  LogSegments segments() {
+    return agent.segments();
+  }
+
+  long segmentBytes() {
+    return agent.segmentBytes();
   }
 
   /** Whether the log agent has a batch. */

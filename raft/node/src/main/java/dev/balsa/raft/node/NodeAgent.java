@@ -48,11 +48,13 @@ final class NodeAgent<V> implements Agent {
   private final StatusRequests statusRequests;
   private final StallDetector stalls;
   private final Snapshots snapshots;
+  private final AckThrottle acks;
   private final Consumer<List<Message>> sender;
 
   /**
    * Committed entries that did not fit into the apply agent's queue. They are in the log's memory
-   * anyway; their number stays small because new requests are refused while applying lags.
+   * anyway; their number stays small because new requests are refused, and acknowledgements held
+   * back, while applying lags.
    */
   private final ArrayDeque<ApplyAgent.Work> heldBack = new ArrayDeque<>();
 
@@ -98,7 +100,8 @@ final class NodeAgent<V> implements Agent {
     statusRequests = new StatusRequests(core, timeoutNanos / 2 / settings.tickNanos());
     stalls = new StallDetector(core, log, transfers, electionTicks, listener);
     snapshots = new Snapshots(node, log, apply.checkpoints(), ports);
-    sender = messages -> peers.send(guard.stamp(messages));
+    acks = new AckThrottle(apply::unappliedBytes, LogRetention.MARK_BYTES);
+    sender = messages -> peers.send(acks.filter(guard.stamp(messages)));
     updatePeers(core.members());
   }
 
@@ -129,7 +132,12 @@ final class NodeAgent<V> implements Agent {
     }
     work += proposals.run();
     work += reads.start(nowNanos);
+    snapshots.serveFromDisk();
     work += processReady(nowNanos);
+    Message ack = acks.release();
+    if (ack != null) {
+      peers.send(List.of(ack));
+    }
     if (singleVoterReads.isDue(apply.appliedIndex())) {
       publishStatus();
     }
@@ -334,6 +342,7 @@ final class NodeAgent<V> implements Agent {
     if (term != leadingTerm) {
       leadingTerm = term;
       apply.leadershipChanged(term);
+      snapshots.elected();
     }
     if (ready.soft() != null) {
       listener.onRoleChange(ready.soft(), core.term());
@@ -351,7 +360,7 @@ final class NodeAgent<V> implements Agent {
       toApply(apply.stamped(ready.committed())); // first, because clients wait for it
       lost.committed(ready.committed());
     }
-    peers.send(snapshots.deliver(guard.stamp(fence.apply(ready.sendNow()))));
+    peers.send(acks.filter(snapshots.deliver(guard.stamp(fence.apply(ready.sendNow())))));
     log.accept(ready, core, sender);
     ready.readStates().forEach(reads::answered);
   }

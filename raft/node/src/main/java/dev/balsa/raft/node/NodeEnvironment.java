@@ -14,6 +14,8 @@ public interface NodeEnvironment {
     CHECKPOINT,
     /** Calls {@link StateMachine#snapshot} and starts the transfer. */
     SNAPSHOT,
+    /** Reads the log for members that lag. */
+    CATCH_UP,
     /** Frees the space of old log segments. */
     CLEANUP
   }

@@ -1,8 +1,10 @@
 package dev.balsa.raft.node;
 
+import dev.balsa.raft.Entry;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.RaftStatus;
 import dev.balsa.raft.SnapshotMetadata;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -225,6 +227,9 @@ final class NodeInbox<V> {
 
     /** Enough entries were applied that the log may be cut, once the store is flushed. */
     record CheckpointDue(long index, long term) implements Event {}
+
+    /** Entries were read from the log on disk for a member that lags. */
+    record EntriesRead(long memberId, List<Entry> entries) implements Event {}
 
     /** The store has everything up to the mark on disk. */
     record StoreFlushed(SnapshotMetadata mark) implements Event {}

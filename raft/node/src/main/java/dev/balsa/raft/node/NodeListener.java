@@ -10,6 +10,17 @@ import java.util.List;
  */
 public interface NodeListener {
 
+  /**
+   * A member that is served from the log on disk.
+   *
+   * @param entries how many committed entries it lacks
+   * @param fallsBehind whether it lacks more than at the last report
+   */
+  record CatchUp(long memberId, long entries, boolean fallsBehind) {}
+
+  /** Called every ten seconds while this leader has such members, and when they change. */
+  default void onCatchUp(List<CatchUp> members) {}
+
   /** Called when the leader or this member's role has changed. */
   default void onRoleChange(SoftState state, long term) {}
 

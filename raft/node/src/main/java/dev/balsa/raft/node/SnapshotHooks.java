@@ -11,6 +11,12 @@ public interface SnapshotHooks {
    */
   Snapshot fallbackSnapshot() throws IOException;
 
+  /**
+   * About how large a snapshot is. Members that lag are served from the log on disk while that is
+   * cheaper; with 0, never. Called by the thread that runs consensus, so it must not block.
+   */
+  long snapshotBytes();
+
   /** Whether new members need a snapshot even if the whole log is there. Any thread. */
   boolean requiresSnapshot();
 }

@@ -61,6 +61,7 @@ final class SnapshotSender {
     /** The snapshot's index; the least index it must have until the real one is known. */
     long index;
 
+    long term;
     int pauseTicks = FIRST_PAUSE_TICKS;
     long notBeforeTick;
 
@@ -121,6 +122,7 @@ final class SnapshotSender {
       return;
     }
     member.underWay = true;
+    member.term = core.term();
     member.index = message.snapshot().index();
   }
 
@@ -230,6 +232,12 @@ final class SnapshotSender {
       }
     }
     core.reportSnapshot(to, ok);
+  }
+
+  /** The index of the last snapshot that was started for a member in this term; 0 if none. */
+  long lastIndexSentTo(long member) {
+    Lagging lagging = members.get(member);
+    return lagging != null && lagging.term == core.term() ? lagging.index : 0;
   }
 
   /** The index of a snapshot that is under way to a member, or arrived recently; -1 if none. */

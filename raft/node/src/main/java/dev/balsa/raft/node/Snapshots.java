@@ -3,6 +3,7 @@ package dev.balsa.raft.node;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.RaftCore;
+import dev.balsa.raft.RaftStatus;
 import dev.balsa.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +11,13 @@ import java.util.List;
 /**
  * Coordinates everything that replaces a part of the log with a store: checkpoints of this member's
  * own store ({@link CheckpointFlow}), snapshots for members that lag ({@link SnapshotSender}) and
- * snapshots received from the leader. Also how much of the log is kept nevertheless ({@link
- * LogRetention}). Node agent only.
+ * snapshots received from the leader. Also how much of the log is kept nevertheless, in memory
+ * ({@link LogRetention}) and on disk ({@link DiskRetention}, {@link CatchUpSender}). Node agent
+ * only.
  */
 final class Snapshots {
+
+  private static final int RETENTION_TICKS = 4;
 
   private final RaftCore core;
   private final LogWriter log;
@@ -22,6 +26,11 @@ final class Snapshots {
   private final StateMachine<?, ?> machine;
   private final LogRetention retention;
   private final MessageGuard guard;
+  private final CatchUpSender catchUp;
+  private final CatchUpMonitor monitor;
+  private final Transport peers;
+  private DiskRetention kept = new DiskRetention(Long.MAX_VALUE, Long.MAX_VALUE);
+  private long ticks;
 
   /**
    * A received snapshot that Raft has accepted and whose mark is not in the log yet; null if none.
@@ -38,6 +47,9 @@ final class Snapshots {
     this.checkpoints = checkpoints;
     this.guard = ports.guard();
     this.sender = new SnapshotSender(node, ports.transport(), ports.listener());
+    this.peers = ports.transport();
+    this.catchUp = new CatchUpSender(node, log::segments, ports.listener());
+    this.monitor = new CatchUpMonitor(ports.listener(), node.settings().tickNanos());
     this.retention =
         new LogRetention(
             core,
@@ -51,12 +63,47 @@ final class Snapshots {
   void tick() {
     sender.tick();
     retention.tick();
+    catchUp.tick();
+    if (++ticks % RETENTION_TICKS == 0) {
+      retainOnDisk();
+    }
     if (core.firstIndex() == 1
         && core.appliedIndex() > 0
         && machine instanceof SnapshotHooks hooks
         && hooks.requiresSnapshot()) {
       core.compactLog(1); // without the first entry, a new member gets a snapshot
     }
+  }
+
+  private void retainOnDisk() {
+    RaftStatus status = core.status();
+    List<DiskRetention.Need> needs = new ArrayList<>();
+    status.peers().forEach(peer -> needs.add(needOf(peer)));
+    long snapshotBytes = machine instanceof SnapshotHooks hooks ? hooks.snapshotBytes() : 0;
+    kept = DiskRetention.of(needs, log.segments(), log.segmentBytes(), snapshotBytes);
+    log.keepFrom(kept.keptFrom());
+    catchUp.offerFrom(kept.offeredFrom());
+    monitor.check(status, ticks);
+  }
+
+  private DiskRetention.Need needOf(RaftStatus.Peer peer) {
+    long id = peer.memberId();
+    long next = Math.max(peer.matchIndex(), sender.lastIndexSentTo(id)) + 1;
+    boolean served =
+        peer.state() == RaftStatus.PeerState.REPLICATE
+            || sender.indexOnTheWayTo(id) >= 0
+            || next >= kept.offeredFrom();
+    return new DiskRetention.Need(next, served && peers.isConnected(id));
+  }
+
+  /** Serves the members that wait for entries from the disk. Called in each turn. */
+  void serveFromDisk() {
+    catchUp.run();
+  }
+
+  /** Called when this member begins to lead. */
+  void elected() {
+    catchUp.announce();
   }
 
   /** Called when this member has applied more of the log. */
@@ -80,6 +127,8 @@ final class Snapshots {
       sender.made(made.memberId(), made.index());
     } else if (notice instanceof NodeInbox.Event.SnapshotEnded ended) {
       sender.ended(ended.memberId(), ended.ok());
+    } else if (notice instanceof NodeInbox.Event.EntriesRead read) {
+      catchUp.onRead(read.memberId(), read.entries());
     } else if (notice instanceof NodeInbox.Event.SnapshotArrived arrived) {
       take(arrived);
     } else {

@@ -5,6 +5,7 @@ import dev.balsa.raft.HardState;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.Ready;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.wal.LogSegments;
 import dev.balsa.wal.Wal;
 import java.io.Closeable;
 import java.io.IOException;
@@ -85,6 +86,15 @@ final class WalAgent implements Agent {
 
   /** The length of the log when a segment was last deleted. */
   private long bytesAtDeletion;
+
+  /** The first entry that lagging members need. Set by the node agent. */
+  private volatile long keptFrom = Long.MAX_VALUE;
+
+  /** Whether segments were kept for lagging members, and have not all been deleted since. */
+  private volatile boolean keepsMore;
+
+  /** Set by the node agent, so that those segments go even if nothing is written. */
+  private volatile boolean trimDue;
 
   private final NodeEnvironment environment;
   private final Runnable wakeNode;
@@ -190,14 +200,44 @@ final class WalAgent implements Agent {
    * several segments unnecessary, so their deletion is spread over the writes that follow.
    */
   private void deleteOldest() throws IOException {
-    Closeable deleted = wal.release(markedIndex);
+    boolean keeps = keptFrom <= markedIndex && hasRoomToKeep();
+    Closeable deleted = wal.release(keeps ? keptFrom - 1 : markedIndex);
+    keepsMore = keeps || (keepsMore && deleted != null);
     if (deleted == null) {
+      bytesAtDeletion = keeps ? writtenBytes : bytesAtDeletion;
       return;
     }
     bytesAtDeletion = writtenBytes;
     if (!environment.execute(NodeEnvironment.Job.CLEANUP, () -> close(deleted))) {
       close(deleted);
     }
+  }
+
+  /** The log never takes more than half of the space that would otherwise be free. */
+  private boolean hasRoomToKeep() throws IOException {
+    LogSegments segments = wal.segments();
+    return segments.usableBytes() > segments.count() * wal.segmentBytes();
+  }
+
+  /**
+   * Keeps the entries from an index on, if the disk has room. Node agent only.
+   *
+   * @return whether this agent has to be woken
+   */
+  boolean keepFrom(long index) {
+    keptFrom = index;
+    trimDue = keepsMore;
+    return trimDue;
+  }
+
+  /** The current segments. Any thread. */
+  LogSegments segments() {
+    return wal.segments();
+  }
+
+  /** The length of a full segment. Any thread. */
+  long segmentBytes() {
+    return wal.segmentBytes();
   }
 
   private void close(Closeable file) {
@@ -210,6 +250,10 @@ final class WalAgent implements Agent {
 
   /** Prepares space for later entries, between batches. Returns how much was done. */
   int prepare() throws IOException {
+    if (trimDue) {
+      trimDue = false;
+      deleteOldest();
+    }
     return wal.doWork();
   }
 

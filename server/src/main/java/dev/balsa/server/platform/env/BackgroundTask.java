@@ -8,6 +8,9 @@ public enum BackgroundTask {
   /** Makes the store durable, so that older log entries can be removed; takes a second or two. */
   FLUSHING,
 
+  /** Reads the log for members that lag, a few megabytes at a time. */
+  REPLICATING,
+
   /** Saves what speeds up the next start; the time it takes grows with the number of keys. */
   SAVING,
 

@@ -101,6 +101,11 @@ public interface StoreLocation extends AutoCloseable {
   /** Saves the data that {@link #wantsSaving} is about. Throws as {@link #flushed} does. */
   default void saveBefore(long compactRevision) {}
 
+  /** Whether the log beside this store may grow for members that lag; not if it takes heap. */
+  default boolean hasRoomForLog() {
+    return true;
+  }
+
   /** Closes the store and everything else that is open. Idempotent. */
   @Override
   void close();
