@@ -53,6 +53,9 @@ final class CompactionFlow {
   /** The compact revision with which the removal under way began; 0 if there is none. */
   private long firstRevision;
 
+  /** All versions that were written up to the last turn, including removed ones. */
+  private long versionsWritten;
+
   /** Returns the space of removed versions to the file system soon after a removal. */
   private final StoreMaintenanceTask space;
 
@@ -98,6 +101,7 @@ final class CompactionFlow {
    * @param idle whether this turn had nothing else to do
    */
   int step(long nowNanos, boolean idle) {
+    countWrites();
     boolean due = pace.isDue(nowNanos, idle);
     release();
     if (isFinished()) {
@@ -112,10 +116,14 @@ final class CompactionFlow {
       return 0;
     }
     store.hashBeforeRemoval(this::inBackground);
-    long startNanos = meter.stepBegins();
-    int work = store.compactStep(pace.maxWork());
-    long endNanos = meter.stepEnds(store.compactedVersions(), isFinished());
-    pace.stepped(work, startNanos, endNanos, scheduled > firstRevision);
+    int work = 0;
+    do {
+      long startNanos = meter.stepBegins();
+      int done = store.compactStep(pace.maxWork());
+      long endNanos = meter.stepEnds(store.compactedVersions(), isFinished());
+      pace.stepped(done, startNanos, endNanos, isBehind());
+      work += done;
+    } while (pace.owesWork() && work < CompactionPace.MAX_TURN_WORK && !isFinished());
     if (isFinished()) {
       firstRevision = 0;
       // etcd's wording: scripts wait for this line before they defragment.
@@ -127,6 +135,17 @@ final class CompactionFlow {
           meter.lastDuration());
     }
     return work;
+  }
+
+  private void countWrites() {
+    long versions = store.view().versionCount() + store.compactedVersions();
+    pace.wrote(versions - versionsWritten, isBehind());
+    versionsWritten = versions;
+  }
+
+  /** Whether another compaction has been requested since the removal began. */
+  private boolean isBehind() {
+    return firstRevision != 0 && store.scheduledCompactRevision() > firstRevision;
   }
 
   /**

@@ -18,7 +18,9 @@ package dev.balsa.server.member;
  *
  * <p>If the next compaction is requested before the last one is finished, versions are written
  * faster than they are removed, and the store would grow without limit. Removal then gets half of
- * the time, unless the operator has configured a slower pace than the default.
+ * the time, and at least as many steps as it takes to remove versions faster than they are written,
+ * which slows the writers down. A slower pace than the default that the operator has configured
+ * holds nevertheless.
  *
  * <p>Apply thread only.
  */
@@ -36,6 +38,12 @@ final class CompactionPace {
   /** A member without other work for this long counts as idle. */
   static final long LULL_NANOS = 20_000_000L;
 
+  /** Looking at a key and removing a version take two; the rest makes up for the backlog. */
+  static final int WORK_PER_WRITE = 4;
+
+  /** The most work in one turn, so that requests never wait for long. */
+  static final int MAX_TURN_WORK = 64 * MAX_STEP_WORK;
+
   private final int batch;
   private final long sleepNanos;
 
@@ -44,6 +52,9 @@ final class CompactionPace {
 
   /** When there last was other work. */
   private long busyNanos;
+
+  /** The work that the writes since the removal fell behind still call for. */
+  private long owedWork;
 
   private boolean pausing;
   private long nextStepNanos;
@@ -71,7 +82,21 @@ final class CompactionPace {
     } else if (busy && nowNanos - busyNanos >= LULL_NANOS) {
       busy = false;
     }
-    return !busy || !pausing || nowNanos - nextStepNanos >= 0;
+    return !busy || !pausing || owesWork() || nowNanos - nextStepNanos >= 0;
+  }
+
+  /**
+   * Counts new versions.
+   *
+   * @param behind as for {@link #stepped}
+   */
+  void wrote(long versions, boolean behind) {
+    owedWork = behind && mayHurry ? owedWork + WORK_PER_WRITE * Math.max(0, versions) : 0;
+  }
+
+  /** Whether the next step is due without a pause, because the writers are ahead. */
+  boolean owesWork() {
+    return owedWork >= maxWork();
   }
 
   /** The most work that the next step may do. */
@@ -88,6 +113,7 @@ final class CompactionPace {
     boolean hurries = behind && mayHurry;
     long byTime = (hurries ? 1 : PAUSE_PER_STEP) * (endNanos - startNanos);
     long byCount = hurries ? 0 : sleepNanos * work / batch;
+    owedWork = Math.max(0, owedWork - work);
     pausing = true;
     nextStepNanos = endNanos + Math.max(byCount, Math.min(byTime, MAX_PAUSE_NANOS));
   }
