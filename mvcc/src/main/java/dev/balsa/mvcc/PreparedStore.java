@@ -32,7 +32,8 @@ public final class PreparedStore implements AutoCloseable {
     return open(backend, config, SavedIndex.NONE);
   }
 
-  static PreparedStore open(Backend backend, StoreConfig config, SavedIndex saved) {
+  /** As {@link #open(Backend, StoreConfig)}, but reads only the history after a saved index. */
+  public static PreparedStore open(Backend backend, StoreConfig config, SavedIndex saved) {
     return new PreparedStore(
         new StoreContents(
             Objects.requireNonNull(backend, "backend"),

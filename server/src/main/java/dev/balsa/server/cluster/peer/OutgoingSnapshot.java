@@ -14,6 +14,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -26,6 +27,7 @@ final class OutgoingSnapshot {
   /** The transfer is aborted after this time without progress or a keep-alive from the receiver. */
   static final long TIMEOUT_NANOS = 30_000_000_000L;
 
+  private static final long REPORT_NANOS = 10_000_000_000L;
   private static final Log LOG = Log.of(OutgoingSnapshot.class);
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
@@ -54,6 +56,11 @@ final class OutgoingSnapshot {
   /** When the receiver last took data or sent a keep-alive. */
   private volatile long lastProgressNanos;
 
+  private final AtomicLong sentBytes = new AtomicLong();
+
+  /** When the progress was last reported. Thread of {@link #tick} only. */
+  private long reportedNanos;
+
   /** The final status of the call; null while it is running. */
   private volatile Status end;
 
@@ -81,6 +88,7 @@ final class OutgoingSnapshot {
     this.background = new SerialBackgroundWork(environment, this::work, this::failed);
     this.startNanos = environment.clock().nanoTime();
     this.lastProgressNanos = startNanos;
+    this.reportedNanos = startNanos;
   }
 
   void start(PeerHandshake handshake) {
@@ -104,7 +112,27 @@ final class OutgoingSnapshot {
     if (end == null && nowNanos - lastProgressNanos > TIMEOUT_NANOS) {
       cancel("no progress for " + TIMEOUT_NANOS / 1_000_000_000L + " s");
     }
+    if (nowNanos - reportedNanos >= REPORT_NANOS) {
+      reportedNanos = nowNanos;
+      reportProgress();
+    }
     wake(); // in case the executor was full before
+  }
+
+  private synchronized void reportProgress() {
+    if (end == null) {
+      String progress =
+          sentBytes.get() < snapshot.sizeBytes()
+              ? "is receiving a snapshot: %d of %d MiB"
+                  .formatted(sentBytes.get() >> 20, snapshot.sizeBytes() >> 20)
+              : "has received a snapshot, and is verifying and loading it";
+      LOG.info("lagging member " + progress, "to", to);
+      host.health().notice("snapshot-" + to, "member " + to + " " + progress);
+    }
+  }
+
+  private synchronized void clearProgress() {
+    host.health().clear("snapshot-" + to);
   }
 
   /** Ends the transfer after an unexpected exception; the next one starts from the beginning. */
@@ -154,6 +182,7 @@ final class OutgoingSnapshot {
         call.halfClose();
       } else {
         checksum.update(data);
+        sentBytes.addAndGet(data.length);
         call.sendMessage(PeerMethods.SnapshotPart.of(data));
       }
       lastProgressNanos = environment.clock().nanoTime();
@@ -162,6 +191,7 @@ final class OutgoingSnapshot {
 
   private void finish(Status status) {
     long nanos = environment.clock().nanoTime() - startNanos;
+    clearProgress();
     snapshot.close();
     channel.shutdownNow();
     metrics.snapshotSendInflights.labels(to).dec();

@@ -34,6 +34,11 @@ public final class HeapStoreLocation extends MemoryStoreLocation {
   }
 
   @Override
+  public boolean hasRoomForLog() {
+    return false;
+  }
+
+  @Override
   protected Backend wrapBackend(MemoryBackend real) {
     real.countRecordOverhead(recordOverhead);
     return real;
@@ -50,7 +55,7 @@ public final class HeapStoreLocation extends MemoryStoreLocation {
     Disk disk = new FileDisk();
     Path scratch = Files.createTempDirectory("balsa-");
     try {
-      return new SnapshotRecordStream(copy, scratch, () -> {});
+      return new SnapshotRecordStream(copy, null, scratch, () -> {});
     } finally {
       StoreGenerations.removeTree(disk, scratch);
     }

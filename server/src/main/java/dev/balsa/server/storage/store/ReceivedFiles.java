@@ -65,12 +65,15 @@ interface ReceivedFiles extends Closeable {
    * refused, and sends them like this the next time.
    *
    * @param store closed with these files
+   * @param others takes the key index
    */
-  static ReceivedFiles intoStore(Backend store) {
+  static ReceivedFiles intoStore(Backend store, ReceivedFiles others) {
     return new ReceivedFiles() {
       @Override
       public Target create(String name) throws IOException {
-        if (name.endsWith(".sst")) {
+        if (name.equals(IndexFile.NAME)) {
+          return others.create(name);
+        } else if (name.endsWith(".sst")) {
           throw new IOException(
               "this member encrypts its store and cannot accept unencrypted store files; the"
                   + " next attempt sends records");

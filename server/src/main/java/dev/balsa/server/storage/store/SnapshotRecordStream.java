@@ -7,6 +7,7 @@ import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.wal.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,12 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
   private final long sizeBytes;
   private final Closeable cleanup;
 
+  /** The saved key index, which is sent first; null if there is none. */
+  private final DiskFile index;
+
+  private final long indexBytes;
+  private long indexPosition;
+
   /** What precedes the records, and later the end mark. */
   private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
 
@@ -42,17 +49,28 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
 
   /**
    * @param stored the records, closed with this snapshot
+   * @param index closed with this snapshot; null for none
    * @param scratch a directory that this constructor writes to
    * @param cleanup called when the snapshot is closed
    */
-  SnapshotRecordStream(Backend stored, Path scratch, Closeable cleanup) throws IOException {
+  SnapshotRecordStream(Backend stored, DiskFile index, Path scratch, Closeable cleanup)
+      throws IOException {
     this.stored = stored;
     this.mark = markOf(stored);
     this.cleanup = cleanup;
     this.content = new ContentLog(stored.snapshot());
+    this.index = index;
+    this.indexBytes = index == null ? 0 : index.sizeBytes();
+    if (index != null) {
+      part = SnapshotFileStream.header(IndexFile.NAME, indexBytes);
+    }
     addEmptyStore(scratch.resolve(EMPTY));
     this.sizeBytes =
-        waiting.stream().mapToLong(bytes -> bytes.length).sum() + content.sizeBytes() + 1;
+        part.remaining()
+            + indexBytes
+            + waiting.stream().mapToLong(bytes -> bytes.length).sum()
+            + content.sizeBytes()
+            + 1;
   }
 
   /** The mark comes from the snapshot itself, because the store went on while it was made. */
@@ -97,10 +115,12 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
   }
 
   @Override
-  public byte[] next(int maxBytes) {
+  public byte[] next(int maxBytes) throws IOException {
     while (!part.hasRemaining()) {
       if (ended) {
         return null;
+      } else if (indexPosition < indexBytes) {
+        return nextOfIndex(maxBytes);
       }
       byte[] next = waiting.isEmpty() ? content.next() : waiting.poll();
       if (next == null) {
@@ -115,6 +135,15 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
     return Arrays.copyOfRange(part.array(), from, to);
   }
 
+  private byte[] nextOfIndex(int maxBytes) throws IOException {
+    byte[] bytes = new byte[(int) Math.min(maxBytes, indexBytes - indexPosition)];
+    if (index.read(ByteBuffer.wrap(bytes), indexPosition) < bytes.length) {
+      throw new IOException(index.path() + " is truncated");
+    }
+    indexPosition += bytes.length;
+    return bytes;
+  }
+
   @Override
   public void close() {
     if (closed) {
@@ -124,6 +153,9 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
     content.close();
     stored.close();
     try {
+      if (index != null) {
+        index.close();
+      }
       cleanup.close();
     } catch (IOException e) {
       LOG.warn("failed to delete outgoing snapshot; will retry at next start", e);

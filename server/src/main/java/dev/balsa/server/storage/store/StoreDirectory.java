@@ -7,6 +7,7 @@ import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.View;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
+import dev.balsa.mvcc.backend.FileCheck;
 import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.config.BalsaConfig;
@@ -17,7 +18,6 @@ import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -49,6 +49,7 @@ public final class StoreDirectory implements StoreLocation {
   private final DataEncryption encryption;
   private final StoreBackends backends;
   private final StoreGenerations generations;
+  private final SnapshotSource snapshots;
   private final long minIndexRecords;
   private final StoreConfig storeConfig =
       StoreConfig.forHeap(Runtime.getRuntime().maxMemory())
@@ -75,7 +76,7 @@ public final class StoreDirectory implements StoreLocation {
 
   private Backend receivedBackend;
   private String receivedName;
-  private long copies;
+  private IndexFile receivedIndex;
   private boolean closed;
 
   /**
@@ -155,6 +156,7 @@ public final class StoreDirectory implements StoreLocation {
     this.disk = encryption.disk();
     this.backends = new StoreBackends(encryption::records, background);
     this.generations = new StoreGenerations(disk, memberDir, backends);
+    this.snapshots = new SnapshotSource(disk, generations, backends, minIndexRecords);
   }
 
   /**
@@ -256,42 +258,11 @@ public final class StoreDirectory implements StoreLocation {
 
   private StoreLocation.Outgoing copy(boolean asRecords) throws IOException {
     Store source;
-    String name;
     synchronized (this) {
       requireOpen();
       source = store;
-      name = StoreGenerations.copy(++copies);
     }
-    generations.remove(name);
-    Path directory = generations.path(name);
-    try {
-      source.checkpoint(directory);
-      if (asRecords) {
-        return recordsOf(name);
-      }
-      List<String> names = disk.list(directory);
-      return new SnapshotFileStream(disk, generations, name, names, markOf(directory));
-    } catch (IOException | RuntimeException e) {
-      generations.remove(name);
-      throw e;
-    }
-  }
-
-  private StoreLocation.Outgoing recordsOf(String name) throws IOException {
-    Backend stored = backends.openReadOnly(generations.path(name));
-    try {
-      return new SnapshotRecordStream(
-          stored, generations.path(name), () -> generations.remove(name));
-    } catch (IOException | RuntimeException e) {
-      stored.close();
-      throw e;
-    }
-  }
-
-  private SnapshotMetadata markOf(Path directory) {
-    try (Backend stored = backends.openReadOnly(directory)) {
-      return SnapshotRecordStream.markOf(stored);
-    }
+    return snapshots.copy(source, asRecords);
   }
 
   @Override
@@ -314,7 +285,8 @@ public final class StoreDirectory implements StoreLocation {
     Path directory = generations.createEmpty(name);
     ReceivedFiles files =
         backends.areEncrypted()
-            ? ReceivedFiles.intoStore(backends.open(directory))
+            ? ReceivedFiles.intoStore(
+                backends.open(directory), ReceivedFiles.onDisk(disk, directory))
             : ReceivedFiles.onDisk(disk, directory);
     return new SnapshotFileReceiver(
         disk, generations, name, files, sizeBytes, () -> prepare(name, mark.index()));
@@ -341,8 +313,12 @@ public final class StoreDirectory implements StoreLocation {
     PreparedStore copy = null;
     try {
       Backend raw = backends.open(generations.path(name));
+      IndexFile saved = indexIn(name);
       try {
-        copy = PreparedStore.open(raw, storeConfig);
+        if (disk.exists(generations.path(name).resolve(KEY_INDEX))) {
+          verifyFiles(raw);
+        }
+        copy = PreparedStore.open(raw, storeConfig, saved);
       } finally {
         if (copy == null) {
           raw.close();
@@ -353,6 +329,7 @@ public final class StoreDirectory implements StoreLocation {
         received = copy;
         receivedBackend = raw;
         receivedName = name;
+        receivedIndex = saved;
       }
       return copy;
     } catch (MvccException | IOException e) {
@@ -361,6 +338,15 @@ public final class StoreDirectory implements StoreLocation {
       }
       generations.remove(name);
       throw new IOException("unusable snapshot: " + e.getMessage(), e);
+    }
+  }
+
+  /** With an index, nothing else reads the received files, and the sender's damage would spread. */
+  private static void verifyFiles(Backend received) throws IOException {
+    try (FileCheck check = received.checkFiles()) {
+      while (check.step()) {
+        // it throws at the first damaged block
+      }
     }
   }
 
@@ -382,7 +368,8 @@ public final class StoreDirectory implements StoreLocation {
       replaced = inUse;
       inUse = receivedName;
       backend = receivedBackend;
-      index = indexIn(inUse);
+      index = receivedIndex;
+      index.opened(now.view());
       received = null;
       receivedName = null;
     }

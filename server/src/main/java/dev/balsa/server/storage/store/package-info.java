@@ -50,6 +50,7 @@
  *   after a flush of the store     if the new revisions are at least half as many as the records, and at least 100,000
  *   before a compaction removes    if it is older than the compacted revision; the removal waits for it, once a minute at most
  *   at the stop                    if there are 10,000 new revisions, or it is older than a compaction
+ *   for a snapshot                 always, into the snapshot; the receiver verifies the other files' checksums instead of reading every record
  *   at the end of a restore        always, so that the first start is as fast as later ones
  *   never                          below 50,000 records, which are read in a tenth of a second
  * </pre>
