@@ -65,6 +65,7 @@ class SettingsTest {
       balsa-leader-priority 1
       balsa-observer false
       balsa-observer-timeout 72h
+      balsa-verify-interval 24h
       balsa-voter-timeout 30s
       balsa-voters 3
       balsa-warm-up true

@@ -107,6 +107,17 @@ public enum LiveScenario {
       return HalfAliveMembers.play(toString(), setup, HalfAliveMembers::allAtOnce);
     }
   },
+  /** The files of members with {@code --balsa-join} are damaged, and they rebuild themselves. */
+  DAMAGED_MEMBERS(1, 1, null) {
+    @Override
+    public ScenarioResult play(Setup setup) throws IOException, InterruptedException {
+      return SelfManagement.play(
+          toString(),
+          setup,
+          DamagedMembers.FLAGS,
+          members -> new DamagedMembers(members).allSteps());
+    }
+  },
   /** Members with {@code --balsa-join} are added, lost, wiped, replaced and moved. */
   SELF_MANAGING(1, 1, null) {
     @Override
@@ -154,7 +165,8 @@ public enum LiveScenario {
       return first + " does not exist";
     }
     boolean delaysSyncs = this == HALF_ALIVE || this == ALL_SLOW;
-    if ((this == SELF_MANAGING || delaysSyncs) && first.endsWith("etcd")) {
+    if ((this == SELF_MANAGING || this == DAMAGED_MEMBERS || delaysSyncs)
+        && first.endsWith("etcd")) {
       return "etcd has no --balsa-join";
     }
     if (delaysSyncs && !SlowSyncs.isAvailable()) {

@@ -65,6 +65,7 @@ public final class MethodCatalog {
               AutopilotMethods.STATUS,
               AutopilotMethods.SET_VOTERS,
               AutopilotMethods.VERIFY,
+              AutopilotMethods.FINISH_UPGRADE,
               AutopilotMethods.PAUSE,
               AutopilotMethods.RESUME);
       default -> List.of();
