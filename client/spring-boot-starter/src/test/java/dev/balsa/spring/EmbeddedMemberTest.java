@@ -16,11 +16,17 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.SpringApplication;
@@ -69,6 +75,24 @@ public class EmbeddedMemberTest {
       throws ReflectiveOperationException {
     Object indicator = app.getBean("balsaMemberHealthIndicator");
     return indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator).toString();
+  }
+
+  @Test
+  @Timeout(120)
+  void aPropertyFinishesTheUpgradeOfAnEarlierReleasesData() throws Exception {
+    Path released = Path.of("../../tools/src/test/resources/releases/182f6760.zip");
+    try (FileSystem archive = FileSystems.newFileSystem(released);
+        Stream<Path> files = Files.walk(archive.getPath("data"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory.resolve(file.toString()));
+      }
+    }
+    try (ConfigurableApplicationContext app = run(data(), "--balsa.embedded.finish-upgrade=true")) {
+      while (!Files.exists(directory.resolve("data/member/wal/cluster-format-2"))) {
+        assertEquals(EmbeddedState.RUNNING, app.getBean(EmbeddedBalsa.class).state());
+        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+      }
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberRegistry;
+import dev.balsa.server.storage.store.NumberedMark;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.wal.Recovered;
 import dev.balsa.wal.Wal;

@@ -5,6 +5,7 @@ import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.FormatProto.Release;
+import dev.balsa.server.storage.store.NumberedMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.leases.LocalLeases;
 import dev.balsa.server.member.membership.MembershipEntries;
 import dev.balsa.server.member.membership.MembershipPolicy;
+import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
@@ -20,6 +21,7 @@ import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.history.EntryClock;
+import dev.balsa.server.storage.store.NumberedMark;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.watch.WatchStats;
 import java.io.IOException;
@@ -208,6 +210,7 @@ public final class Member implements AutoCloseable {
   private Release release() {
     return Release.newBuilder()
         .setSupportedFormat(ClusterFormat.LATEST)
+        .setName(Build.CURRENT.label())
         .setFoundingFormat(founding.wanted())
         .build();
   }
@@ -221,6 +224,8 @@ public final class Member implements AutoCloseable {
     List<PeriodicTask> tasks =
         new ArrayList<>(periodicTasks.of(api, peers, version, config.node(), environment.clock()));
     tasks.add((nowNanos, leads) -> snapshotReceiver.tick());
+    NumberedMark mark = NumberedMark.clusterFormat(environment.disk(), config.walDirectory());
+    tasks.add(new FormatMonitor(cluster, mark, () -> ready.isDone() && founding.wanted() == 0));
     tasks.add(profile);
     tasks.add(health);
     tasks.add(autopilot);

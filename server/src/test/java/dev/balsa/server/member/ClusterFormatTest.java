@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.member.maintenance.UpgradeFinisher;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Notice;
 import dev.balsa.server.state.command.FormatProto.RaiseFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -85,6 +88,39 @@ class ClusterFormatTest {
     cluster.start().agree();
     cluster.pass(3 * SECONDS);
     assertEquals(List.of(FIRST), formats(cluster));
+  }
+
+  private static List<String> notices(SimulatedCluster cluster) {
+    return cluster.replica(0).membership().clusterStatus().getNoticesList().stream()
+        .map(Notice::getKind)
+        .toList();
+  }
+
+  private static List<String> finish(SimulatedCluster cluster) throws Exception {
+    List<String> refusals = new ArrayList<>();
+    UpgradeFinisher.finish(cluster.replica(0), refusals::add, outcome -> {});
+    cluster.pass(SECONDS);
+    return refusals;
+  }
+
+  @Test
+  void anUpgradeIsPendingUntilItIsFinishedWithEveryMemberUpAndNew() throws Exception {
+    SimulatedCluster cluster = upgraded(6, 3);
+    assertTrue(notices(cluster).contains("upgrade"));
+    cluster.network.olderReleases.add(cluster.ids.get(1));
+    cluster.crash(2);
+    assertEquals(
+        List.of(
+            "member b (m1) runs an older release: upgrade it; member c (m2) does not respond: start"
+                + " it, or remove it"),
+        finish(cluster));
+    cluster.network.olderReleases.clear();
+    cluster.start().agree();
+    assertEquals(List.of(FIRST), formats(cluster));
+
+    assertEquals(List.of(), finish(cluster));
+    awaitLatest(cluster);
+    cluster.turnUntil(() -> !notices(cluster).contains("upgrade"), "the end of the notice");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.store;
 
 import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.wal.LogLock;
 import dev.balsa.wal.WalLockedException;
 import dev.balsa.wal.disk.Disk;
@@ -45,7 +46,7 @@ public final class DirectoryLock implements Closeable {
    * Locks the directories, and creates them and the lock files if necessary.
    *
    * @param disk does not encrypt
-   * @throws StartException if they are in use
+   * @throws StartException if they are in use, or too new for this release
    */
   public static DirectoryLock acquire(Disk disk, Path memberDir, Path walDir) throws IOException {
     return acquire(disk, memberDir, walDir, true);
@@ -62,6 +63,10 @@ public final class DirectoryLock implements Closeable {
 
   private static DirectoryLock acquire(Disk disk, Path memberDir, Path walDir, boolean create)
       throws IOException {
+    int format = NumberedMark.clusterFormat(disk, walDir).read();
+    if (format > ClusterFormat.LATEST) {
+      throw new StartException(ClusterFormat.tooNew("the data in " + memberDir, format));
+    }
     DirectoryLock lock = new DirectoryLock();
     try {
       lock.lock(disk, memberDir, create);

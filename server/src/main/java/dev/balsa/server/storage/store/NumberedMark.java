@@ -1,4 +1,4 @@
-package dev.balsa.server.member;
+package dev.balsa.server.storage.store;
 
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
@@ -12,20 +12,25 @@ import java.util.List;
  *
  * @param prefix the file's name before the number
  */
-record NumberedMark(Disk disk, Path directory, String prefix) {
+public record NumberedMark(Disk disk, Path directory, String prefix) {
 
   /** The format that a founder wants for its new cluster, until the cluster has decided. */
-  static NumberedMark founding(Disk disk, Path walDirectory) {
+  public static NumberedMark founding(Disk disk, Path walDirectory) {
     return new NumberedMark(disk, walDirectory, "founding-format-");
   }
 
+  /** The cluster format of the member's data, unless it is the first. */
+  public static NumberedMark clusterFormat(Disk disk, Path walDirectory) {
+    return new NumberedMark(disk, walDirectory, "cluster-format-");
+  }
+
   /** The number; 0 if there is none. */
-  int read() throws IOException {
+  public int read() throws IOException {
     return numbers().stream().max(Integer::compare).orElse(0);
   }
 
   /** Replaces the number durably; 0 removes it. */
-  void write(int number) throws IOException {
+  public void write(int number) throws IOException {
     List<Integer> before = numbers();
     if (number != 0 && !before.contains(number)) {
       try (DiskFile file = disk.open(directory.resolve(prefix + number), Disk.Access.CREATE)) {
@@ -42,6 +47,9 @@ record NumberedMark(Disk disk, Path directory, String prefix) {
   }
 
   private List<Integer> numbers() throws IOException {
+    if (!disk.exists(directory)) {
+      return List.of();
+    }
     return disk.list(directory).stream()
         .filter(name -> name.matches(prefix + "[1-9][0-9]{0,8}"))
         .map(name -> Integer.valueOf(name.substring(prefix.length())))
