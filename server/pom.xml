@@ -191,7 +191,6 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
-      <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
     <!-- Applications get it through jose4j, so that their own version is the nearer one and wins. -->

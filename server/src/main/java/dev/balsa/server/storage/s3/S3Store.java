@@ -5,7 +5,9 @@ import dev.balsa.server.storage.archive.BackupStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -19,6 +21,9 @@ public final class S3Store implements BackupStore {
 
   private static final Log LOG = Log.of(S3Store.class);
 
+  /** How long a request may send and receive nothing. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   private final S3Location location;
   private final S3Connection connection;
 
@@ -28,8 +33,12 @@ public final class S3Store implements BackupStore {
    * @throws IllegalArgumentException if the endpoint in the environment is invalid
    */
   public S3Store(S3Location location) {
+    this(location, System.getenv(), TIMEOUT);
+  }
+
+  S3Store(S3Location location, Map<String, String> variables, Duration timeout) {
     this.location = location;
-    this.connection = new S3Connection(location);
+    this.connection = new S3Connection(location, new AwsSettings(variables), timeout);
   }
 
   @Override

@@ -1,0 +1,148 @@
+package dev.balsa.server.storage.s3;
+
+import dev.balsa.client.pem.FileErrors;
+import dev.balsa.client.pem.TextFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import software.amazon.awssdk.profiles.ProfileFile;
+
+/**
+ * The settings that the AWS command line reads, some of which the SDK for Java ignores. System
+ * properties come first, then variables, then the profile. Thread-safe.
+ */
+final class AwsSettings {
+
+  private final Map<String, String> variables;
+
+  /** Null until it is needed. */
+  private ProfileFile profiles;
+
+  AwsSettings(Map<String, String> variables) {
+    this.variables = Map.copyOf(variables);
+  }
+
+  /** The first of these variables that is set. */
+  Optional<String> variable(String... names) {
+    return Stream.of(names).flatMap(name -> present(variables.get(name)).stream()).findFirst();
+  }
+
+  /** A system property, or else the first of these variables that is set. */
+  Optional<String> get(String property, String... names) {
+    return present(System.getProperty(property)).or(() -> variable(names));
+  }
+
+  private static Optional<String> present(String value) {
+    return Optional.ofNullable(value)
+        .map(text -> text.replace("\ufeff", "").strip())
+        .filter(text -> !text.isEmpty());
+  }
+
+  /** The profile that the operator has chosen. */
+  Optional<String> chosenProfile() {
+    return get("aws.profile", "AWS_PROFILE", "AWS_DEFAULT_PROFILE");
+  }
+
+  String profileName() {
+    return chosenProfile().orElse("default");
+  }
+
+  Optional<String> inProfile(String key) {
+    return profiles().profile(profileName()).flatMap(profile -> profile.property(key));
+  }
+
+  synchronized ProfileFile profiles() {
+    if (profiles == null) {
+      profiles =
+          ProfileFile.aggregator()
+              .addFile(
+                  read(
+                      get("aws.sharedCredentialsFile", "AWS_SHARED_CREDENTIALS_FILE")
+                          .orElse("~/.aws/credentials"),
+                      ProfileFile.Type.CREDENTIALS))
+              .addFile(
+                  read(
+                      get("aws.configFile", "AWS_CONFIG_FILE").orElse("~/.aws/config"),
+                      ProfileFile.Type.CONFIGURATION))
+              .build();
+    }
+    return profiles;
+  }
+
+  private ProfileFile read(String name, ProfileFile.Type type) {
+    Path file = path(name);
+    try {
+      String text = Files.isRegularFile(file) && Files.isReadable(file) ? TextFiles.read(file) : "";
+      return ProfileFile.builder().type(type).content(text).build();
+    } catch (IOException e) {
+      throw new UncheckedIOException(FileErrors.say(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+    }
+  }
+
+  private Path path(String name) {
+    return name.startsWith("~/")
+        ? Path.of(variable("HOME").orElse(System.getProperty("user.home")), name.substring(2))
+        : Path.of(name);
+  }
+
+  Optional<String> region() {
+    return get("aws.region", "AWS_REGION", "AWS_DEFAULT_REGION").or(() -> inProfile("region"));
+  }
+
+  /** The authorities that replace those of the JVM. */
+  Optional<Path> caBundle() {
+    return variable("AWS_CA_BUNDLE")
+        .or(() -> inProfile("ca_bundle"))
+        .or(() -> variable("REQUESTS_CA_BUNDLE"))
+        .map(this::path);
+  }
+
+  Optional<Integer> maxAttempts() {
+    Optional<String> text =
+        get("aws.maxAttempts", "AWS_MAX_ATTEMPTS").or(() -> inProfile("max_attempts"));
+    if (text.isPresent() && !text.get().matches("[1-9][0-9]{0,5}")) {
+      throw new IllegalArgumentException(
+          "AWS_MAX_ATTEMPTS must be a positive number, not \"" + text.get() + "\"");
+    }
+    return text.map(Integer::valueOf);
+  }
+
+  Optional<Boolean> pathStyle() {
+    return inProfile("s3.addressing_style")
+        .filter(style -> !style.equals("auto"))
+        .map("path"::equals);
+  }
+
+  /**
+   * The endpoint of a service, without a look at the profile.
+   *
+   * @param service as in the names of system properties: "S3" or "Sts"
+   * @throws IllegalArgumentException if it is invalid
+   */
+  Optional<URI> endpointInVariables(String service) {
+    return get("aws.endpointUrl" + service, "AWS_ENDPOINT_URL_" + service.toUpperCase(Locale.ROOT))
+        .or(() -> get("aws.endpointUrl", "AWS_ENDPOINT_URL"))
+        .map(S3Location::parseEndpoint);
+  }
+
+  /** The endpoint of a service; empty for that of AWS. */
+  Optional<URI> endpoint(String service) {
+    String key = service.toLowerCase(Locale.ROOT) + ".endpoint_url";
+    return endpointInVariables(service)
+        .or(
+            () ->
+                inProfile("services")
+                    .flatMap(name -> profiles().getSection("services", name))
+                    .flatMap(section -> section.property(key))
+                    .or(() -> inProfile("endpoint_url"))
+                    .map(S3Location::parseEndpoint));
+  }
+}

@@ -1,0 +1,255 @@
+package dev.balsa.server.storage.s3;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.programs.Ports;
+import dev.balsa.server.platform.logging.LogTap;
+import dev.balsa.server.platform.tls.TestAuthority;
+import dev.balsa.server.storage.archive.BackupStore;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** TLS, proxies, credentials and stalls, against a mock on the loopback interface. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class S3ConnectionTest {
+
+  private static final String NO_METADATA = "aws.disableEc2Metadata";
+
+  @TempDir Path directory;
+
+  private final Map<String, String> variables = new HashMap<>();
+  private Duration timeout = Duration.ofMinutes(2);
+  private MockAws aws;
+
+  @BeforeEach
+  void start() throws Exception {
+    System.setProperty(NO_METADATA, "true");
+    TestAuthority authority = TestAuthority.in(directory, "private");
+    aws = new MockAws(authority.issue("s3", TestAuthority.Wish.of("s3", "127.0.0.1")));
+    variables.put("HOME", directory.toString());
+    variables.put("AWS_REGION", "us-east-1");
+    variables.put("AWS_ENDPOINT_URL", aws.url("https"));
+    variables.put("AWS_CA_BUNDLE", authority.certificate().toString());
+    variables.put("AWS_ACCESS_KEY_ID", "own-key");
+    variables.put("AWS_SECRET_ACCESS_KEY", "secret");
+    variables.put("AWS_MAX_ATTEMPTS", "1");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    aws.close();
+    System.clearProperty(NO_METADATA);
+  }
+
+  private S3Store open() {
+    return new S3Store(S3Location.parse("s3://bucket"), variables, timeout);
+  }
+
+  private void list() throws IOException {
+    try (S3Store store = open()) {
+      assertEquals(List.of(), store.list());
+    }
+  }
+
+  private String assertFails(String words) {
+    String error = assertThrows(IOException.class, this::list).getMessage();
+    assertTrue(error.contains(words), error);
+    return error;
+  }
+
+  private void assertSaw(String words) {
+    assertTrue(aws.requests.toString().contains(words), aws.requests.toString());
+  }
+
+  private static Void upload(S3Store store) throws IOException {
+    try (BackupStore.Upload upload = store.create("backup", "unused")) {
+      upload.out().write(new byte[S3Upload.PART_BYTES]);
+      upload.commit();
+    }
+    return null;
+  }
+
+  private void useToken(String token) throws IOException {
+    variables.remove("AWS_ACCESS_KEY_ID");
+    variables.put("AWS_ROLE_ARN", "arn:aws:iam::1:role/backups");
+    variables.put(
+        "AWS_WEB_IDENTITY_TOKEN_FILE",
+        Files.writeString(directory.resolve("token"), token).toString());
+  }
+
+  @ParameterizedTest
+  @Tag("extended")
+  @ValueSource(strings = {"https", "http"})
+  void aStalledUploadIsLoggedAndRepeated(String scheme) throws IOException {
+    variables.put("AWS_ENDPOINT_URL", aws.url(scheme));
+    variables.remove("AWS_MAX_ATTEMPTS");
+    timeout = Duration.ofSeconds(2);
+    aws.stalls.set(1);
+    try (S3Store store = open();
+        LogTap log = new LogTap(AwsHttpClient.class.getName())) {
+      upload(store);
+      assertSaw("PUT /bucket/backup");
+      assertTrue(log.lines.toString().contains("aborted a stalled request"), log.lines.toString());
+    }
+  }
+
+  @Test
+  void closingEndsAStalledUploadOverTls() throws Exception {
+    aws.stalls.set(1);
+    FutureTask<Void> upload;
+    try (S3Store store = open()) {
+      upload = new FutureTask<>(() -> upload(store));
+      new Thread(upload).start();
+      aws.stalled.await();
+    }
+    assertInstanceOf(
+        IOException.class, assertThrows(ExecutionException.class, upload::get).getCause());
+  }
+
+  @Test
+  void aPrivateAuthorityIsTrustedOnlyIfItIsNamed() throws IOException {
+    list();
+    variables.put("AWS_ENDPOINT_URL", aws.url("https").replace("127.0.0.1", "localhost"));
+    assertFails("not localhost");
+    variables.put("AWS_ENDPOINT_URL", aws.url("https"));
+    variables.put("REQUESTS_CA_BUNDLE", variables.remove("AWS_CA_BUNDLE"));
+    list();
+    variables.put("AWS_CA_BUNDLE", directory.resolve("missing.pem").toString());
+    assertFails("missing.pem");
+    variables.put(
+        "AWS_CA_BUNDLE",
+        TestAuthority.in(directory.resolve("other"), "other").certificate().toString());
+    assertFails("set AWS_CA_BUNDLE");
+  }
+
+  @Test
+  void eachSchemeUsesItsOwnProxy() throws IOException {
+    String closed = Ports.url(Ports.free());
+    variables.put("HTTP_PROXY", closed);
+    list();
+
+    variables.put("HTTPS_PROXY", aws.url("http"));
+    variables.put("AWS_ENDPOINT_URL", closed.replace("http:", "https:"));
+    list();
+    assertSaw("CONNECT " + URI.create(closed).getAuthority());
+
+    variables.put("AWS_ENDPOINT_URL", closed);
+    variables.put("http_proxy", aws.url("http").replace("http://", "user:p%40ss@"));
+    list();
+    assertSaw("GET " + closed + "/bucket");
+    assertSaw("Proxy-Authorization: Basic dXNlcjpwQHNz");
+  }
+
+  @Test
+  void aProxyThatFailsIsNamedWithoutItsPassword() {
+    String closed = "127.0.0.1:" + Ports.free();
+    variables.put("HTTPS_PROXY", "http://user:hidden@" + closed);
+    assertFalse(assertFails("through the proxy " + closed).contains("hidden"));
+    variables.put("HTTPS_PROXY", "socks5://user:hidden@" + closed);
+    assertFalse(assertFails("HTTPS_PROXY must be a URL").contains("hidden"));
+    variables.put("HTTPS_PROXY", aws.url("http"));
+    aws.proxyLogin = "Basic";
+    assertFails("check the user and password");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          https://minio.store.svc:9000 | .svc                 | false
+          https://minio.store.svc      | example.com, *.SVC   | false
+          https://minio.store.svc      | store.svc:443        | false
+          https://minio.store.svc      | *                    | false
+          https://10.1.2.3             | 10.0.0.0/8           | false
+          https://[fd00::1]:9000       | fd00::1              | false
+          https://11.1.2.3             | 10.0.0.0/8           | true
+          https://minio.store.svc      | store.svc:9000       | true
+          https://minio.restore.svc    | store.svc,,          | true
+          """)
+  void exemptHostsAreCalledDirectly(URI target, String exempt, boolean proxied) {
+    AwsSettings settings = new AwsSettings(Map.of("HTTPS_PROXY", "proxy:3128", "NO_PROXY", exempt));
+    assertEquals(proxied, HttpProxy.of(target, settings).isPresent());
+  }
+
+  @Test
+  void stsIsCalledWithTheSameProxyAndAuthority() throws IOException {
+    useToken("\ufeffvalid\r\n");
+    String closed = "127.0.0.1:" + Ports.free();
+    variables.put("AWS_ENDPOINT_URL_STS", "https://" + closed);
+    variables.put("HTTPS_PROXY", aws.url("http"));
+    list();
+    assertSaw("CONNECT " + closed);
+    assertSaw("WebIdentityToken=valid");
+    assertSaw("Credential=role-key/");
+  }
+
+  @Test
+  void aFailureToGetCredentialsNamesItsCause() throws IOException {
+    variables.remove("AWS_SECRET_ACCESS_KEY");
+    assertFails("but AWS_SECRET_ACCESS_KEY is not");
+    variables.remove("AWS_ACCESS_KEY_ID");
+    assertFails("found no credentials");
+    useToken("expired");
+    assertFails("role/backups with STS: the token has expired");
+    String closed = Ports.url(Ports.free());
+    variables.put("AWS_ENDPOINT_URL_STS", closed);
+    assertFails("with STS: " + closed + ": Connection refused");
+    Files.delete(directory.resolve("token"));
+    assertFails("cannot read the token");
+  }
+
+  @Test
+  void aProfileSetsTheRoleTheRegionTheEndpointsAndTheAuthority() throws IOException {
+    Path config = Files.createDirectory(directory.resolve(".aws")).resolve("config");
+    Files.writeString(
+        config,
+        """
+        \ufeff[profile base]
+        aws_access_key_id = base-key
+        aws_secret_access_key = secret
+        [profile backups]
+        role_arn = arn:aws:iam::1:role/backups
+        source_profile = base
+        region = garage
+        ca_bundle = %s
+        endpoint_url = %s
+        services = local
+        [services local]
+        sts =
+          endpoint_url = %s
+        """
+            .formatted(
+                variables.get("AWS_CA_BUNDLE"),
+                aws.url("https"),
+                aws.url("http").replace("127.0.0.1", "localhost")));
+    variables.keySet().retainAll(List.of("HOME"));
+    variables.put("AWS_DEFAULT_PROFILE", "backups");
+    list();
+    assertSaw("Host: localhost");
+    assertSaw("Credential=base-key/");
+    assertSaw("Credential=role-key/");
+    assertSaw("/garage/s3/");
+  }
+}
