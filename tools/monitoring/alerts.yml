@@ -219,6 +219,24 @@ groups:
         annotations:
           summary: "Backups fail."
           description: "{{ $labels.instance }} cannot write or deliver its backups: its log says why."
+      - alert: BalsaBackupOverdue
+        expr: |-
+          balsa_backup_overdue_seconds{job=~".*(etcd|balsa).*"} > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The newest backup is too old."
+          description: "The next backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} late: check its log and the backup store."
+      - alert: BalsaArchiveLagging
+        expr: |-
+          balsa_archive_lag_seconds{job=~".*(etcd|balsa).*"} > 600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Recent writes are in no backup."
+          description: "The log archive of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind: check its log and the backup store."
       - alert: BalsaNoFailureTolerated
         expr: |-
           balsa_cluster_failures_tolerated{job=~".*(etcd|balsa).*"} < 1 and on (job, instance) etcd_server_is_leader{job=~".*(etcd|balsa).*"} == 1 and on (job, instance) (balsa_cluster_configured_voters{job=~".*(etcd|balsa).*"} >= 3 or on (job, instance) sum by (job, instance) (balsa_cluster_members{job=~".*(etcd|balsa).*", role="voter"}) >= 3)

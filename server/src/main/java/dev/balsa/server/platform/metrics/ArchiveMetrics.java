@@ -34,8 +34,8 @@ public final class ArchiveMetrics extends Series {
           "1 if the last run of --balsa-backup-command failed, otherwise 0.");
 
   /** Seconds; 0 if everything is archived. */
-  public final Gauge lagSeconds =
-      gauge("balsa_archive_lag_seconds", "Age of the oldest change that is not yet archived.");
+  public final SampledGauge lagSeconds =
+      sampled("balsa_archive_lag_seconds", "Age of the oldest change that is not yet archived.");
 
   /** Seconds since 1970. */
   public final Gauge newestTimestampSeconds =

@@ -14,11 +14,14 @@ public final class BackupMetrics extends Series {
   public final Gauge failing =
       gauge("balsa_backup_failing", "1 if the last backup failed, otherwise 0.");
 
-  /**
-   * Start of the newest backup in seconds since 1970; 0 if there was none since the server started.
-   */
+  /** Start of the newest backup in seconds since 1970; 0 if there is none. */
   public final Gauge newestTimestampSeconds =
       gauge("balsa_backup_newest_timestamp_seconds", "Unix time at which the newest backup began.");
+
+  public final SampledGauge overdueSeconds =
+      sampled(
+          "balsa_backup_overdue_seconds",
+          "How much older than --balsa-backup-interval the newest complete backup is.");
 
   public final Gauge newestSizeBytes =
       gauge("balsa_backup_newest_size_bytes", "Size of the newest backup.");

@@ -139,8 +139,8 @@ public final class ArchiveAgent implements Agent {
     nextPollNanos = nowNanos + Math.min(MAX_POLL_NANOS, config.lagNanos() / 20);
     long applied = member.index();
     marks.note(applied, nowNanos, environment.clock().wallMillis());
+    publishProgress(nowNanos, applied);
     if (nowNanos - nextAttemptNanos < 0) {
-      updateLagMetric(nowNanos);
       return 0;
     }
     try {
@@ -159,7 +159,7 @@ public final class ArchiveAgent implements Agent {
     } catch (IOException | RuntimeException e) {
       failed(nowNanos, e);
     }
-    updateLagMetric(nowNanos);
+    publishProgress(nowNanos, applied);
     return 0;
   }
 
@@ -321,8 +321,15 @@ public final class ArchiveAgent implements Agent {
     coordination.unneeded(List.of());
   }
 
-  private void updateLagMetric(long nowNanos) {
-    metrics.lagSeconds.set(marks.waitedNanos(archived, nowNanos) / NANOS_PER_SECOND);
+  /** The lag is computed at each scrape, so that it also grows while this thread is blocked. */
+  private void publishProgress(long nowNanos, long applied) {
+    long complete = Math.min(archived, applied);
+    long sinceNanos = nowNanos - marks.waitedNanos(archived, nowNanos);
+    metrics.lagSeconds.from(
+        () ->
+            member.index() > complete
+                ? (environment.clock().nanoTime() - sinceNanos) / NANOS_PER_SECOND
+                : 0);
   }
 
   private void recovered() {
@@ -355,6 +362,7 @@ public final class ArchiveAgent implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
+    metrics.failing.set(1);
     LOG.error(
         "log archiving stopped after an unexpected error; the member keeps running,"
             + " restart it to resume",

@@ -177,6 +177,7 @@ public final class BackupUploader implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
+    metrics.deliveryFailing.set(1);
     LOG.error(
         "backup uploads stopped after an unexpected error; the member keeps running,"
             + " restart it to resume",

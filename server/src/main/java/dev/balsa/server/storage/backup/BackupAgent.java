@@ -14,9 +14,11 @@ import dev.balsa.server.storage.archive.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -122,6 +124,7 @@ public final class BackupAgent implements Agent {
     this.pin = pin;
     this.revision = revision;
     this.directory = directory;
+    overdueFrom(environment.clock().nanoTime());
   }
 
   @Override
@@ -156,12 +159,23 @@ public final class BackupAgent implements Agent {
    */
   private long untilFirst() throws IOException {
     long now = environment.clock().wallMillis();
+    Optional<Instant> newest = directory.newest(Instant.ofEpochMilli(now));
+    newest.ifPresent(
+        at -> metrics.newestTimestampSeconds.set(at.toEpochMilli() / MILLIS_PER_SECOND));
     long left =
-        directory
-            .newest(Instant.ofEpochMilli(now))
+        newest
             .map(at -> at.toEpochMilli() + config.intervalNanos() / NANOS_PER_MILLI - now)
             .orElse(0L);
+    overdueFrom(environment.clock().nanoTime() + left * NANOS_PER_MILLI);
     return Math.min(config.intervalNanos(), Math.max(0, left) * NANOS_PER_MILLI);
+  }
+
+  /** The gauge is computed at each scrape, so that it also grows while this thread is blocked. */
+  private void overdueFrom(long nanos) {
+    metrics.overdueSeconds.from(
+        () ->
+            Math.max(0, environment.clock().nanoTime() - nanos)
+                / (NANOS_PER_MILLI * MILLIS_PER_SECOND));
   }
 
   private void work(long nowNanos) throws IOException {
@@ -220,6 +234,7 @@ public final class BackupAgent implements Agent {
         new ChunkHeader.Backup(name.text(), backupIndex, backupTerm, writer.sealedSha256()));
     writer.close();
     writer = null;
+    overdueFrom(dueNanos);
     metrics.taken.inc();
     metrics.failing.set(0);
     metrics.newestSizeBytes.set((double) size);
@@ -243,7 +258,7 @@ public final class BackupAgent implements Agent {
                   directory.store(), directory.memberId(), config.retention(), removedMembers)
               .run(
                   new BackupRetention.Taken(name, backupLineage, backupIndex),
-                  name.at().minusNanos(2 * config.intervalNanos()));
+                  Duration.ofNanos(config.intervalNanos()));
       coordination.unneeded(result.unneeded());
       return result.removed();
     } catch (IOException e) {
@@ -298,6 +313,7 @@ public final class BackupAgent implements Agent {
 
   @Override
   public void onFailure(Throwable cause) {
+    metrics.failing.set(1);
     LOG.error(
         "backups stopped after an unexpected error; the member keeps running, restart it"
             + " to resume",

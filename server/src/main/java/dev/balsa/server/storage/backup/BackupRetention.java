@@ -9,18 +9,20 @@ import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.LogSegmentName;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Removes a member's old backups. Their age is determined by revision, so that a wrong clock does
  * no harm. Backups of other members are kept, and so are those of another cluster's member with the
- * same ID. Those of a member that was removed from the cluster go once this member has a full set
- * of newer ones.
+ * same ID. Those of a member that was removed from the cluster go once there is a full set of newer
+ * ones.
  *
  * @param count the number of backups to keep; 0 for all
  * @param removedMembers the IDs of the members that were removed from the cluster
@@ -49,18 +51,20 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
    * Removes all but the newest backups, and never the one just taken. If a backup cannot be
    * removed, this is logged and retried after the next backup.
    *
-   * @param alive members without a backup since this time count as gone: their backups are kept,
-   *     but not the log for them
+   * @param interval the time between backups; members without one for twice as long count as gone:
+   *     unless they were removed, their backups are kept, but not the log for them
    */
-  Result run(Taken taken, Instant alive) throws IOException {
+  Result run(Taken taken, Duration interval) throws IOException {
     Archive archive = Archive.of(new ArchiveDirectory(store, Identities.NONE));
     Instant now = taken.name().at();
+    Instant alive = now.minus(interval.multipliedBy(2));
     List<ArchivedCluster> clusters = archive.clusters(Archive.MemberLookup.NONE, now);
     List<ArchivedCluster> own = clustersOf(memberId, clusters);
     ArchivedCluster cluster =
         own.stream()
             .filter(each -> each.lines().contains(taken.line()))
             .findFirst()
+            .or(() -> clusterOfFirstBackup(taken, own, clusters))
             .orElse(own.size() == 1 ? own.get(0) : null);
     if (cluster == null) {
       logWhyAllAreKept(own);
@@ -73,14 +77,15 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
     backups.removeAll(old);
     List<BackupName> kept = new ArrayList<>(List.of(taken.name()));
     backups.stream().filter(backup -> backup.memberId() == memberId).forEach(kept::add);
-    List<BackupName> orphans = orphans(clusters, cluster, kept);
+    List<BackupName> orphans = orphans(clusters, cluster, kept, interval);
     backups.removeAll(orphans);
     List<String> removed = remove(old);
     removed.addAll(remove(orphans));
     ClusterLabel.deleteUnused(store, removedMembers);
     Set<String> needed = new TreeSet<>();
     for (BackupName backup : backups) {
-      if (backup.memberId() == memberId || isAlive(backup.memberId(), backups, alive)) {
+      boolean expires = removedMembers.contains(backup.memberId()) && isOlder(backup, taken.name());
+      if (backup.memberId() == memberId || expires || isAlive(backup.memberId(), backups, alive)) {
         needed.add(backup.text());
       }
     }
@@ -91,12 +96,48 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
     return clusters.stream().filter(cluster -> cluster.memberIds().contains(member)).toList();
   }
 
-  /** The backups of removed members that are older than all that this member keeps. */
+  /** No log names a new member yet, but it knows which one it continues. */
+  private static Optional<ArchivedCluster> clusterOfFirstBackup(
+      Taken taken, List<ArchivedCluster> own, List<ArchivedCluster> clusters) {
+    boolean first =
+        own.size() == 1 && own.get(0).id() == 0 && own.get(0).restorePaths().size() == 1;
+    return clusters.stream()
+        .filter(each -> first && each.lines().contains(taken.line()))
+        .findFirst();
+  }
+
+  /**
+   * The backups of removed members that a full set of newer ones has replaced. Short-lived members
+   * never have a full set of their own, so theirs count together; but only against backups that are
+   * as old as such a set, or a few deployments would displace the whole history.
+   *
+   * @param kept this member's backups, the one just taken first
+   */
   private List<BackupName> orphans(
-      List<ArchivedCluster> clusters, ArchivedCluster own, List<BackupName> kept) {
-    if (count == 0 || kept.size() < count) {
+      List<ArchivedCluster> clusters,
+      ArchivedCluster own,
+      List<BackupName> kept,
+      Duration interval) {
+    if (count == 0) {
       return List.of();
     }
+    BackupName taken = kept.get(0);
+    List<BackupName> older = ofRemovedMembers(clusters, own);
+    older.removeIf(backup -> !isOlder(backup, taken));
+    List<BackupName> all = new ArrayList<>(kept);
+    all.addAll(older);
+    return older.stream()
+        .filter(
+            backup -> {
+              boolean expired =
+                  Duration.between(backup.at(), taken.at()).dividedBy(interval) > count;
+              return (expired ? all : kept).stream().filter(each -> isOlder(backup, each)).count()
+                  >= count;
+            })
+        .toList();
+  }
+
+  private List<BackupName> ofRemovedMembers(List<ArchivedCluster> clusters, ArchivedCluster own) {
     List<BackupName> orphans = new ArrayList<>();
     for (long member : removedMembers) {
       // Once the log after them is gone, they form a group without a cluster ID. If another
@@ -108,7 +149,6 @@ record BackupRetention(BackupStore store, long memberId, long count, Set<Long> r
         groups.get(0).restorePaths().stream()
             .map(Archive.RestorePath::backup)
             .filter(backup -> backup.memberId() == member)
-            .filter(backup -> kept.stream().allMatch(each -> isOlder(backup, each)))
             .forEach(orphans::add);
       }
     }

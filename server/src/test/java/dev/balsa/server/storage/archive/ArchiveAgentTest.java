@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.HardState;
@@ -13,6 +18,8 @@ import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.platform.env.ManualEnvironment;
 import dev.balsa.server.platform.env.StandIn;
 import dev.balsa.server.platform.metrics.Metrics;
+import dev.balsa.server.storage.backup.BackupAgent;
+import dev.balsa.server.storage.backup.BackupConfig;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.WalMetadata;
@@ -58,6 +65,7 @@ class ArchiveAgentTest {
     private final ManualEnvironment environment;
     private final WalConfig config =
         WalConfig.DEFAULT.withSegmentBytes(20_000).withAllocateAheadBytes(0).withMaxSegments(3);
+    private final Metrics metrics = new Metrics();
     private Wal wal;
     private long written;
     private boolean leader;
@@ -80,7 +88,7 @@ class ArchiveAgentTest {
           new ArchiveAgent(
               new ArchiveConfig(BACKUPS, LOG, LAG_NANOS, Recipients.NONE, this::findDrive),
               environment,
-              new Metrics().archive,
+              metrics.archive,
               this,
               coordination);
     }
@@ -279,6 +287,67 @@ class ArchiveAgentTest {
       machine.agent.onClose();
       machine.wal.close();
     }
+  }
+
+  private void commitOne() {
+    long index = committed.size() + 1L;
+    committed.add(new Entry(1, index, EntryType.NORMAL, ("entry " + index).getBytes(UTF_8)));
+  }
+
+  @Test
+  void theLagGrowsWhileTheAgentIsBlocked() throws IOException {
+    commitOne();
+    Machine machine = new Machine(1, 1);
+    machine.follow();
+    machine.agent.doWork(machine.environment.clock().nanoTime());
+    machine.environment.advance(60 * SECOND);
+    assertEquals(0, machine.metrics.archive.lagSeconds.get(), "everything is archived");
+
+    commitOne();
+    machine.follow();
+    machine.environment.advance(60 * SECOND);
+    assertTrue(machine.metrics.archive.lagSeconds.get() >= 60);
+    machine.agent.onFailure(new IllegalStateException("planted"));
+    assertEquals(1, machine.metrics.archive.failing.get());
+  }
+
+  @Test
+  void membersThatLiveForOneBackupEachDoNotFillTheDirectory() throws IOException {
+    long day = 86_400 * SECOND;
+    try (Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
+      for (int id = 1; id <= 20; id++) {
+        commitOne();
+        store.beginBatch();
+        store.apply(Op.Put.of(new byte[1], new byte[1]));
+        store.putAux(Space.MEMBERS_REMOVED, Long.toHexString(id - 1).getBytes(UTF_8), new byte[1]);
+        store.commitBatch(committed.size(), 1);
+        Machine machine = new Machine(id, id);
+        machine.environment.advance(id * day);
+        machine.follow();
+        BackupAgent backups =
+            new BackupAgent(
+                new BackupConfig(BACKUPS, day, 3, "3.7.0", Recipients.NONE, BackupMount.NONE),
+                machine.environment,
+                machine.metrics.backup,
+                id,
+                store::snapshot,
+                () -> store.view().revision(),
+                machine.coordination);
+        for (int second = 0; second < 60; second++) {
+          machine.environment.advance(SECOND);
+          machine.agent.doWork(machine.environment.clock().nanoTime());
+          backups.doWork(machine.environment.clock().nanoTime());
+        }
+        machine.agent.onClose();
+        machine.wal.close();
+      }
+    }
+    ArchiveDirectory directory = new ArchiveDirectory(shared, BACKUPS);
+    assertEquals(
+        List.of(17L, 18L, 19L, 20L),
+        directory.backups().stream().map(BackupName::memberId).sorted().toList());
+    assertTrue(directory.segments().size() < 10, directory.segments().toString());
+    assertEquals(committed.size(), lastOfCheckedWays("short-lived members"));
   }
 
   @Test

@@ -212,6 +212,38 @@ class BackupAgentTest {
   }
 
   @Test
+  void manyShortLivedMembersDoNotDisplaceTheHistory() throws Exception {
+    for (int id = 1; id <= 5; id++) {
+      strange("balsa-%d-19700101T00000%dZ-r1.db".formatted(id, id));
+      removeMember(String.valueOf(id));
+    }
+    takeBackups(agent(3), 1);
+    assertEquals(6, disk.list(DIRECTORY).size());
+  }
+
+  @Test
+  void aBackupIsOverdueUntilItIsCompleteAlsoWhileTheAgentIsBlocked() {
+    BackupAgent agent = agent(7);
+    run(agent);
+    environment.advance(INTERVAL_NANOS);
+    assertEquals(0, metrics.overdueSeconds.get());
+    agent.doWork(environment.clock().nanoTime());
+    environment.advance(INTERVAL_NANOS / 2);
+    assertEquals(1_800, metrics.overdueSeconds.get());
+    run(agent);
+    assertEquals(0, metrics.overdueSeconds.get());
+
+    environment.advance(2 * INTERVAL_NANOS);
+    disk.capacityBytes(1);
+    BackupAgent restarted = agent(7);
+    run(restarted);
+    assertEquals(5_400, metrics.overdueSeconds.get(), "a restart hides nothing");
+    metrics.failing.set(0);
+    restarted.onFailure(new IllegalStateException("planted"));
+    assertEquals(1, metrics.failing.get());
+  }
+
+  @Test
   void aRetentionOfZeroKeepsTheBackupsOfRemovedMembers() throws Exception {
     strange("balsa-dead-19700101T000000Z-r1.db");
     removeMember("dead");
