@@ -49,10 +49,10 @@ final class GoJson {
   }
 
   private static void add(JsonObject json, FieldDescriptor field, Object value) {
-    if (field.getContainingOneof() != null) {
+    if (field.getRealContainingOneof() != null) {
       JsonObject choice = new JsonObject();
       choice.add(camel(field.getName()), one(field, value));
-      json.add(camel(field.getContainingOneof().getName()), choice);
+      json.add(camel(field.getRealContainingOneof().getName()), choice);
     } else if (field.isRepeated()) {
       JsonArray array = new JsonArray();
       ((List<?>) value).forEach(each -> array.add(one(field, each)));

@@ -8,6 +8,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
 import dev.balsa.programs.Ports;
+import dev.balsa.server.platform.env.Build;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -61,6 +62,9 @@ class ClusterCommandTest {
       String status = awaitStatus(ctl, "Survives:    the failure of 1 voter\n");
       assertContains("Zones:       eu (3 voters)\n", status);
       assertContains("Automation:  off\n", status);
+      assertContains("Release:     " + Build.CURRENT.label() + "\n", status);
+      String json = ctl.balsactl("", "cluster", "status", "-w", "json").out();
+      assertContains("\"leader_priority\":1", json);
       assertContains("run all voters with --balsa-join", refused(ctl, "cluster", "pause"));
 
       cluster.member(1).stop();
