@@ -49,12 +49,22 @@ public enum FileDamage {
 
   /** The largest file with this suffix in the log or the store of a data directory. */
   public static Path largest(Path dataDir, String suffix) throws IOException {
-    Path directory = dataDir.resolve("member").resolve(suffix.equals(".wal") ? "wal" : "store");
+    Path directory = suffix.equals(".wal") ? dataDir.resolve("member/wal") : store(dataDir);
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> file.toString().endsWith(suffix))
           .max(Comparator.comparingLong(file -> file.toFile().length()))
           .orElseThrow(() -> new IOException("no " + suffix + " file in " + directory));
+    }
+  }
+
+  /** The store in a data directory; one that came as a snapshot has a suffix until a restart. */
+  public static Path store(Path dataDir) throws IOException {
+    try (Stream<Path> entries = Files.list(dataDir.resolve("member"))) {
+      return entries
+          .filter(each -> each.getFileName().toString().startsWith("store"))
+          .max(Comparator.naturalOrder())
+          .orElseThrow(() -> new IOException("no store in " + dataDir));
     }
   }
 

@@ -9,6 +9,7 @@ import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.storage.store.DamageMarker;
+import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.Wal;
@@ -58,7 +59,7 @@ final class DamageHandler {
           recorded.get());
     }
     boolean hasFiles =
-        Wal.exists(disk, config.walDir()) || disk.exists(config.memberDir().resolve("store"));
+        Wal.exists(disk, config.walDir()) || DataDirectories.hasStore(disk, config.memberDir());
     marker = hasFiles && !EtcdStub.isEtcds(disk, config.memberDir()) ? file : null;
     return recorded;
   }

@@ -92,7 +92,8 @@ record Bootstrap(
                 + " is missing, but the store has applied it up to index "
                 + store.appliedIndex()
                 + ": set --wal-dir to the directory of the log; if it is lost, rebuild this member"
-                + " (balsactl member rebuild), or restore a backup");
+                + " (balsactl member rebuild), or restore a backup",
+            new DataDamagedException("its log is missing"));
       }
       long clusterId =
           membership.joined().map(JoinedCluster::id).orElseGet(() -> clusterIdOf(firstMembers));

@@ -69,11 +69,7 @@ final class DamagedMembers {
     heal("log flipped at start", run.awaitLeader(), true, of(FileDamage.FLIPPED_BYTE, ".wal"));
     heal("log truncated at start", run.randomFollower(), true, of(FileDamage.TRUNCATION, ".wal"));
     heal("table truncated at start", run.randomFollower(), true, of(FileDamage.TRUNCATION, ".sst"));
-    heal(
-        "store missing",
-        run.awaitLeader(),
-        true,
-        data -> Scratch.delete(data.resolve("member/store")));
+    heal("store missing", run.awaitLeader(), true, data -> Scratch.delete(FileDamage.store(data)));
     heal("hashes differ", run.randomFollower(), true, DamagedMembers::forgeFirstRevision);
     damageWithoutALeader();
     damageTwo();
@@ -86,8 +82,8 @@ final class DamagedMembers {
   }
 
   /** Changes a value, with correct checksums, as a fault in memory would. */
-  private static void forgeFirstRevision(Path data) {
-    try (RocksBackend store = RocksBackend.open(data.resolve("member/store"))) {
+  private static void forgeFirstRevision(Path data) throws IOException {
+    try (RocksBackend store = RocksBackend.open(FileDamage.store(data))) {
       Batch forgery = new Batch();
       store.scan(
           Space.KEY,

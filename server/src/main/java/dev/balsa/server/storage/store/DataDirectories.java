@@ -5,6 +5,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -107,6 +108,11 @@ public final class DataDirectories {
               + " is unfinished: balsautl is still creating it, or was interrupted; if so, run that"
               + " command again");
     }
+  }
+
+  /** Whether a member has a store; one that came as a snapshot has another name until a restart. */
+  public static boolean hasStore(Disk disk, Path memberDir) throws IOException {
+    return disk.exists(memberDir) && new StoreGenerations(disk, memberDir).hasStore();
   }
 
   private static boolean leadsToOneOf(Set<Path> expected, Path entry) {
