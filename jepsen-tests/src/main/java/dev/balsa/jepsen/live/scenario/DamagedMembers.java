@@ -31,8 +31,7 @@ final class DamagedMembers {
           "--balsa-voter-timeout=10s",
           "--balsa-verify-interval=5s",
           "--corrupt-check-time=3s",
-          "--snapshot-count=100",
-          "--snapshot-catchup-entries=50");
+          "--snapshot-count=100");
 
   /** The first key, which the clients never read. */
   private static final String FORGED_KEY = "forged";
