@@ -16,6 +16,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -26,4 +27,8 @@ jobs:
           sudo systemctl mask etcd
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client
-      - run: mvn -B -ntp verify -Pextended
+      - name: Build the previous release for the rollback test
+        run: |
+          git worktree add "$RUNNER_TEMP/previous" 182f6760
+          mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package
+      - run: mvn -B -ntp verify -Pextended -Dbalsa.previous="$RUNNER_TEMP/previous"

@@ -1,0 +1,396 @@
+package dev.balsa.tools.upgrades;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Ports;
+import dev.balsa.programs.ServerProcess;
+import dev.balsa.tools.balsactl.BalsaCtlRun;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster that was upgraded from the previous release can go back to it, until the upgrade is
+ * finished. Runs real processes; {@code -Dbalsa.previous=DIRECTORY} names a built checkout of that
+ * release.
+ */
+@Tag("extended")
+class RollbackTest {
+
+  private static final Path CURRENT = Path.of("..").toAbsolutePath().normalize();
+  private static final String UNFINISHED = "the upgrade is unfinished";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path directory;
+
+  private final List<ServerProcess> members = new ArrayList<>();
+  private final Map<String, String> written = new TreeMap<>();
+  private Path previous;
+  private boolean embedded;
+  private String lease;
+
+  @BeforeEach
+  void findPreviousRelease() {
+    String checkout = System.getProperty("balsa.previous", "");
+    assumeFalse(checkout.isEmpty(), "set -Dbalsa.previous to a build of the previous release");
+    previous = Path.of(checkout).toAbsolutePath();
+  }
+
+  @AfterEach
+  void stopMembers() {
+    members.forEach(ServerProcess::close);
+  }
+
+  @Test
+  void anEncryptedStandaloneServerCanGoBack() throws Exception {
+    describe(1, false, encryption());
+    startAll(previous);
+    grantLease();
+    for (Consumer<ServerProcess> stop :
+        List.<Consumer<ServerProcess>>of(ServerProcess::terminate, ServerProcess::kill)) {
+      for (Path release : List.of(CURRENT, previous)) {
+        work();
+        stop.accept(members.get(0));
+        startAll(release);
+        assertNothingIsLost();
+      }
+    }
+    members.get(0).terminate();
+    startAll(CURRENT);
+    awaitStatus(UNFINISHED);
+    assertThePreviousReleaseRestoresABackup();
+    ok(0, "cluster", "finish-upgrade");
+    await(() -> !ok(0, "cluster", "status").contains(UNFINISHED), () -> "the notice to go");
+  }
+
+  @Test
+  void aClusterWithFixedMembersCanGoBack() throws Exception {
+    describe(3, false);
+    goBackAndForth();
+  }
+
+  @Test
+  void anEncryptedSelfManagingClusterCanGoBack() throws Exception {
+    Path secret = Files.writeString(directory.resolve("secret"), "a secret that all members share");
+    describe(3, true, encryption(), "--balsa-join-secret-file=" + secret);
+    goBackAndForth();
+  }
+
+  @Test
+  void anEmbeddedClusterCanGoBack() throws Exception {
+    embedded = true;
+    describe(3, true);
+    goBackAndForth();
+  }
+
+  @Test
+  void aClusterFoundedByBothReleasesCountsAsUpgraded() throws Exception {
+    describe(3, true);
+    launch(0, CURRENT);
+    launch(1, CURRENT);
+    launch(2, previous);
+    awaitAll();
+    grantLease();
+    work();
+    awaitStatus(UNFINISHED);
+    members.get(2).terminate();
+    start(2, CURRENT);
+    work();
+    members.forEach(ServerProcess::kill);
+    startAll(previous);
+    assertNothingIsLost();
+  }
+
+  private void goBackAndForth() throws Exception {
+    startAll(previous);
+    grantLease();
+    work();
+
+    members.get(0).terminate();
+    catchUpBySnapshot(0, CURRENT);
+    Output refused = ctl(0, "cluster", "finish-upgrade");
+    assertNotEquals(0, refused.exit());
+    assertTrue(refused.err().contains("(m1) runs an older release"), refused.err());
+    members.get(1).kill();
+    start(1, CURRENT);
+    members.get(2).terminate();
+    start(2, CURRENT);
+    work();
+    awaitStatus(UNFINISHED);
+    assertTrue(log(0).contains(UNFINISHED));
+    assertThePreviousReleaseRestoresABackup();
+
+    members.get(2).kill();
+    catchUpBySnapshot(2, previous);
+    members.get(1).terminate();
+    start(1, previous);
+    work();
+    members.get(0).kill();
+    start(0, previous);
+    work();
+    assertNothingIsLost();
+
+    members.forEach(ServerProcess::terminate);
+    startAll(CURRENT);
+    work();
+    members.forEach(ServerProcess::kill);
+    startAll(previous);
+    work();
+    assertNothingIsLost();
+
+    finishAndTryToGoBack();
+  }
+
+  private void finishAndTryToGoBack() throws Exception {
+    members.forEach(ServerProcess::kill);
+    launch(0, CURRENT, "--balsa-finish-upgrade=" + embedded);
+    launch(1, CURRENT);
+    launch(2, CURRENT);
+    awaitAll();
+    if (!embedded) {
+      ok(1, "cluster", "finish-upgrade");
+    }
+    for (int i = 0; i < members.size(); i++) {
+      int at = i;
+      await(
+          () -> ok(at, "cluster", "status", "-w", "json").contains("\"format\":2"), () -> log(at));
+    }
+    members.get(2).terminate();
+    launch(2, previous);
+    String status = awaitStatus("m2 is too-old");
+    assertTrue(status.contains("Survives:    no failure"), status);
+    assertTrue(log(0).contains("its release is too old"));
+    assertFalse(members.get(2).wasReady());
+    put(0);
+    members.get(2).kill();
+    start(2, CURRENT);
+    await(() -> !ok(0, "cluster", "status").contains("too-old"), () -> "m2 to be accepted");
+    assertNothingIsLost();
+  }
+
+  private String encryption() throws IOException {
+    Path key = Files.writeString(directory.resolve("key"), "A".repeat(42) + "E=\n");
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    return "--balsa-encryption-key-file=" + key;
+  }
+
+  /** The logs are short, so that a member that was down needs a snapshot. */
+  private void describe(int size, boolean selfManaging, String... more) {
+    int[] ports = Ports.free(2 * size);
+    String peers =
+        IntStream.range(0, size)
+            .mapToObj(i -> (selfManaging ? "" : "m" + i + "=") + Ports.url(ports[size + i]))
+            .collect(Collectors.joining(","));
+    for (int i = 0; i < size; i++) {
+      List<String> flags = new ArrayList<>(List.of(more));
+      flags.add("--name=m" + i);
+      flags.add("--initial-advertise-peer-urls=" + Ports.url(ports[size + i]));
+      flags.add((selfManaging ? "--balsa-join=" : "--initial-cluster=") + peers);
+      flags.addAll(List.of("--snapshot-count=10", "--snapshot-catchup-entries=2"));
+      flags.addAll(List.of("--balsa-backup-dir=" + backups(i), "--balsa-backup-lag=1s"));
+      Path data = directory.resolve("m" + i);
+      members.add(
+          new ServerProcess(
+              CURRENT,
+              data,
+              ports[i],
+              ports[size + i],
+              flags,
+              directory.resolve("m" + i + ".log"),
+              Map.of("BALSA_JAVA_OPTS", "-XX:TieredStopAtLevel=1")));
+    }
+  }
+
+  private Path backups(int member) {
+    return directory.resolve("backups-m" + member);
+  }
+
+  private Path program(Path release) throws IOException {
+    if (!embedded) {
+      return release.resolve("server/bin/balsa");
+    }
+    Path script = Files.createTempFile(directory, "application", ".sh");
+    Files.writeString(
+        script,
+        "#!/bin/sh\nexec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s/*:%s' %s \"$@\"\n"
+            .formatted(
+                System.getProperty("java.home"),
+                release.resolve("server/target/launch/lib"),
+                CURRENT.resolve("tools/target/test-classes"),
+                EmbeddedProgram.class.getName()));
+    return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private void launch(int member, Path release, String... flags) throws IOException {
+    members.get(member).becomes(program(release));
+    members.get(member).launch(flags);
+  }
+
+  private void start(int member, Path release) throws Exception {
+    launch(member, release);
+    members.get(member).awaitReady();
+  }
+
+  private void startAll(Path release) throws Exception {
+    for (int i = 0; i < members.size(); i++) {
+      launch(i, release);
+    }
+    awaitAll();
+  }
+
+  private void awaitAll() throws Exception {
+    for (ServerProcess member : members) {
+      member.awaitReady();
+    }
+  }
+
+  /** Both other members run the other release, so the snapshot comes from that. */
+  private void catchUpBySnapshot(int member, Path release) throws Exception {
+    for (int i = 0; i < 60; i++) {
+      put((member + 1) % members.size());
+    }
+    int before = log(member).length();
+    start(member, release);
+    await(() -> log(member).indexOf("installed snapshot", before) >= 0, () -> log(member));
+    work();
+    assertNothingIsLost();
+  }
+
+  private void grantLease() {
+    lease = ok(0, "lease", "grant", "600").split(" ", -1)[1];
+    ok(0, "put", "leased", "yes", "--lease", lease);
+    written.put("leased", "yes");
+  }
+
+  /** Writes and renews the lease through every member, so also through one of another release. */
+  private void work() {
+    for (int i = 0; i < members.size(); i++) {
+      put(i);
+      assertTrue(ok(i, "lease", "keep-alive", "--once", lease).contains("TTL(600)"));
+    }
+  }
+
+  private void put(int member) {
+    String key = "key-%04d".formatted(written.size());
+    ok(member, "put", key, "through m" + member);
+    written.put(key, "through m" + member);
+  }
+
+  private String expectedKeys() {
+    return written.entrySet().stream()
+        .map(each -> each.getKey() + "\n" + each.getValue() + "\n")
+        .collect(Collectors.joining());
+  }
+
+  private void assertNothingIsLost() {
+    List<String> hashes = new ArrayList<>();
+    for (int i = 0; i < members.size(); i++) {
+      assertEquals(expectedKeys(), ok(i, "get", "--prefix", ""), "m" + i);
+      assertTrue(ok(i, "lease", "timetolive", lease, "--keys").contains("[leased]"));
+      hashes.add(ok(i, "endpoint", "hashkv").split(", ", -1)[1].strip());
+    }
+    assertEquals(1, hashes.stream().distinct().count(), hashes.toString());
+  }
+
+  /** Of a snapshot, and of the backup directory to which both releases have written. */
+  private void assertThePreviousReleaseRestoresABackup() throws Exception {
+    Path snapshot = directory.resolve("snapshot.db");
+    ok(0, "snapshot", "save", snapshot.toString());
+    assertEquals(expectedKeys(), restoredKeys(snapshot.toString()));
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    String keys = restoredKeys("--backup-dir=" + backups(0));
+    while (!keys.equals(expectedKeys()) && System.nanoTime() - end < 0) { // the archive lags
+      keys = restoredKeys("--backup-dir=" + backups(0));
+    }
+    assertEquals(expectedKeys(), keys);
+  }
+
+  private String restoredKeys(String source) throws Exception {
+    Path data = Files.createTempDirectory(directory, "restored").resolve("data");
+    String tool = previous.resolve("tools/bin/balsautl").toString();
+    Process restore =
+        new ProcessBuilder(tool, "snapshot", "restore", source, "--data-dir=" + data)
+            .redirectErrorStream(true)
+            .start();
+    String said = new String(restore.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, restore.waitFor(), said);
+    try (ServerProcess server = new ServerProcess(previous.resolve("server/bin/balsa"), data)) {
+      server.start();
+      return ctl(server, "get", "--prefix", "").out();
+    }
+  }
+
+  private String awaitStatus(String words) {
+    String[] status = {""};
+    await(
+        () -> {
+          status[0] = ok(0, "cluster", "status");
+          return status[0].contains(words);
+        },
+        () -> words + " in\n" + status[0]);
+    return status[0];
+  }
+
+  /** Repeats a command until it succeeds, because there may be an election. */
+  private String ok(int member, String... command) {
+    Output[] last = new Output[1];
+    await(
+        () -> {
+          last[0] = ctl(member, command);
+          return last[0].exit() == 0;
+        },
+        () -> String.join(" ", command) + " at m" + member + ": " + last[0].err());
+    return last[0].out();
+  }
+
+  private Output ctl(int member, String... command) {
+    return ctl(members.get(member), command);
+  }
+
+  private static Output ctl(ServerProcess server, String... command) {
+    List<String> words = new ArrayList<>(List.of("--endpoints=127.0.0.1:" + server.clientPort()));
+    words.addAll(List.of(command));
+    return BalsaCtlRun.run(new byte[0], words.toArray(String[]::new));
+  }
+
+  private void await(BooleanSupplier condition, Supplier<String> what) {
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - end < 0, () -> "logs in " + directory + "; " + what.get());
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+    }
+  }
+
+  private String log(int member) {
+    try {
+      return Files.readString(directory.resolve("m" + member + ".log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
