@@ -86,6 +86,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "balsa"
     app.kubernetes.io/instance: "balsa"
+  annotations: {pod-checksum: "856b53bacda70b24a0bab3b79bb7d56210e7d5d55f4bfbcf32c72c760ae1dba3"}
 spec:
   serviceName: balsa-peers
   replicas: 3

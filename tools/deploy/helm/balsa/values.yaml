@@ -80,6 +80,9 @@ backup:
   # For stores other than AWS.
   endpoint: ""
   region: ""
+  # A Secret with the certificate of the store's private authority.
+  caSecret: ""
+  caFilename: ca.crt
   # With AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Not needed if the service account has a role.
   existingSecret: ""
   interval: 24h
@@ -102,12 +105,14 @@ audit:
   enabled: false
   methods: writes
 
+# With the mode "revision", the retention is a number of revisions.
 autoCompactionMode: periodic
 autoCompactionRetention: 48h
 quotaBackendBytes: 4294967296
 logLevel: info
 # Every flag of the server has a variable.
 extraEnvVars: []
+# These two override compaction, quota, logging, backups and auditing, but not the names, URLs and files that the chart sets.
 extraEnvVarsCM: ""
 extraEnvVarsSecret: ""
 extraVolumes: []
@@ -127,6 +132,7 @@ serviceAccount:
   name: ""
   annotations: {}
 
+# A default follows your value where the request would otherwise be above the limit.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 1Gi}
@@ -161,6 +167,9 @@ containerSecurityContext:
 startupProbe: {periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
 livenessProbe: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
 readinessProbe: {periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 3}
+
+# true: restart the pods in an upgrade although one that is not ready puts the quorum at risk.
+forceRollout: false
 
 pdb:
   create: true

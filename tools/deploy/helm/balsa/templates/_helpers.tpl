@@ -58,28 +58,28 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 balsa/{{ .Release.Namespace }}/{{ include "balsa.name" . }}
 {{- end -}}
 
-{{/* Refuses values that would lose the quorum or cannot work. */}}
-{{- define "balsa.validate" -}}
-{{- $values := .Values -}}
-{{- $backup := $values.backup -}}
-{{- if and $backup.url $backup.existingClaim -}}
-{{- fail "backup.url and backup.existingClaim are two places for backups: set one of them" -}}
-{{- else if and $backup.restore (not (or $backup.url $backup.existingClaim)) -}}
-{{- fail "backup.restore needs backups: set backup.url or backup.existingClaim" -}}
-{{- else if and $backup.restore $backup.recipient (not $backup.identitySecret) -}}
-{{- fail "backup.restore cannot read encrypted backups without backup.identitySecret" -}}
-{{- else if and $values.auth.client.enableAuthentication (not $values.auth.client.secureTransport) -}}
-{{- fail "auth.client.enableAuthentication needs auth.client.secureTransport" -}}
-{{- else if and $values.auth.rbac.create (not $values.auth.peer.secureTransport) (not $values.auth.peer.joinSecret.enabled) -}}
-{{- fail "a cluster with users admits no new member without auth.peer.secureTransport or auth.peer.joinSecret.enabled" -}}
+{{/* A Kubernetes quantity, such as 512Mi or 250m, as a number. */}}
+{{- define "balsa.quantity" -}}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) -}}
+{{- $factors := dict "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- mulf (trimSuffix $unit (toString .)) (get $factors $unit | default 1) -}}
 {{- end -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "balsa.name" .) -}}
-{{- $replicas := int $values.replicaCount -}}
-{{- if and $values.persistence.enabled (gt $replicas 0) (lt $replicas (min .spec.replicas $values.voters)) -}}
-{{- fail (printf "replicaCount=%d would stop voters that no member can replace: first run `balsactl cluster set-voters %d`, and set voters=%d" $replicas $replicas $replicas) -}}
-{{- end -}}
-{{- if ne (contains "https://0.0.0.0:2380" (toJson .spec.template)) $values.auth.peer.secureTransport -}}
-{{- fail "an upgrade cannot change auth.peer.secureTransport, because members with and without TLS cannot reach each other" -}}
+
+{{/* Kubernetes rejects a request above its limit. Where one of the two is the default of values.yaml, it follows the other. */}}
+{{- define "balsa.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) -}}
+{{- range $kind, $default := dict "cpu" "500m" "memory" "1Gi" -}}
+{{- $request := get ($resources.requests | default dict) $kind -}}
+{{- $limit := get ($resources.limits | default dict) $kind -}}
+{{- if and $request $limit (gt (include "balsa.quantity" $request | float64) (include "balsa.quantity" $limit | float64)) -}}
+{{- if eq (toString $request) $default -}}
+{{- $_ := set $resources.requests $kind $limit -}}
+{{- else if and (eq $kind "memory") (eq (toString $limit) $default) -}}
+{{- $_ := set $resources.limits $kind $request -}}
+{{- else -}}
+{{- fail (printf "resources.requests.%s is above resources.limits.%s" $kind $kind) -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+{{- toYaml $resources -}}
 {{- end -}}

@@ -63,6 +63,9 @@ ETCD_BALSA_BACKUP_RESTORE: {{ $backup.restore | quote }}
 ETCD_BALSA_BACKUP_RECIPIENT: {{ $backup.recipient | quote }}
 AWS_ENDPOINT_URL: {{ $backup.endpoint | quote }}
 AWS_REGION: {{ $backup.region | quote }}
+{{- if $backup.caSecret }}
+AWS_CA_BUNDLE: /etc/balsa/backup-ca/{{ $backup.caFilename | default "ca.crt" }}
+{{- end }}
 {{- if $backup.identitySecret }}
 ETCD_BALSA_BACKUP_IDENTITY: /etc/balsa/backup/identity
 {{- end }}
@@ -79,6 +82,22 @@ ETCD_BALSA_ENCRYPTION_PREVIOUS_KEY_FILE: /etc/balsa/encryption/{{ . }}
 ETCD_BALSA_AUDIT_LOG: stdout
 ETCD_BALSA_AUDIT_METHODS: {{ $values.audit.methods | quote }}
 {{- end }}
+{{- end -}}
+
+{{/* The variables that extraEnvVarsCM and extraEnvVarsSecret may override. The others tie a member to its data and its peers. */}}
+{{- define "balsa.tunable" -}}
+^(AWS_|ETCD_(AUTO_COMPACTION_|QUOTA_|LOG_|BALSA_(BACKUP_|AUDIT_|OBSERVER_TIMEOUT|LEADER_PRIORITY)))
+{{- end -}}
+
+{{/* The chart's values for them; none if there is nothing that could override them. */}}
+{{- define "balsa.defaults" -}}
+{{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret -}}
+{{- range $variable, $value := include "balsa.settings" . | fromYaml }}
+{{- if and $value (regexMatch (include "balsa.tunable" $) $variable) (not (contains "$(" (toString $value))) }}
+{{ $variable }}: {{ quote $value }}
+{{- end }}
+{{- end }}
+{{- end -}}
 {{- end -}}
 
 {{/* Helm reads numbers as floating point, and would print large ones with an exponent. */}}
@@ -103,6 +122,9 @@ join: {{ $auth.peer.joinSecret.existingSecret | default (printf "%s-join" $name)
 {{- end }}
 {{- with .Values.backup.identitySecret }}
 backup: {{ quote . }}
+{{- end }}
+{{- with .Values.backup.caSecret }}
+backup-ca: {{ quote . }}
 {{- end }}
 {{- with .Values.encryption.existingSecret }}
 encryption: {{ quote . }}

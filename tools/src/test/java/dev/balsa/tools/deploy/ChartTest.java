@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +38,7 @@ class ChartTest {
       "auth.client.secureTransport=true,auth.client.enableAuthentication=true,"
           + "auth.certManager.enabled=true,backup.url=s3://b/p,backup.restore=true,"
           + "backup.recipient=age1x,backup.identitySecret=age,encryption.existingSecret=keys,"
-          + "encryption.previousKeyFilename=old,audit.enabled=true,persistence.enabled=false,"
+          + "backup.caSecret=authority,encryption.previousKeyFilename=old,audit.enabled=true,persistence.enabled=false,"
           + "metrics.serviceMonitor.enabled=true,metrics.prometheusRule.enabled=true";
 
   @TempDir Path directory;
@@ -123,6 +124,107 @@ class ChartTest {
     assertFalse(rules.toString().contains("job=~"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "resources.limits.memory=512Mi, requests.memory, 512Mi",
+    "resources.limits.memory=4Gi, requests.memory, 1Gi",
+    "resources.limits.cpu=250m, requests.cpu, 250m",
+    "resources.limits.cpu=2, requests.cpu, 500m",
+    "resources.requests.memory=1.5Gi, limits.memory, 1.5Gi"
+  })
+  void defaultResourcesGiveWay(String values, String path, String expected) throws Exception {
+    assertEquals(expected, text(render(values).container(), "resources." + path));
+  }
+
+  @Test
+  void anOwnProbeZoneOrTemporaryDirectoryReplacesTheCharts() throws Exception {
+    Manifest manifest =
+        render(
+            "livenessProbe.tcpSocket.port=2379,extraEnvVars[0].name=ETCD_BALSA_ZONE,extraEnvVars[0].value=a,"
+                + "extraVolumeMounts[0].name=big,extraVolumeMounts[0].mountPath=/tmp");
+    assertFalse(map(manifest.container(), "livenessProbe").containsKey("httpGet"));
+    String container = manifest.container().toString();
+    assertEquals(container.indexOf("ETCD_BALSA_ZONE"), container.lastIndexOf("ETCD_BALSA_ZONE"));
+    assertEquals(container.indexOf("/tmp"), container.lastIndexOf("/tmp"));
+  }
+
+  @Test
+  void anExtraConfigMapOverridesTheDefaultsAndAChangedDefaultRestartsThePods() throws Exception {
+    Manifest manifest = render("extraEnvVarsCM=mine");
+    assertFalse(manifest.container().get("env").toString().contains("ETCD_QUOTA_BACKEND_BYTES"));
+    assertEquals(
+        "4294967296", text(manifest.ofKind("ConfigMap").get(1), "data.ETCD_QUOTA_BACKEND_BYTES"));
+    assertEquals(
+        List.of("balsa-size", "balsa-defaults", "mine"),
+        ((List<?>) manifest.container().get("envFrom"))
+            .stream().map(each -> text(each, "configMapRef.name")).toList());
+    assertNotEquals(
+        value(manifest.ofKind("StatefulSet").get(0), "spec.template"),
+        value(
+            render("extraEnvVarsCM=mine,logLevel=debug").ofKind("StatefulSet").get(0),
+            "spec.template"));
+  }
+
+  /** Renders the chart and its notes against a cluster that has the chart's defaults installed. */
+  private Output upgrade(String ready, String values) throws Exception {
+    String base = "pdb.create=false,networkPolicy.enabled=false,serviceAccount.create=false,";
+    String checksum =
+        text(
+            render(base + "voters=3").ofKind("StatefulSet").get(0),
+            "metadata.annotations.pod-checksum");
+    try (MockApiServer api = new MockApiServer()) {
+      api.put(
+          "apps/v1",
+          "StatefulSet",
+          "balsa",
+          "'metadata':{'name':'balsa','annotations':{'pod-checksum':'%s'}},'spec':{'replicas':%d,'template':{'peers':'https://0.0.0.0:2380'}}"
+              .formatted(checksum, ready.length()));
+      api.put("v1", "ConfigMap", "mine", "'metadata':{},'data':{'ETCD_DATA_DIR':'/elsewhere'}");
+      for (int i = 0; i < ready.length(); i++) {
+        api.put(
+            "v1",
+            "Pod",
+            "balsa-" + i,
+            "'metadata':{},'status':{'conditions':[{'type':'Ready','status':'%s'}]}"
+                .formatted(ready.charAt(i) == '+' ? "True" : "False"));
+      }
+      return run(
+          "helm",
+          "install",
+          "balsa",
+          CHART,
+          "--namespace=default",
+          "--dry-run=server",
+          "--take-ownership",
+          "--disable-openapi-validation",
+          "--kubeconfig=" + api.kubeconfig(directory),
+          "--set",
+          base + values);
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("extended")
+  @CsvSource({
+    "+++, image.tag=next, ''",
+    "-++, image.tag=next, while balsa-0 is not ready",
+    "+-+, image.tag=next, while balsa-1 is not ready",
+    "++-, image.tag=next, ''",
+    "---, image.tag=next, ''",
+    "-++, replicaCount=4, ''",
+    "-++, 'image.tag=next,forceRollout=true', ''",
+    "-++++, 'image.tag=next,replicaCount=5,voters=5', ''",
+    "+++, extraEnvVarsCM=mine, sets ETCD_DATA_DIR"
+  })
+  void anUpgradeIsRefusedOnlyWhereItWouldDoHarm(String ready, String values, String refusal)
+      throws Exception {
+    Output output = upgrade(ready, values);
+    assertEquals(refusal.isEmpty(), output.exit() == 0, output.err());
+    assertTrue(output.err().contains(refusal), output.err());
+    assertEquals(
+        refusal.isEmpty(), output.out().contains("delete pod -l app.kubernetes.io/name=balsa"));
+  }
+
   @Test
   void itCanReplaceAChartForEtcdAsADependency() throws Exception {
     Path parent = Files.createDirectories(directory.resolve("app/charts")).getParent();
@@ -155,6 +257,14 @@ class ChartTest {
   @ParameterizedTest
   @CsvSource({
     "replicas=5,replicas",
+    "persistence.existingClaim=data,persistence.existingClaim is not supported",
+    "disasterRecovery.enabled=true,disasterRecovery.enabled is not supported",
+    "startFromSnapshot.enabled=true,startFromSnapshot.enabled is not supported",
+    "initialClusterState=existing,would found a new cluster",
+    "autoCompactionMode=revision,a number of revisions",
+    "'extraEnvVars[0].name=ETCD_AUTO_COMPACTION_MODE,extraEnvVars[0].value=revision',a number of revisions",
+    "'extraEnvVars[0].name=ETCD_ROOT_PASSWORD,extraEnvVars[0].value=x',collides with auth.rbac",
+    "'resources.requests.memory=3Gi,resources.limits.memory=2Gi',is above",
     "replicaCount=three,replicaCount",
     "backup.uri=s3://b,uri",
     "backup.url=/backups,backup",
