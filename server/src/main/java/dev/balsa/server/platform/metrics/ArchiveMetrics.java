@@ -3,6 +3,7 @@ package dev.balsa.server.platform.metrics;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
+import java.util.function.DoubleSupplier;
 
 /** {@code balsa_archive_*}: the log archive beside the backups. */
 public final class ArchiveMetrics extends Series {
@@ -34,8 +35,8 @@ public final class ArchiveMetrics extends Series {
           "1 if the last run of --balsa-backup-command failed, otherwise 0.");
 
   /** Seconds; 0 if everything is archived. */
-  public final SampledGauge lagSeconds =
-      sampled("balsa_archive_lag_seconds", "Age of the oldest change that is not yet archived.");
+  public final Gauge lagSeconds =
+      gauge("balsa_archive_lag_seconds", "Age of the oldest change that is not yet archived.");
 
   /** Seconds since 1970. */
   public final Gauge newestTimestampSeconds =
@@ -45,5 +46,17 @@ public final class ArchiveMetrics extends Series {
 
   ArchiveMetrics(CollectorRegistry registry) {
     super(registry);
+  }
+
+  /** Sets the lag, and makes each scrape read it anew from a source that any thread may call. */
+  public void lagFrom(DoubleSupplier source) {
+    lagSeconds.set(source.getAsDouble());
+    lagSeconds.setChild(
+        new Gauge.Child() {
+          @Override
+          public double get() {
+            return source.getAsDouble();
+          }
+        });
   }
 }

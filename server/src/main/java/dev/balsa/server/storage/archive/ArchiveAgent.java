@@ -325,7 +325,7 @@ public final class ArchiveAgent implements Agent {
   private void publishProgress(long nowNanos, long applied) {
     long complete = Math.min(archived, applied);
     long sinceNanos = nowNanos - marks.waitedNanos(archived, nowNanos);
-    metrics.lagSeconds.from(
+    metrics.lagFrom(
         () ->
             member.index() > complete
                 ? (environment.clock().nanoTime() - sinceNanos) / NANOS_PER_SECOND

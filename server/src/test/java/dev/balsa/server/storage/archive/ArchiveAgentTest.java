@@ -301,12 +301,15 @@ class ArchiveAgentTest {
     machine.follow();
     machine.agent.doWork(machine.environment.clock().nanoTime());
     machine.environment.advance(60 * SECOND);
-    assertEquals(0, machine.metrics.archive.lagSeconds.get(), "everything is archived");
+    assertEquals(
+        0,
+        machine.metrics.registry().getSampleValue("balsa_archive_lag_seconds"),
+        "everything is archived");
 
     commitOne();
     machine.follow();
     machine.environment.advance(60 * SECOND);
-    assertTrue(machine.metrics.archive.lagSeconds.get() >= 60);
+    assertTrue(machine.metrics.registry().getSampleValue("balsa_archive_lag_seconds") >= 60);
     machine.agent.onFailure(new IllegalStateException("planted"));
     assertEquals(1, machine.metrics.archive.failing.get());
   }
