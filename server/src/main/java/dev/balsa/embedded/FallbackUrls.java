@@ -1,15 +1,13 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.config.UrlList;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.net.URI;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Chooses the client URLs that the application uses while its own member is down. */
 final class FallbackUrls {
-
-  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
 
   private FallbackUrls() {}
 
@@ -30,6 +28,6 @@ final class FallbackUrls {
   }
 
   private static boolean isLoopback(String url) {
-    return LOOPBACK.matcher(String.valueOf(URI.create(url).getHost())).matches();
+    return UrlList.isLoopback(String.valueOf(URI.create(url).getHost()));
   }
 }
