@@ -97,15 +97,7 @@ class SecuredJoinTest extends JoiningServers {
 
   @Test
   void certificatesThatNameNoAddressAreEnoughToFoundAndJoin() throws Exception {
-    TestAuthority authority = TestAuthority.in(directory.resolve("certificates"), "known");
-    KeyFiles shared = authority.issue("member", Wish.of("member", "localhost"));
-    flags.addAll(
-        List.of(
-            "--balsa-join=localhost:%d,localhost:%d".formatted(peerPort(0), peerPort(1)),
-            "--balsa-voters=1",
-            "--peer-cert-file=" + shared.certificate(),
-            "--peer-key-file=" + shared.key(),
-            "--peer-trusted-ca-file=" + authority.certificate()));
+    useCertificateForJoinName(1);
     start("a", 0, listen(0));
     start("b", 1, listen(1));
     server("b");
@@ -119,15 +111,7 @@ class SecuredJoinTest extends JoiningServers {
 
   @Test
   void aCertificateForTheJoinNameIsAcceptedAtAnAdvertisedAddress() throws Exception {
-    TestAuthority authority = TestAuthority.in(directory.resolve("certificates"), "known");
-    KeyFiles shared = authority.issue("member", Wish.of("member", "localhost"));
-    flags.addAll(
-        List.of(
-            "--balsa-join=localhost:%d,localhost:%d".formatted(peerPort(0), peerPort(1)),
-            "--balsa-voters=2",
-            "--peer-cert-file=" + shared.certificate(),
-            "--peer-key-file=" + shared.key(),
-            "--peer-trusted-ca-file=" + authority.certificate()));
+    useCertificateForJoinName(2);
     start("a", 0, listen(0), listen(0).replace("listen", "initial-advertise"));
     start("b", 1, listen(1), listen(1).replace("listen", "initial-advertise"));
     put("a", "replicated");
@@ -152,6 +136,18 @@ class SecuredJoinTest extends JoiningServers {
       start("b", 1);
       await("the warning", () -> log.lines.toString().contains("another member has the same name"));
     }
+  }
+
+  private void useCertificateForJoinName(int voters) {
+    TestAuthority authority = TestAuthority.in(directory.resolve("certificates"), "known");
+    KeyFiles shared = authority.issue("member", Wish.of("member", "localhost"));
+    flags.addAll(
+        List.of(
+            "--balsa-join=localhost:%d,localhost:%d".formatted(peerPort(0), peerPort(1)),
+            "--balsa-voters=" + voters,
+            "--peer-cert-file=" + shared.certificate(),
+            "--peer-key-file=" + shared.key(),
+            "--peer-trusted-ca-file=" + authority.certificate()));
   }
 
   private String listen(int slot) {
