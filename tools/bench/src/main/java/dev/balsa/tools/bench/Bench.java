@@ -5,6 +5,7 @@ import dev.balsa.tools.bench.compare.ColdCommand;
 import dev.balsa.tools.bench.compare.CompareCommand;
 import dev.balsa.tools.bench.compare.DisasterCommand;
 import dev.balsa.tools.bench.compare.ObserversCommand;
+import dev.balsa.tools.bench.compare.PodsCommand;
 import dev.balsa.tools.bench.compare.ReplicaCommand;
 import dev.balsa.tools.bench.compare.RestartCommand;
 import dev.balsa.tools.bench.compare.UpkeepCommand;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Command;
       ColdCommand.class,
       DisasterCommand.class,
       ObserversCommand.class,
+      PodsCommand.class,
       ReplicaCommand.class,
       RestartCommand.class,
       UpkeepCommand.class,

@@ -2,6 +2,7 @@ package dev.balsa.tools.bench.compare;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Maintenance.MemberStatus;
+import dev.balsa.client.MemberInfo;
 import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.RetryLaterException;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -40,7 +42,7 @@ public final class ServerGroup implements AutoCloseable {
   private final Path directory;
   private final int[] clientPorts;
   private final int[] peerPorts;
-  private final List<Process> processes = new ArrayList<>();
+  private final List<Process> processes = new CopyOnWriteArrayList<>();
   private final Thread killer = new Thread(this::kill, "server-killer");
 
   /**
@@ -109,7 +111,8 @@ public final class ServerGroup implements AutoCloseable {
   void startObservers() throws IOException, InterruptedException {
     for (int i = voters; i < clientPorts.length; i++) {
       try (BalsaClient client = BalsaClient.connect(endpoints().get(0))) {
-        addObserver(client, peerUrl(i));
+        String url = peerUrl(i);
+        change(() -> client.cluster().addObserver(url).await());
       }
       processes.add(launch(i, observerProgram, "existing"));
       awaitHealthy(i, System.nanoTime() + MAX_START_NANOS);
@@ -117,11 +120,11 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /** Repeats the request while the cluster is too young for changes. */
-  private static void addObserver(BalsaClient client, String url) throws InterruptedException {
+  private static void change(Runnable request) throws InterruptedException {
     long end = System.nanoTime() + MAX_START_NANOS / 10;
     while (true) {
       try {
-        var unused = client.cluster().addObserver(url).await();
+        request.run();
         return;
       } catch (OutcomeUnknownException | RetryLaterException tooEarly) {
         if (System.nanoTime() - end > 0) {
@@ -286,6 +289,45 @@ public final class ServerGroup implements AutoCloseable {
     return pids().subList(voters, processes.size());
   }
 
+  /** Kills the voter with this client endpoint, and waits until it has ended. */
+  void kill(String endpoint) throws InterruptedException {
+    processes.get(endpoints(0, voters).indexOf(endpoint)).destroyForcibly().waitFor();
+  }
+
+  private void kill() {
+    processes.forEach(Process::destroyForcibly);
+  }
+
+  /** Starts a killed voter again, without waiting for it. */
+  void restart(String endpoint) throws IOException {
+    int member = endpoints(0, voters).indexOf(endpoint);
+    processes.set(member, launch(member, program, "existing"));
+  }
+
+  /** Replaces a killed voter by an empty one, with the help of another. */
+  void replace(String endpoint, String other) throws IOException, InterruptedException {
+    int member = endpoints(0, voters).indexOf(endpoint);
+    try (BalsaClient client = BalsaClient.connect(other)) {
+      for (MemberInfo each : client.cluster().members().await()) {
+        if (each.name().equals(name(member))) {
+          change(() -> client.cluster().remove(each.id()).await());
+        }
+      }
+      change(() -> client.cluster().add(peerUrl(member)).await());
+    }
+    new ScratchDirectory(directory.resolve(name(member))).close();
+    restart(endpoint);
+  }
+
+  /** How many lines of all members' logs contain a text. */
+  long countLogged(String text) throws IOException {
+    long count = 0;
+    for (int member = 0; member < voters; member++) {
+      count += Files.readAllLines(log(member)).stream().filter(l -> l.contains(text)).count();
+    }
+    return count;
+  }
+
   /** Stops all members with SIGTERM and waits until they have ended. */
   public void stop() throws InterruptedException {
     for (Process process : processes) {
@@ -304,10 +346,6 @@ public final class ServerGroup implements AutoCloseable {
     for (Process process : processes) {
       process.waitFor();
     }
-  }
-
-  private void kill() {
-    processes.forEach(Process::destroyForcibly);
   }
 
   /**

@@ -66,10 +66,23 @@ public record ProcessUsage(
     return anonymous;
   }
 
+  /** The bytes that the servers have caused to be written to disk. */
+  public static long writtenBytes(List<Long> serverPids) throws IOException {
+    long written = 0;
+    for (long pid : serverPids) {
+      written += number(pid, "io", "write_bytes:");
+    }
+    return written;
+  }
+
   private static long statusBytes(long pid, String field) throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"))) {
+    return 1024 * number(pid, "status", field);
+  }
+
+  private static long number(long pid, String file, String field) throws IOException {
+    for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), file))) {
       if (line.startsWith(field)) {
-        return 1024 * Long.parseLong(line.replaceAll("\\D", ""));
+        return Long.parseLong(line.replaceAll("\\D", ""));
       }
     }
     return 0;
