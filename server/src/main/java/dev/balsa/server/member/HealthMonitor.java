@@ -175,7 +175,10 @@ final class HealthMonitor implements PeriodicTask {
     HealthReport.Builder report = firstHand();
     if (cluster.status().leader()) {
       verdicts.forEach((id, health) -> report.addFindings(HealthBoard.finding(id, health)));
-      reports.recent().forEach((id, other) -> report.putRelayed(id, withoutRelayed(other)));
+      reports
+          .recent()
+          .forEach(
+              (id, other) -> report.addRelayed(other.toBuilder().clearRelayed().setMember(id)));
     }
     return report.build();
   }
@@ -208,14 +211,10 @@ final class HealthMonitor implements PeriodicTask {
     Map<Long, HealthReport> all = new TreeMap<>();
     HealthReport leader = direct.get(cluster.status().leaderId());
     if (leader != null) {
-      all.putAll(leader.getRelayedMap());
+      leader.getRelayedList().forEach(relayed -> all.put(relayed.getMember(), relayed));
     }
     all.putAll(direct);
     all.put(cluster.memberId(), report());
     return all;
-  }
-
-  private static HealthReport withoutRelayed(HealthReport report) {
-    return report.getRelayedCount() == 0 ? report : report.toBuilder().clearRelayed().build();
   }
 }
