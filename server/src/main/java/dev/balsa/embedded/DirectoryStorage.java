@@ -1,6 +1,7 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.ServerPlatform;
+import dev.balsa.server.cluster.join.DataMoves;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Environment;
@@ -14,8 +15,6 @@ import dev.balsa.wal.disk.FileDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -84,14 +83,7 @@ final class DirectoryStorage implements MemberStorage {
 
   @Override
   public void discard() throws IOException {
-    Disk disk = disk();
-    for (Path directory : List.of(config.memberDir(), config.walDir())) {
-      for (String name : disk.exists(directory) ? disk.list(directory) : List.<String>of()) {
-        if (!DirectoryLock.FILES.contains(name)) {
-          FileTree.delete(directory.resolve(name));
-        }
-      }
-    }
+    DataMoves.setAsideNow(disk(), config.dataDir(), config.walDir(), owner(config).nodeId());
   }
 
   @Override

@@ -61,7 +61,10 @@ interface MemberStorage {
     return () -> {};
   }
 
-  /** Deletes the log and the store of a stopped member; the caller holds the {@link #lock}. */
+  /**
+   * Leaves a stopped member without log and store; the caller holds the {@link #lock}. Files are
+   * set aside, because they may be the last copy if the cluster was recovered from older data.
+   */
   void discard() throws IOException;
 
   /** Called when the member has stopped gracefully. */

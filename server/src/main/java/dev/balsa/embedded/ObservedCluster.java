@@ -25,7 +25,7 @@ import java.util.Map;
  *   the observer has                   at its start
  *   no data                            it is added as a new member
  *   data of a member                   it continues
- *   data of a member that was removed  they are deleted, and it is added as a new member
+ *   data of a member that was removed  they are set aside, and it is added as a new member
  *   data of another cluster            the start fails
  * </pre>
  *

@@ -117,6 +117,9 @@ class ObserverOfTest {
     }
     try (EmbeddedBalsa observer = builder.start()) {
       assertEquals("2", get(observer, "d"), "an observer that was removed joins again");
+      assertTrue(
+          Files.isDirectory(directory.resolve("removed-" + Long.toHexString(id) + "/member/store")),
+          "its data may be the last copy");
       assertNotEquals(id, observer.member(0).id());
       var unused = cluster.client().cluster().remove(observer.member(0).id()).await();
     }

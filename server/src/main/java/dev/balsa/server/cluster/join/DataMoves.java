@@ -57,6 +57,14 @@ public final class DataMoves {
     return disk.exists(dataDir) && new DataMoves(disk, dataDir, walDir).finish();
   }
 
+  /** Sets the data of a removed member aside at once, under the conditions of {@link #finish}. */
+  public static void setAsideNow(Disk disk, Path dataDir, Path walDir, long memberId)
+      throws IOException {
+    DataMoves moves = new DataMoves(disk, dataDir, walDir);
+    moves.orderSetAside(memberId);
+    moves.finish();
+  }
+
   private boolean finish() throws IOException {
     boolean setAside = false;
     for (String name : disk.list(dataDir)) {
