@@ -8,13 +8,19 @@ import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.store.StoreDirectory;
+import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -47,6 +53,9 @@ abstract class JoiningServers {
 
   /** Flags for all members that start from now on; a later one replaces an earlier one. */
   final List<String> flags = new ArrayList<>(List.of(joinList(0, 1, 2)));
+
+  /** How wrong the wall clock is for members that start from now on. */
+  volatile Duration clockShift = Duration.ZERO;
 
   private record Start(
       int slot, CompletableFuture<BalsaServer> server, CompletableFuture<Void> cancel) {}
@@ -86,16 +95,44 @@ abstract class JoiningServers {
     new Thread(() -> run(config, start), "start-" + name).start();
   }
 
-  private static void run(BalsaConfig config, Start start) {
+  private void run(BalsaConfig config, Start start) {
     try {
-      start
-          .server()
-          .complete(BalsaServer.start(config, ServerPlatform.ofTheMachine(config), start.cancel()));
+      start.server().complete(BalsaServer.start(config, platform(config), start.cancel()));
     } catch (RestartRequiredException e) {
       run(config, start);
     } catch (IOException | RuntimeException e) {
       start.server().completeExceptionally(e);
     }
+  }
+
+  private ServerPlatform platform(BalsaConfig config) {
+    ServerPlatform real = ServerPlatform.ofTheMachine(config);
+    long shift = clockShift.toMillis();
+    Clock wrong =
+        new Clock() {
+          @Override
+          public long nanoTime() {
+            return SystemEnvironment.SYSTEM_CLOCK.nanoTime();
+          }
+
+          @Override
+          public long wallMillis() {
+            return SystemEnvironment.SYSTEM_CLOCK.wallMillis() + shift;
+          }
+        };
+    if (shift == 0) {
+      return real;
+    }
+    DataEncryption encryption = new DataEncryption(config, new FileDisk());
+    real.environment().close();
+    return new ServerPlatform(
+        new SystemEnvironment(config.name(), wrong, encryption.disk(), Thread::new),
+        new StoreDirectory(config, encryption),
+        real.log(),
+        real.peers(),
+        real.inProcessAddress(),
+        real.listens(),
+        real.calls());
   }
 
   /** Starts a, b and c in the first three slots, and waits until they serve. */

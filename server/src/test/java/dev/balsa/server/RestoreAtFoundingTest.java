@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A self-managing cluster that has lost all its disks never starts empty beside its backups. */
@@ -126,6 +128,83 @@ class RestoreAtFoundingTest extends JoiningServers {
     start("a", 0);
     assertEquals("after the first restore", get("a"));
     assertTrue(revision("a") > revision);
+  }
+
+  /** Restores the backups of a running cluster of one beside it, and writes to the copy. */
+  private void rehearse(String... more) {
+    flags.addAll(List.of(joinList(0), ALONE, RESTORE));
+    start("a", 0);
+    putAndArchive("a", "production");
+    flags.add(joinList(1));
+    start("rehearsal", 1, more);
+    flags.add(joinList(0));
+    assertEquals("production", get("rehearsal"));
+  }
+
+  @Test
+  void aRehearsalThatWritesBackupsIsADoubt() throws Exception {
+    rehearse();
+    putAndArchive("rehearsal", "rehearsed");
+    lose("a");
+
+    start("a", 0);
+
+    awaitReason("a", "several clusters of this name may each have writes that the others lack");
+  }
+
+  @Test
+  @Tag("extended")
+  void aReadOnlyRehearsalLeavesNoTrace() throws Exception {
+    rehearse("--balsa-backup-read-only");
+    put("rehearsal", "rehearsed");
+    server("rehearsal").close();
+    String member = Long.toHexString(cluster("rehearsal").memberId());
+    assertEquals(List.of(), files(".*(" + member + ".*|restored)"));
+    lose("a");
+
+    start("a", 0);
+
+    assertEquals("production", get("a"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aClockThatWasAheadDoesNotMakeTheFirstClusterTheNewest() throws Exception {
+    flags.add(RESTORE);
+    clockShift = Duration.ofHours(2);
+    loseAClusterOfOne();
+    clockShift = Duration.ZERO;
+    start("a", 0);
+    putAndArchive("a", "after the first restore");
+    long revision = revision("a");
+    lose("a");
+
+    start("a", 0);
+
+    assertEquals("after the first restore", get("a"));
+    assertTrue(revision("a") > revision);
+  }
+
+  @Test
+  @Tag("extended")
+  void anOldMemberThatReturnsHearsWhichSideIsTheRestoreAndWhoHasWhichWrites() {
+    flags.addAll(List.of(joinList(0), ALONE, RESTORE));
+    start("old", 0);
+    putAndArchive("old", "archived");
+    kill("old");
+    start("old", 0, "--balsa-backup-read-only");
+    put("old", "not archived");
+    kill("old");
+    start("new", 0);
+    server("new");
+
+    try (LogTap log = new LogTap("dev.balsa.server.cluster.join")) {
+      start("old", 1, joinList(0, 1));
+      String advice =
+          "old (cluster %x) is the original and has writes that the other lacks (revisions 3 to 3); new (cluster %x) is the restore, from the other's backups at revision 2, and has applied no revision that the other lacks"
+              .formatted(cluster("old").clusterId(), cluster("new").clusterId());
+      await("the advice", () -> log.lines.stream().anyMatch(line -> line.contains(advice)));
+    }
   }
 
   private static byte[] keyBytes() {

@@ -138,6 +138,9 @@ public final class BackupSetup implements AutoCloseable {
       throw new ConfigException(
           "--balsa-backup-restore needs --balsa-join and --balsa-backup-dir; otherwise use balsautl snapshot restore");
     }
+    if (config.get(BackupSettings.READ_ONLY)) {
+      LOG.warn("this member takes no backups, because it has --balsa-backup-read-only");
+    }
     if (!config.get(BackupSettings.RECIPIENT).isEmpty()) {
       recipients(config);
     }
@@ -148,6 +151,11 @@ public final class BackupSetup implements AutoCloseable {
             "--balsa-backup-command uploads local files, but --balsa-backup-dir is a bucket: remove one of them");
       }
     }
+  }
+
+  /** Whether the settings ask this member to take backups. */
+  static boolean isOn(BalsaConfig config) {
+    return !config.get(BackupSettings.DIRECTORY).isEmpty() && !config.get(BackupSettings.READ_ONLY);
   }
 
   static BackupStore store(BalsaConfig config, Environment environment) {

@@ -5,6 +5,7 @@ import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -48,6 +49,9 @@ final class FoundingBackups implements Backups, AutoCloseable {
    */
   private static final long BUMP_PER_SECOND = 1_000_000L;
 
+  /** Enough for any time in milliseconds. */
+  private static final int MILLIS_BITS = 44;
+
   private final BalsaConfig config;
   private final Environment environment;
   private final String clusterName;
@@ -89,7 +93,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
   private Finding inspect() throws IOException {
     List<String> present = store.list();
     if (newest != null && present.equals(files)) {
-      return Finding.restorable(newest.time().toEpochMilli());
+      return restorable();
     }
     newest = null;
     Set<Long> own = new TreeSet<>();
@@ -115,12 +119,24 @@ final class FoundingBackups implements Backups, AutoCloseable {
       return waitFor(found, startEmpty, "start with " + BackupSettings.RESTORE + ", or ");
     }
     try {
-      newest = NewestState.find(store, identities, own, foreign, now());
+      newest = NewestState.find(store, identities, own, foreign, restorer(), now());
     } catch (IOException e) {
       return waitFor(found + " that cannot be restored (" + e.getMessage() + ")", startEmpty, "");
     }
     files = present;
-    return Finding.restorable(newest.time().toEpochMilli());
+    return restorable();
+  }
+
+  /** Members with directories of their own compare descent first, and only then their clocks. */
+  private Finding restorable() {
+    return Finding.restorable(
+        ((long) newest.generation() << MILLIS_BITS) + newest.time().toEpochMilli());
+  }
+
+  private NewestState.Restorer restorer() {
+    return new NewestState.Restorer(
+        config.get(JoinSettings.JOIN).replaceAll("\\s", ""),
+        config.initialAdvertisePeerUrls().stream().map(URI::toString).toList());
   }
 
   private Finding waitFor(String found, String startEmpty, String otherWay) {
@@ -147,7 +163,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
   }
 
   @Override
-  public void restore(MemberInfo self, Path dataDir) throws IOException {
+  public Origin restore(MemberInfo self, Path dataDir) throws IOException {
     Finding finding = inspect();
     if (!finding.restorable()) {
       throw new IOException(
@@ -162,9 +178,13 @@ final class FoundingBackups implements Backups, AutoCloseable {
             dataDir.resolve(DataDirectories.MEMBER).resolve("wal"),
             revision -> List.of(self),
             this::encryption);
-    RestoredMemberWriter.Result result =
-        newest.restore(
-            store, identities, restore, MIN_BUMP + BUMP_PER_SECOND * Math.max(0, age.toSeconds()));
+    long bump =
+        Math.max(
+            MIN_BUMP + BUMP_PER_SECOND * Math.max(0, age.toSeconds()),
+            newest.bumpBeyondEarlierRestores(MIN_BUMP));
+    NewestState.Restored restored = newest.restore(store, identities, restore, bump);
+    RestoredMemberWriter.Result result = restored.result();
+    recordDescent(restored);
     LOG.warn(
         "restored the cluster from its backups; writes after that state are lost",
         "state-of",
@@ -175,6 +195,20 @@ final class FoundingBackups implements Backups, AutoCloseable {
         result.keys(),
         "revision",
         result.revision());
+    return new Origin(restored.fromCluster(), restored.fromRevision(), result.revision());
+  }
+
+  /** A full or read-only bucket must not keep a lost cluster down. */
+  private void recordDescent(NewestState.Restored restored) {
+    if (config.get(BackupSettings.READ_ONLY)) {
+      return;
+    }
+    try {
+      newest.recordDescent(store, restored);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot record the restore beside the backups; the next one may need an operator", e);
+    }
   }
 
   private DataEncryption encryption(Disk disk, Path memberDir, Path walDir) throws IOException {

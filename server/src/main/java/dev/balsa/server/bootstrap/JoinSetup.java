@@ -127,7 +127,9 @@ final class JoinSetup implements AutoCloseable {
             JoinRules.SAFE);
     waitingFor = () -> joiner.outcome().isDone() ? "the member is starting" : joiner.waitingFor();
     peerPort.transport().serve(joiner, joinConfig.peerUrls());
-    if (!hasLog) { // otherwise the log says which protocol the port has to speak
+    // Otherwise the log says which protocol the port has to speak. Two members that both have
+    // --force-new-cluster must see each other, though.
+    if (!hasLog || (joinConfig.forceNewCluster() && !joiner.outcome().isDone())) {
       peerPort.open();
     }
     hasPort.complete(null);

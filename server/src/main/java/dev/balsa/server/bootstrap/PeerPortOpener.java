@@ -84,11 +84,20 @@ final class PeerPortOpener implements AutoCloseable {
           self.etcdMode().release(),
           "reported-version",
           self.version());
-      usesEtcdProtocol = true;
+      switchToEtcdProtocol();
       etcd.join(self, joined);
       return new SwitchingLink(
           etcd, transport, self, electionTicks, then -> environment.execute(() -> reopen(then)));
     };
+  }
+
+  /** A member that asked the others before its start has opened the port for Balsa's protocol. */
+  private synchronized void switchToEtcdProtocol() {
+    usesEtcdProtocol = true;
+    if (port != null) {
+      port.close();
+      port = null;
+    }
   }
 
   /** Replaces the port for etcd's protocol with one for Balsa's. Its connections stay open. */

@@ -15,7 +15,6 @@ import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
 import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.config.AuditSettings;
-import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.DiscoverySettings;
@@ -214,7 +213,7 @@ public final class ServerComponents implements AutoCloseable {
     clientEndpoints =
         ClientEndpoints.open(platform, listen, ListenAddresses.forHttp(config), api, pages);
     startReencryption(metrics);
-    if (!config.get(BackupSettings.DIRECTORY).isEmpty()) {
+    if (BackupSetup.isOn(config)) {
       backups = BackupSetup.start(config, environment.forOptionalAgents(), metrics, memberApi);
     }
     damage.watch(member);

@@ -70,6 +70,12 @@ public final class BackupSettings {
           "balsa-backup-restore",
           "With --balsa-join: if all members have lost their data, restore the newest backup and archived log instead of waiting for an operator.");
 
+  /** Whether the backups belong to another cluster, which this one only restores. */
+  public static final Setting<Boolean> READ_ONLY =
+      Setting.off(
+          "balsa-backup-read-only",
+          "Never write to --balsa-backup-dir or delete from it; for a rehearsal of --balsa-backup-restore.");
+
   /** Empty for none. */
   public static final Setting<String> IDENTITY =
       Setting.text(
@@ -94,6 +100,7 @@ public final class BackupSettings {
             COMMAND,
             COMMAND_TIMEOUT,
             RESTORE,
+            READ_ONLY,
             IDENTITY));
   }
 }

@@ -17,7 +17,7 @@ public final class UnsafeSettings {
       Setting.off(
           "force-new-cluster",
           "UNSAFE: remove all other members and start a single-member cluster from this"
-              + " member's data.");
+              + " member's data. With --balsa-join it acts once, and not while a leader answers.");
 
   /**
    * The version that the API reports, {@code major.minor.patch}; clients adapt their behaviour to

@@ -83,6 +83,7 @@ record Bootstrap(
       throws IOException {
     Store store = null;
     Recovered recovered;
+    DuplicateMark duplicate = new DuplicateMark(disk, walDirectory);
     if (!Wal.exists(disk, walDirectory)) {
       store = location.open(0);
       if (store.appliedIndex() > 0) {
@@ -103,9 +104,14 @@ record Bootstrap(
                   clusterId,
                   membership.joined().map(JoinedCluster::etcdRelease).orElse(""))
               .encode();
+      duplicate.clear();
       recovered = Wal.begin(disk, walDirectory, walConfig, metadata);
+    } else if (membership.forceNewCluster()) {
+      duplicate.clear();
+      recovered = Wal.open(disk, walDirectory, walConfig); // the operator accepts lost writes
     } else {
-      recovered = Wal.open(disk, walDirectory, walConfig);
+      duplicate.requireAbsent();
+      recovered = Wal.openPreallocated(disk, walDirectory, walConfig);
     }
     try {
       if (store == null) {

@@ -8,7 +8,9 @@ import dev.balsa.raft.RaftCore;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.raft.node.MessageGuard;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
  *   the sender has another {@link HistoryId}           its messages are dropped, and it is notified
  *   so many do that no majority is left               this member stops
  *   the leader's log contradicts committed entries    this member stops; this needs no IDs
+ *   the leader counts on entries that the log lacks   this member stops as damaged
  * </pre>
  *
  * <p>The ID travels in {@code rejectHint}, which only APPEND_REPLY uses. So every transport carries
@@ -163,6 +166,13 @@ final class HistoryGuard implements MessageGuard {
   }
 
   private void checkLeader(Message message, long theirs) {
+    if (message.type() == MessageType.HEARTBEAT && message.commit() > core.lastIndex()) {
+      // A heartbeat's commit index is never beyond what its receiver has acknowledged.
+      throw new UncheckedIOException(
+          new DataDamagedException(
+              "its log ends at index %d, although it has acknowledged index %d: an older copy of its data was put back, or its disk has lost writes"
+                  .formatted(core.lastIndex(), message.commit())));
+    }
     checkPosition(message.index(), message.logTerm(), theirs);
     List<Entry> entries = message.entries();
     if (!entries.isEmpty()) {

@@ -13,15 +13,24 @@ public final class HistoryMismatchException extends RuntimeException {
    */
   HistoryMismatchException(long own, long committedIndex, long other, String evidence) {
     super(
-        ("this member has history %s, committed up to index %d, but the cluster runs history %s"
-                + " (%s): members were probably started with empty or restored data directories."
+        ("%s (%s): members were probably started with empty or restored data directories."
                 + " This member's data are unchanged and may be the last copy. To continue with"
                 + " them, stop the other members, start this one with --force-new-cluster, and add"
                 + " the others again with empty directories. To give them up, run balsactl member"
                 + " rebuild for this member")
-            .formatted(HistoryId.format(own), committedIndex, HistoryId.format(other), evidence),
+            .formatted(sides(own, committedIndex, other), evidence),
         null,
         false,
         false);
+  }
+
+  /** Members whose old directories were put back have gone back in time within one history. */
+  private static String sides(long own, long committedIndex, long other) {
+    String self =
+        "this member has history %s, committed up to index %d, but the cluster "
+            .formatted(HistoryId.format(own), committedIndex);
+    return own == other
+        ? self + "lacks some of these entries and has continued without them"
+        : self + "runs history " + HistoryId.format(other);
   }
 }

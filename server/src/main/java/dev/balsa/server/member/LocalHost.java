@@ -34,6 +34,8 @@ final class LocalHost implements PeerHost {
   private final HistoryId history;
   private final SnapshotReceiver snapshots;
   private final Inbound inbound;
+  private final RemovalClaims claims;
+  private final DuplicateGuard duplicates;
 
   /** Whether a hash is being computed for another member. */
   private final AtomicBoolean hashing = new AtomicBoolean();
@@ -41,7 +43,14 @@ final class LocalHost implements PeerHost {
   /** Null until the member is about to run. */
   private volatile Services services;
 
-  LocalHost(LocalClusterView cluster, HistoryId history, SnapshotReceiver snapshots) {
+  LocalHost(
+      LocalClusterView cluster,
+      HistoryId history,
+      SnapshotReceiver snapshots,
+      RemovalClaims claims,
+      DuplicateGuard duplicates) {
+    this.claims = claims;
+    this.duplicates = duplicates;
     this.cluster = cluster;
     this.history = history;
     this.snapshots = snapshots;
@@ -160,6 +169,21 @@ final class LocalHost implements PeerHost {
   @Override
   public void removed() {
     cluster.node().fail(new MemberRemovedException());
+  }
+
+  @Override
+  public void reportedRemoved(long peerId) {
+    claims.add(peerId);
+  }
+
+  @Override
+  public void refusedAsDuplicate(long peerId, String reason) {
+    duplicates.refusedBy(peerId, reason);
+  }
+
+  @Override
+  public void foundDuplicate(long memberId, String address) {
+    duplicates.report(memberId, address);
   }
 
   @Override

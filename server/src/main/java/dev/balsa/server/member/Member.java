@@ -63,6 +63,8 @@ public final class Member implements AutoCloseable {
   private final ProfilePublisher profile;
   private final HealthMonitor health;
   private final Autopilot autopilot;
+  private final RemovalClaims claims;
+  private final DuplicateGuard duplicates;
   private final DamageMonitor damage;
   private final FoundingFormat founding;
 
@@ -147,7 +149,9 @@ public final class Member implements AutoCloseable {
     writes = new LocalWrites(node, cluster, state.store(), config.node(), quota, ownCommands);
     snapshotReceiver =
         new SnapshotReceiver(state.location(), environment, node.inbound(), metrics.disk);
-    LocalHost host = new LocalHost(cluster, start.history(), snapshotReceiver);
+    claims = new RemovalClaims(cluster);
+    duplicates = new DuplicateGuard(cluster, environment);
+    LocalHost host = new LocalHost(cluster, start.history(), snapshotReceiver, claims, duplicates);
     peers = network.join(host);
     profile = new ProfilePublisher(cluster, writes, peers, ready::isDone);
     health = new HealthMonitor(cluster, peers, environment.clock().nanoTime());
@@ -229,6 +233,8 @@ public final class Member implements AutoCloseable {
     tasks.add(profile);
     tasks.add(health);
     tasks.add(autopilot);
+    tasks.add(claims);
+    tasks.add(duplicates);
     tasks.add(damage);
     tasks.add(new StaleAlarmReset(cluster, writes));
     MemberAttributesPublisher publisher =
@@ -303,6 +309,11 @@ public final class Member implements AutoCloseable {
   /** Stops this member, because another one reports that it was removed from the cluster. */
   public void stopAsRemoved() {
     fail(new MemberRemovedException());
+  }
+
+  /** Takes the evidence of a second process with a member's ID. */
+  public DuplicateGuard duplicates() {
+    return duplicates;
   }
 
   /** The connections to the other members. */

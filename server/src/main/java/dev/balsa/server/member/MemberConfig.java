@@ -118,6 +118,19 @@ public record MemberConfig(
           foundingVoters);
     }
 
+    private Membership withoutForce() {
+      return new Membership(
+          strict,
+          maxLearners,
+          joined,
+          false,
+          peerUrls,
+          originCheck,
+          observer,
+          autopilot,
+          foundingVoters);
+    }
+
     private Membership founding(int voters) {
       return new Membership(
           strict,
@@ -162,6 +175,11 @@ public record MemberConfig(
   public MemberConfig withOriginCheck(OriginCheck check) {
     return with(
         memberId, firstMembers, membership.with(membership.joined(), check, membership.observer()));
+  }
+
+  /** Returns a copy that ignores {@code --force-new-cluster}. */
+  public MemberConfig withoutForce() {
+    return with(memberId, firstMembers, membership.withoutForce());
   }
 
   private MemberConfig with(long id, List<MemberInfo> members, Membership other) {

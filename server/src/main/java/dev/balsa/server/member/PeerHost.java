@@ -59,11 +59,19 @@ public interface PeerHost extends PeerQueryService {
   /** Reports whether a snapshot for that member has arrived. */
   void snapshotEnded(long memberId, boolean ok);
 
-  /**
-   * Stops this member, because another one reports that it was removed from the cluster for good.
-   * The report is reliable: members make it only when they are sure.
-   */
+  /** Stops this member, because it is certain that it was removed from the cluster for good. */
   void removed();
+
+  /** Notes that a member refuses this one as removed, which may be true only in its own history. */
+  default void reportedRemoved(long peerId) {
+    removed();
+  }
+
+  /** Notes that a member refuses this one, because another live process has this one's ID. */
+  default void refusedAsDuplicate(long peerId, String reason) {}
+
+  /** Notes that two live processes have that member's ID, and that the second one was refused. */
+  default void foundDuplicate(long memberId, String address) {}
 
   /** Whether the cluster may have etcd members, and what follows from that. */
   EtcdMode etcdMode();

@@ -261,7 +261,10 @@ class MemberTest {
             .map(SimulatedMember.WAL::resolve)
             .orElseThrow();
     try (DiskFile file = machine.disk.open(newest, Access.WRITE)) {
-      file.resize(file.sizeBytes() / 3);
+      // The file keeps its length, so that only the store shows the loss.
+      long length = file.sizeBytes();
+      file.resize(length / 4);
+      file.resize(length);
       file.sync();
     }
     String said = assertThrows(StartException.class, machine::start).getMessage();

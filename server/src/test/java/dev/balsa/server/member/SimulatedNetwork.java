@@ -81,7 +81,11 @@ final class SimulatedNetwork {
     if (host.cluster().removed().contains(message.from())) {
       PeerHost sender = hosts.get(message.from());
       if (sender != null) {
-        sender.removed();
+        // Real members ping each other, so the sender hears it from all that know.
+        hosts.values().stream()
+            .filter(each -> each.cluster().removed().contains(message.from()))
+            .filter(each -> !cut.contains(new Path(message.from(), each.memberId())))
+            .forEach(each -> sender.reportedRemoved(each.memberId()));
       }
       return;
     }

@@ -48,7 +48,12 @@ final class AddressBook {
     if (id == cluster.memberId() || stored.isEmpty()) {
       return;
     }
-    if (same(stored, urls)) {
+    if (member.peers().isConnected(id)) {
+      // This may be a second process with a copy of the data; the one that works is kept.
+      if (!same(stored, urls)) {
+        moves.putIfAbsent(id, new Move(stored, urls));
+      }
+    } else if (same(stored, urls)) {
       forget(id);
     } else {
       Move move = new Move(stored, urls);

@@ -69,13 +69,18 @@ final class Application {
           .waitFor(
               "the cluster exists but has no leader to admit this member; members with data: "
                   + names(trusted));
-    } else if (able.stream().map(each -> each.report().getClusterId()).distinct().count() > 1) {
+    } else if (isSplit(able)) {
       context
           .driver()
           .waitFor("two clusters of this name answer; stop the wrong one: " + names(able));
     } else {
       ask(self, able.get(Math.floorMod(attempt, able.size())));
     }
+  }
+
+  private static boolean isSplit(List<Answer> answers) {
+    Report first = answers.get(0).report();
+    return answers.stream().anyMatch(each -> new Lineage(first, each.report()).isSplit());
   }
 
   private void ask(Report self, Answer contact) {
@@ -120,11 +125,11 @@ final class Application {
   private void admitted(long id, Answer answer) throws IOException {
     Report report = answer.report();
     // The ID of an unfinished founding is dropped; the proofs begin once all voters give them.
-    context
-        .file()
-        .write(
-            Stored.newBuilder()
-                .setRequiresProof(report.getRequiresProof() && answer.proof() == Proof.VALID));
+    Stored.Builder stored =
+        Stored.newBuilder()
+            .setRequiresProof(report.getRequiresProof() && answer.proof() == Proof.VALID)
+            .addAllRecoveries(report.getRecoveriesList());
+    context.file().write(report.hasRestore() ? stored.setRestore(report.getRestore()) : stored);
     LOG.info(
         "joining the cluster as an observer: this member has no data",
         "cluster-id",

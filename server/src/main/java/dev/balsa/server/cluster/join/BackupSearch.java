@@ -2,9 +2,13 @@ package dev.balsa.server.cluster.join;
 
 import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.cluster.join.JoinProto.Report.BackupState;
+import dev.balsa.server.cluster.join.JoinProto.Restore;
+import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.store.DataDirectories;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -56,7 +60,16 @@ final class BackupSearch {
   private Backups.Finding restoreNow(MemberInfo self) {
     LOG.info("founding the cluster from a backup: all members are empty");
     try {
-      backups.restore(self, context.moves().prepareRestore());
+      Path directory = context.moves().prepareRestore();
+      Backups.Origin origin = backups.restore(self, directory);
+      Restore.Builder restore =
+          Restore.newBuilder()
+              .setFromCluster(origin.cluster())
+              .setFromRevision(origin.revision())
+              .setFirstRevision(origin.firstRevision());
+      Path log = directory.resolve(DataDirectories.MEMBER).resolve("wal");
+      JoinFile.open(context.environment().disk(), log, true)
+          .write(Stored.newBuilder().setRestore(restore));
       return null;
     } catch (IOException e) {
       return Backups.Finding.waitFor("the backup cannot be restored: " + e.getMessage());

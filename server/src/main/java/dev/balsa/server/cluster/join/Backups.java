@@ -19,7 +19,7 @@ public interface Backups {
         }
 
         @Override
-        public void restore(MemberInfo self, Path dataDir) throws IOException {
+        public Origin restore(MemberInfo self, Path dataDir) throws IOException {
           throw new IOException("this member has no backups");
         }
       };
@@ -47,6 +47,15 @@ public interface Backups {
     }
   }
 
+  /**
+   * What a restored cluster descends from.
+   *
+   * @param cluster the ID of the lost cluster; 0 if it is not known
+   * @param revision that of its restored state
+   * @param firstRevision the higher one with which the restored cluster begins
+   */
+  record Origin(long cluster, long revision, long firstRevision) {}
+
   /** Looks for backups. Repeated every few seconds while no cluster is found. */
   Finding check();
 
@@ -56,5 +65,5 @@ public interface Backups {
    *
    * @param dataDir does not exist yet; the caller moves its content into place
    */
-  void restore(MemberInfo self, Path dataDir) throws IOException;
+  Origin restore(MemberInfo self, Path dataDir) throws IOException;
 }

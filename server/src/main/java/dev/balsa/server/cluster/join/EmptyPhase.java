@@ -195,6 +195,8 @@ final class EmptyPhase implements Phase {
             .setFounderId(founderId)
             .setAccepted(proposal)
             .setDecided(true)
+            .clearRecoveries() // of an admission that ended before the log was created
+            .clearRestore()
             .setRequiresProof(context.config().secret().isSet()));
     LOG.info(
         "founding a cluster: all members were empty and accepted the same founders",

@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.join;
 
 import dev.balsa.server.cluster.join.JoinProto.Proposal;
+import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.member.JoinedCluster;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -13,9 +14,14 @@ import java.util.Optional;
  * @param founders the first members, if this is one of them; else empty
  * @param voters the number of voters that the founders agreed on
  * @param joined the running cluster that has admitted it
+ * @param forces whether {@code --force-new-cluster} may act
  */
 public record Identity(
-    long memberId, List<MemberInfo> founders, int voters, Optional<JoinedCluster> joined) {
+    long memberId,
+    List<MemberInfo> founders,
+    int voters,
+    Optional<JoinedCluster> joined,
+    boolean forces) {
 
   public Identity {
     founders = List.copyOf(founders);
@@ -26,15 +32,28 @@ public record Identity(
         memberId,
         Reports.members(proposal.getFoundersList()),
         proposal.getVoters(),
-        Optional.empty());
+        Optional.empty(),
+        false);
+  }
+
+  /** A crash may have cut the first entries of a founder short, so it still needs the founders. */
+  static Identity returning(Stored stored, boolean forces) {
+    Proposal founding = stored.getDecided() ? stored.getAccepted() : Proposal.getDefaultInstance();
+    return new Identity(
+        stored.getFounderId(),
+        Reports.members(founding.getFoundersList()),
+        founding.getVoters(),
+        Optional.empty(),
+        forces);
   }
 
   static Identity admitted(long memberId, JoinedCluster cluster) {
-    return new Identity(memberId, List.of(), 0, Optional.of(cluster));
+    return new Identity(memberId, List.of(), 0, Optional.of(cluster), false);
   }
 
   /** Returns the configuration with this identity. */
-  public MemberConfig applyTo(MemberConfig config) {
+  public MemberConfig applyTo(MemberConfig given) {
+    MemberConfig config = forces ? given : given.withoutForce();
     return joined.isPresent()
         ? config.joining(memberId, joined.get())
         : config.founding(memberId, founders, voters);

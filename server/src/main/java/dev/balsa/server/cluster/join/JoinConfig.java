@@ -6,6 +6,7 @@ import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.PeerTlsSettings;
+import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.config.UrlList;
 import java.net.URI;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ public record JoinConfig(
     long forgetNanos,
     JoinSecret secret,
     boolean peerCertificates,
+    boolean forceNewCluster,
     Path dataDir,
     Path walDir) {
 
@@ -62,6 +64,7 @@ public record JoinConfig(
         config.get(JoinSettings.VOTER_TIMEOUT).toNanos(),
         JoinSecret.of(config),
         checksCertificates(config),
+        config.get(UnsafeSettings.FORCE_NEW_CLUSTER),
         config.dataDir(),
         config.walDir());
   }

@@ -7,6 +7,7 @@ import dev.balsa.server.cluster.join.JoinProto.Peer;
 import dev.balsa.server.cluster.join.JoinProto.Reply;
 import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.cluster.join.JoinProto.Request;
+import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.platform.env.Environment;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -82,7 +83,12 @@ record JoinContext(
 
   /** The part of this member's report that is the same in all phases. */
   Report.Builder report(long id) {
-    return Report.newBuilder()
+    Stored stored = file.content();
+    Report.Builder report = Report.newBuilder().addAllRecoveries(stored.getRecoveriesList());
+    if (stored.hasRestore()) {
+      report.setRestore(stored.getRestore());
+    }
+    return report
         .setClusterName(config.clusterName())
         .setProcess(process)
         .setVoters(config.voters())

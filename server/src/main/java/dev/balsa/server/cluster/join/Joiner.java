@@ -4,18 +4,19 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.cluster.join.JoinProto.Envelope;
-import dev.balsa.server.cluster.join.JoinProto.Proposal;
 import dev.balsa.server.cluster.join.JoinProto.Reply;
 import dev.balsa.server.cluster.join.JoinProto.Request;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.Member;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -62,7 +63,7 @@ public final class Joiner implements AutoCloseable {
     this.context = new JoinContext(config, environment, network, file, process, loop);
   }
 
-  /** Starts to look for the cluster. A member with a log gets its outcome at once. */
+  /** Starts to look for the cluster. A member with a log usually gets its outcome at once. */
   public static Joiner start(
       JoinConfig config,
       Environment environment,
@@ -74,14 +75,13 @@ public final class Joiner implements AutoCloseable {
     JoinFile file = JoinFile.open(environment.disk(), config.walDir(), hasLog);
     Joiner joiner = new Joiner(config, environment, network, file);
     Stored stored = file.content();
-    if (stored.getRemoved()) {
+    Optional<Phase> returning = hasLog ? ReturningPhase.ifNeeded(joiner.context) : Optional.empty();
+    if (returning.isPresent()) {
+      joiner.loop.enter(returning.get());
+    } else if (stored.getRemoved()) {
       joiner.loop.enter(new RemovedPhase(joiner.context));
     } else if (hasLog || stored.getDecided()) {
-      // A crash may have cut the first entries of a founder short, so it still needs the founders.
-      Proposal founding =
-          stored.getDecided() ? stored.getAccepted() : Proposal.getDefaultInstance();
-      joiner.loop.start(
-          Identity.founder(stored.getFounderId(), founding), new StartingPhase(joiner.context));
+      joiner.loop.start(Identity.returning(stored, false), new StartingPhase(joiner.context));
     } else {
       joiner.loop.enter(new EmptyPhase(joiner.context, backups, rules));
     }
@@ -128,6 +128,14 @@ public final class Joiner implements AutoCloseable {
   public void attach(Member member) {
     loop.post(() -> run(member));
     CompletableFuture<Void> unused = member.failure().thenRun(() -> loop.post(this::noteRemoval));
+    unused = member.ready().thenRun(() -> noteReady(member.api()));
+  }
+
+  /** Reads the revision at once, before clients raise it. */
+  private void noteReady(MemberApi api) {
+    long revision = api.reads().view().revision();
+    boolean alone = api.cluster().members().size() == 1;
+    loop.post(() -> ReturningPhase.finishRecovery(context, alone, revision));
   }
 
   private void run(Member member) throws IOException {
@@ -141,6 +149,8 @@ public final class Joiner implements AutoCloseable {
             stored.toBuilder()
                 .setClusterId(cluster.clusterId())
                 .setMemberId(cluster.memberId())
+                .clearUrls()
+                .addAllUrls(context.config().peerUrls())
                 .setRequiresProof(stored.getRequiresProof() && context.config().secret().isSet()));
   }
 

@@ -45,7 +45,7 @@ record RemovedPhase(JoinContext context) implements Phase {
     context
         .driver()
         .waitFor(
-            "this member was removed from cluster %x, and no member of it answers whether it may join again; if that cluster is gone, delete %s"
+            "this member was removed from cluster %x, and no member of it answers whether it may join again; if that cluster is gone, move %s away, or continue with its data by --force-new-cluster"
                 .formatted(context.file().content().getClusterId(), context.config().dataDir()));
   }
 

@@ -13,6 +13,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,14 +29,12 @@ final class RunningPhase implements Phase {
   private static final long DEGRADED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long HEALTHY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** How long the alarm about another cluster outlasts the last contact with it. */
-  private static final long ALARM_NANOS = 3 * HEALTHY_PAUSE_NANOS;
-
   private final JoinContext context;
   private final Member member;
   private final ClusterView cluster;
   private final Admission admission;
   private final AddressBook addresses;
+  private final OtherClusterAlarm alarm;
   private final DamagedPeers damaged;
 
   /** URLs at which other members have found members that this one cannot reach. */
@@ -44,10 +43,9 @@ final class RunningPhase implements Phase {
   /** The members whose last message proved the join secret. */
   private final Set<Long> proven = new TreeSet<>();
 
-  /** The ID of another cluster of this name; 0 for none. */
-  private long otherCluster;
+  /** When this member last had a leader, or started. */
+  private long ledNanos;
 
-  private long otherClusterNanos;
   private boolean votersCompared;
 
   RunningPhase(JoinContext context, Member member) {
@@ -55,6 +53,8 @@ final class RunningPhase implements Phase {
     this.member = member;
     this.cluster = member.api().cluster();
     this.admission = new Admission(context, member.api());
+    this.alarm = new OtherClusterAlarm(context, member.api());
+    this.ledNanos = context.now();
     this.addresses = new AddressBook(context, member);
     this.damaged = new DamagedPeers(cluster.health());
   }
@@ -67,11 +67,16 @@ final class RunningPhase implements Phase {
             .report(cluster.memberId())
             .setHasData(true)
             .setClusterId(cluster.clusterId())
-            .setHasLeader(cluster.status().hasLeader() && !member.failure().isDone())
+            .setRevision(member.api().reads().view().revision())
             .setRequiresProof(stored.getRequiresProof())
             .setCommittedIndex(cluster.status().committedIndex())
             .setDamage(damaged.own(cluster.memberId()))
             .addAllMembers(addresses.members());
+    // No member joins or follows a recovery before its record is complete.
+    report.setHasLeader(
+        cluster.status().hasLeader()
+            && !member.failure().isDone()
+            && !Lineage.isRecovering(report));
     if (stored.getDecided() && Reports.clusterId(stored.getAccepted()) == cluster.clusterId()) {
       report.setFounding(stored.getAccepted());
     }
@@ -99,24 +104,41 @@ final class RunningPhase implements Phase {
   @Override
   public void onSurvey(Survey.Result result) {
     List<Long> unreachable = member.unreachable().stream().map(MemberInfo::id).toList();
+    List<Report> claimants = new ArrayList<>();
+    List<Report> others = new ArrayList<>();
     for (Answer answer : result.answers()) {
       if (context.trusts(answer.proof())) {
         note(answer.report(), answer.proof());
-        stopIfRemoved(answer.reply().getVerdict());
+        (saysRemoved(answer) ? claimants : others).add(answer.report());
         answer.report().getMembersList().stream()
             .filter(each -> unreachable.contains(each.getId()))
             .forEach(each -> hints.addAll(each.getUrlsList()));
       }
     }
+    if (!claimants.isEmpty()) {
+      weigh(claimants, others);
+    }
   }
 
-  /** Members that this one knows tell it themselves, but all of them may have been replaced. */
-  private void stopIfRemoved(Verdict verdict) {
-    boolean removed =
-        verdict == Verdict.REMOVED_AUTOMATICALLY || verdict == Verdict.REMOVED_BY_OPERATOR;
-    if (removed && !cluster.status().hasLeader()) {
+  private void weigh(List<Report> claimants, List<Report> others) {
+    Report self = report();
+    if (RemovalPolicy.believes(self, claimants, others, leaderlessNanos())) {
       member.stopAsRemoved();
+      return;
     }
+    for (Report claimant : claimants) {
+      // Older releases record no recoveries, but no single history has two that removed each other.
+      if (self.getHasLeader()
+          && claimant.getHasLeader()
+          && member.wasRemoved(claimant.getSelf().getId())) {
+        alarm.raise(new Lineage(self, claimant));
+      }
+    }
+  }
+
+  private static boolean saysRemoved(Answer answer) {
+    Verdict verdict = answer.reply().getVerdict();
+    return verdict == Verdict.REMOVED_AUTOMATICALLY || verdict == Verdict.REMOVED_BY_OPERATOR;
   }
 
   @Override
@@ -152,33 +174,39 @@ final class RunningPhase implements Phase {
     if (report.getClusterId() == cluster.clusterId() || report.getClusterId() == 0) {
       damaged.note(report, context.now());
     }
-    if (report.getClusterId() == cluster.clusterId()) {
+    if (report.getClusterId() == 0) {
+      if (id == cluster.memberId()) {
+        noteTwin(report); // it is still starting
+      }
+      return;
+    }
+    Lineage lineage = new Lineage(report(), report);
+    if (lineage.needsOperator()) {
+      alarm.raise(lineage);
+    } else if (id == cluster.memberId()) {
+      noteTwin(report);
+    } else if (!lineage.isSplit()) {
       addresses.found(report.getSelf());
       if (proof == Proof.VALID) {
         proven.add(id);
       } else {
         proven.remove(id);
       }
-    } else if (report.getClusterId() != 0) {
-      noteOtherCluster(report);
     }
   }
 
-  private void noteOtherCluster(Report report) {
-    otherClusterNanos = context.now();
-    if (otherCluster == 0) {
-      otherCluster = report.getClusterId();
-      LOG.error(
-          "another cluster has the same name; they are never merged: stop the wrong one and delete"
-              + " its data, or give it another --initial-cluster-token",
-          "cluster-id",
-          Long.toHexString(cluster.clusterId()),
-          "other-cluster-id",
-          Long.toHexString(otherCluster),
-          "other-member",
-          Reports.describe(report.getSelf()));
-      member.api().membership().reportOtherCluster(otherCluster);
+  /** Of two processes with one ID, the one that the cluster works with continues. */
+  private void noteTwin(Report twin) {
+    member.duplicates().report(cluster.memberId(), String.join(" ", twin.getSelf().getUrlsList()));
+    if (twin.getHasLeader() && leaderlessNanos() >= RemovalPolicy.SETTLE_NANOS) {
+      member
+          .duplicates()
+          .stop(Reports.describe(twin.getSelf()) + " has a leader, and this has none");
     }
+  }
+
+  private long leaderlessNanos() {
+    return cluster.status().hasLeader() ? 0 : context.now() - ledNanos;
   }
 
   @Override
@@ -188,13 +216,9 @@ final class RunningPhase implements Phase {
     admission.warnIfClosed();
     compareVoters();
     requireProofsOnceAllGiveThem();
-    if (otherCluster != 0 && context.now() - otherClusterNanos > ALARM_NANOS) {
-      LOG.info(
-          "the other cluster of this name no longer answers",
-          "other-cluster-id",
-          Long.toHexString(otherCluster));
-      otherCluster = 0;
-      member.api().membership().reportOtherCluster(0);
+    alarm.tick();
+    if (cluster.status().hasLeader()) {
+      ledNanos = context.now();
     }
   }
 

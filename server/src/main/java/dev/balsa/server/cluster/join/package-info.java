@@ -7,6 +7,7 @@
  *
  * <pre>
  *   EmptyPhase     no log: joins the cluster that answers, or founds one ({@code Founding})
+ *   ReturningPhase a log, and --force-new-cluster or a new address: asks the others first
  *   StartingPhase  the identity is known, and the member is being started
  *   RunningPhase   admits others, follows addresses, notices a second cluster
  *   RemovedPhase   asks whether it may join again

@@ -46,6 +46,14 @@ record PeerService(PeerTransport transport) {
 
   private static final Log LOG = Log.of(PeerService.class);
 
+  /** Trailer of a rejection: another process with the caller's ID is certainly alive. */
+  private static final Metadata.Key<String> DUPLICATE_KEY =
+      Metadata.Key.of("balsa-duplicate", Metadata.ASCII_STRING_MARSHALLER);
+
+  static boolean indicatesDuplicate(Metadata trailers) {
+    return trailers != null && trailers.containsKey(DUPLICATE_KEY);
+  }
+
   ServerServiceDefinition definition() {
     // The newest stream of each kind from each member.
     ConcurrentHashMap<Long, Receiver> messages = new ConcurrentHashMap<>();
@@ -210,6 +218,9 @@ record PeerService(PeerTransport transport) {
     /** The process that was last logged as a duplicate of the caller. */
     private String loggedDuplicate = "";
 
+    /** When that process first called. */
+    private long duplicateNanos;
+
     /** Whether the caller opened the connection itself. */
     private final boolean dialled;
 
@@ -247,6 +258,7 @@ record PeerService(PeerTransport transport) {
       String address = addressOf(call);
       if (!other.process().equals(loggedDuplicate)) {
         loggedDuplicate = other.process();
+        duplicateNanos = clock.nanoTime();
         LOG.warn(
             "rejected a second process with the same member ID; one data directory must be a"
                 + " copy of the other",
@@ -258,7 +270,13 @@ record PeerService(PeerTransport transport) {
             addressOf(second));
       }
       String reason = "another process with the same member ID is connected from " + address;
-      second.close(Status.FAILED_PRECONDITION.withDescription(reason), new Metadata());
+      Metadata trailers = new Metadata();
+      // A restarted member may meet the stream of its killed predecessor, but that one is silent.
+      if (lastReceivedNanos - duplicateNanos > 2 * timeoutNanos) {
+        trailers.put(DUPLICATE_KEY, "true");
+        host.foundDuplicate(caller.from(), addressOf(second));
+      }
+      second.close(Status.FAILED_PRECONDITION.withDescription(reason), trailers);
       return new ServerCall.Listener<>() {};
     }
 

@@ -240,16 +240,20 @@ public final class PeerTransport implements PeerLink.Network, PeerLink {
   /** The remote member with that id; null if it is unknown. */
   private RemoteMember remote(long memberId) {
     RemoteMember known = remotes.get(memberId);
-    if (known != null && known.isConnected()) {
-      return known;
-    }
     RemoteMember caller = learned.get(memberId);
     return caller != null && (known == null || caller.isConnected()) ? caller : known;
   }
 
   /** Remembers the addresses of a calling member. Called on any thread. */
   void learn(PeerHandshake caller) {
-    learn(caller.from(), caller.urls());
+    RemoteMember known = remotes.get(caller.from());
+    // Messages go to the process that was accepted last, in case another one has the same ID.
+    boolean listed = known != null && known.urls().equals(caller.urls());
+    if (listed) {
+      redirect(caller.from(), List.of());
+    } else {
+      learn(caller.from(), caller.urls());
+    }
   }
 
   @Override

@@ -337,7 +337,9 @@ final class RemoteMember {
       host.unreachable(id);
       reportIfGone(wasUp, status);
       if (PeerHandshake.indicatesRemoval(trailers)) {
-        host.removed();
+        host.reportedRemoved(id);
+      } else if (PeerService.indicatesDuplicate(trailers)) {
+        host.refusedAsDuplicate(id, refusal);
       }
       if (status.getCode() == Status.Code.ABORTED) {
         logOnce(

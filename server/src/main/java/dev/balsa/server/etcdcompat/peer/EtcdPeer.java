@@ -287,7 +287,7 @@ final class EtcdPeer {
   void refused(HttpResponse response) {
     String cluster = response.headers().get(PeerIdentityHeaders.CLUSTER);
     if (response.status().equals(HttpResponseStatus.GONE)) {
-      link.host().removed();
+      link.host().reportedRemoved(id);
     } else if (response.status().equals(HttpResponseStatus.UPGRADE_REQUIRED)
         && Long.toHexString(self().clusterId()).equals(cluster)) {
       link.upgradeRequired();

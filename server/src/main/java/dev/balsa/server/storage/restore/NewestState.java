@@ -2,7 +2,10 @@ package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberJson;
 import dev.balsa.server.storage.archive.Archive;
 import dev.balsa.server.storage.archive.Archive.RestorePath;
 import dev.balsa.server.storage.archive.ArchiveDirectory;
@@ -13,6 +16,7 @@ import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.Identities;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -20,12 +24,41 @@ import java.util.Set;
 /**
  * The newest state that the backups and the archived log of a cluster hold. It is restored without
  * an operator, so anything doubtful is refused instead of choosing an older state.
- *
- * @param paths all ways to that state, the one with the shortest log first
  */
-public record NewestState(List<RestorePath> paths) {
-
+public final class NewestState {
   private static final Log LOG = Log.of(NewestState.class);
+
+  /**
+   * The member that restores.
+   *
+   * @param joinList its {@code --balsa-join}
+   */
+  public record Restorer(String joinList, List<String> peerUrls) {}
+
+  /**
+   * A finished restore.
+   *
+   * @param fromCluster the ID of the lost cluster; 0 if it has no archived log
+   * @param fromRevision the revision of the state before it was raised
+   * @param sourceUrls the peer URLs in the backup
+   */
+  public record Restored(
+      RestoredMemberWriter.Result result,
+      long fromCluster,
+      long fromRevision,
+      List<String> sourceUrls) {}
+
+  /** All ways to that state, the one with the shortest log first. */
+  private final List<RestorePath> paths;
+
+  private final Descent descent;
+  private final ClusterSpan source;
+
+  private NewestState(List<RestorePath> paths, Descent descent, ClusterSpan source) {
+    this.paths = paths;
+    this.descent = descent;
+    this.source = source;
+  }
 
   /**
    * Finds the state.
@@ -35,22 +68,34 @@ public record NewestState(List<RestorePath> paths) {
    * @throws IOException if it cannot be restored
    */
   public static NewestState find(
-      BackupStore store, Identities identities, Set<Long> own, Set<Long> foreign, Instant now)
+      BackupStore store,
+      Identities identities,
+      Set<Long> own,
+      Set<Long> foreign,
+      Restorer restorer,
+      Instant now)
       throws IOException {
-    // Every restore founds a cluster with new IDs, so the name has several; the last one counts.
-    ArchivedCluster cluster =
+    List<ArchivedCluster> all =
         Archive.of(new ArchiveDirectory(store, identities))
             .clusters(Archive.MemberLookup.NONE, now)
             .stream()
             .filter(each -> !each.restorePaths().isEmpty())
             .filter(each -> hasAny(each, own) || !hasAny(each, foreign))
-            .max(Comparator.comparingLong(NewestState::endMillis))
-            .orElseThrow(() -> new IOException("the backups have disappeared"));
-    if (!hasAny(cluster, own)) {
+            .toList();
+    List<ArchivedCluster> named = all.stream().filter(each -> hasAny(each, own)).toList();
+    if (named.isEmpty()) {
+      throw new IOException("the backups have disappeared");
+    }
+    List<ClusterSpan> spans = named.stream().map(ClusterSpan::of).toList();
+    Descent descent =
+        new Descent(spans, RestoreRecord.readAll(store), restorer.joinList(), restorer.peerUrls());
+    ClusterSpan source = descent.last();
+    ArchivedCluster cluster = named.get(spans.indexOf(source));
+    if (all.stream().anyMatch(each -> !hasAny(each, own) && endMillis(each) > source.endMillis())) {
       throw new IOException("the newest backups do not name their cluster");
     }
-    NewestState state = new NewestState(pathsToEnd(cluster.restorePaths()));
-    RestorePath best = state.paths().get(0);
+    NewestState state = new NewestState(pathsToEnd(cluster.restorePaths()), descent, source);
+    RestorePath best = state.paths.get(0);
     if (!best.obstacle().isEmpty()) {
       throw new IOException(best.obstacle());
     } else if (best.backup().sealed() && identities.isEmpty()) {
@@ -91,13 +136,46 @@ public record NewestState(List<RestorePath> paths) {
     return Instant.ofEpochMilli(paths.get(0).lastMillis());
   }
 
+  /** The number of clusters that this state's cluster has replaced. */
+  public int generation() {
+    return descent.clusters().size() - 1;
+  }
+
+  /**
+   * The bump that takes the revision at least a margin beyond the start of every earlier restore,
+   * also of one that was lost before its first backup.
+   */
+  public long bumpBeyondEarlierRestores(long margin) {
+    long lowest = paths.stream().mapToLong(path -> path.backup().revision()).min().orElseThrow();
+    return margin + Math.max(0, descent.highestFirstRevision() - lowest);
+  }
+
+  /** Records beside the backups that the restored cluster descends from all those found there. */
+  public void recordDescent(BackupStore store, Restored restored) throws IOException {
+    List<RestoreRecord.Ancestor> ancestors = new ArrayList<>();
+    for (ClusterSpan each : descent.clusters()) {
+      long revision = each.equals(source) ? restored.fromRevision() : each.revision();
+      ancestors.add(
+          new RestoreRecord.Ancestor(each.id(), each.anyMember(), each.index(), revision));
+    }
+    RestoreConfig.Membership membership = restored.result().membership();
+    new RestoreRecord(
+            membership.clusterId(),
+            membership.self().id(),
+            restored.result().revision(),
+            descent.joinList(),
+            restored.sourceUrls(),
+            ancestors)
+        .write(store);
+  }
+
   /**
    * Creates a data directory with this state. If a backup is damaged, an older one with a longer
    * log is used.
    *
    * @param bumpBy how far to advance the revision
    */
-  public RestoredMemberWriter.Result restore(
+  public Restored restore(
       BackupStore store, Identities identities, RestoreConfig config, long bumpBy)
       throws IOException {
     ArchiveDirectory archive = new ArchiveDirectory(store, identities);
@@ -107,8 +185,12 @@ public record NewestState(List<RestorePath> paths) {
           BackupFile.open(store, path.backup(), identities, config.dataDir().toAbsolutePath())) {
         backup.verifyChecksum(RestoreProgress.NONE);
         backup.checkPages(RestoreProgress.NONE);
-        return new RestoredMemberWriter(config, RestoreProgress.NONE, 0)
-            .run(new BoltBackend(backup.bolt()), bumpBy, state -> replay(archive, path, state));
+        Backend content = new BoltBackend(backup.bolt());
+        List<String> urls = peerUrls(content);
+        RestoredMemberWriter.Result result =
+            new RestoredMemberWriter(config, RestoreProgress.NONE, 0)
+                .run(content, bumpBy, state -> replay(archive, path, state));
+        return new Restored(result, source.id(), result.revision() - bumpBy, urls);
       } catch (IOException | MvccException | IllegalStateException e) {
         if (i + 1 == paths.size()) {
           throw new IOException(
@@ -122,6 +204,19 @@ public record NewestState(List<RestorePath> paths) {
             e.getMessage());
       }
     }
+  }
+
+  private static List<String> peerUrls(Backend content) {
+    List<String> urls = new ArrayList<>();
+    content.scan(
+        Space.MEMBERS,
+        new byte[0],
+        null,
+        (key, value) -> {
+          urls.addAll(MemberJson.decode(value).member().peerUrls());
+          return true;
+        });
+    return urls;
   }
 
   private static void replay(ArchiveDirectory archive, RestorePath path, Store state)

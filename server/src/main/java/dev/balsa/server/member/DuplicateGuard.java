@@ -1,0 +1,80 @@
+package dev.balsa.server.member;
+
+import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps one process for each member ID when a data directory has been copied. Each member stays
+ * with the process that it is connected to; the process that this leaves without a quorum stops for
+ * good. Thread-safe.
+ */
+public final class DuplicateGuard implements PeriodicTask {
+  private static final Log LOG = Log.of(DuplicateGuard.class);
+
+  /** How long the status shows a second process, which usually exits within seconds. */
+  private static final long SHOWN_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final LocalClusterView cluster;
+  private final Environment environment;
+  private final Map<Long, Long> seenNanos = new ConcurrentSkipListMap<>();
+
+  DuplicateGuard(LocalClusterView cluster, Environment environment) {
+    this.cluster = cluster;
+    this.environment = environment;
+  }
+
+  /** Shows in the status that a second process has used a member's ID. */
+  public void report(long memberId, String address) {
+    seenNanos.put(memberId, environment.clock().nanoTime());
+    cluster
+        .health()
+        .report(
+            memberId,
+            Condition.DUPLICATE,
+            "a second process with its ID was seen at "
+                + address
+                + "; never copy a data directory");
+  }
+
+  /** Handles the answer of a member that is connected to another process with this one's ID. */
+  void refusedBy(long peerId, String reason) {
+    ConsensusStatus status = cluster.status();
+    boolean votes =
+        cluster.members().stream().anyMatch(each -> each.id() == peerId && !each.learner());
+    if (status.hasLeader() ? status.leaderId() == peerId : votes) {
+      stop("member %x says: %s".formatted(peerId, reason));
+    }
+  }
+
+  /** Stops this member, and keeps it from starting with these data again. */
+  public synchronized void stop(String evidence) {
+    if (cluster.node().isStopped()) {
+      return;
+    }
+    LOG.error("stopping, because another process has this member's ID", "evidence", evidence);
+    DuplicateMark mark = new DuplicateMark(environment.disk(), cluster.config().walDirectory());
+    StartException refusal = mark.refusal();
+    try {
+      mark.set();
+    } catch (IOException e) {
+      refusal.addSuppressed(e);
+    }
+    cluster.node().fail(refusal);
+  }
+
+  @Override
+  public void tick(long nowNanos, boolean leads) {
+    seenNanos.forEach(
+        (id, seen) -> {
+          if (nowNanos - seen > SHOWN_NANOS && seenNanos.remove(id, seen)) {
+            cluster.health().clear(id, Condition.DUPLICATE);
+          }
+        });
+  }
+}
