@@ -394,7 +394,11 @@ class Machine {
   }
 
   void discardStore() {
-    location = new SimStoreLocation(this);
+    replaceStore(new SimStoreLocation(this));
+  }
+
+  void replaceStore(SimStoreLocation other) {
+    location = other;
   }
 
   MemberConfig config(Path wal) {

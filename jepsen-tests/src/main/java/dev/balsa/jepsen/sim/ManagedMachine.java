@@ -56,6 +56,7 @@ final class ManagedMachine extends Machine {
 
   private boolean forcesNewCluster;
   private boolean keptDown;
+  private boolean mayRefuse;
 
   ManagedMachine(SimWorld world, int place, String url, long seed) {
     super(
@@ -114,6 +115,11 @@ final class ManagedMachine extends Machine {
   /** Sets or clears {@code --force-new-cluster} for the next start. */
   void forceNewCluster(boolean forces) {
     forcesNewCluster = forces;
+  }
+
+  /** Lets the process exit at its start; it stays down then. */
+  void expectRefusal() {
+    mayRefuse = true;
   }
 
   /** Sets whether starts are suppressed, also those that earlier faults have scheduled. */
@@ -178,6 +184,7 @@ final class ManagedMachine extends Machine {
             ? JoinSecret.of("the secret of all members".getBytes(StandardCharsets.UTF_8))
             : JoinSecret.NONE,
         false,
+        forcesNewCluster,
         DATA,
         WAL);
   }
@@ -191,6 +198,16 @@ final class ManagedMachine extends Machine {
       stayOut();
     } else {
       refused(failure);
+    }
+  }
+
+  @Override
+  void refused(Throwable cause) {
+    if (mayRefuse) {
+      note("exits: " + cause.getMessage());
+      kill();
+    } else {
+      super.refused(cause);
     }
   }
 
@@ -270,7 +287,7 @@ final class ManagedMachine extends Machine {
       for (MemberInfo other : api().cluster().members()) {
         PeerHost host = world.network.reachable(place, world.route(this, other.id()));
         if (host != null && host.cluster().removed().contains(memberId)) {
-          world.network.notifyRemoved(place, memberId);
+          world.network.notifyRemoved(place, memberId, other.id());
         }
       }
     } else if (count == SILENT_PATROLS && !joiner.outcome().isDone()) {

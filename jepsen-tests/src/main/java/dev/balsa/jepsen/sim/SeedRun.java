@@ -123,6 +123,8 @@ final class SeedRun {
     }
     if (world.managed != null && world.settings.managed.losesMajority()) {
       new LostMajority(this, world).play(timeoutNanos());
+    } else if (world.managed != null && !world.settings.managed.onlyDnsFaults()) {
+      new Episode(this, world, timeoutNanos()).play();
     }
   }
 

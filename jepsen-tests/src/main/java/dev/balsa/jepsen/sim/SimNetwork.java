@@ -244,7 +244,7 @@ final class SimNetwork {
             return;
           }
           if (host != null && host.cluster().removed().contains(message.from())) {
-            notifyRemoved(from, message.from());
+            notifyRemoved(from, message.from(), host.memberId());
           } else if (host != null) {
             host.receive(message);
           }
@@ -269,10 +269,11 @@ final class SimNetwork {
   }
 
   /** Tells a removed member that it was removed, as recipients of its messages do. */
-  void notifyRemoved(int place, long memberId) {
+  void notifyRemoved(int place, long memberId, long claimant) {
     Machine machine = world.machine(place);
     if (machine.id() == memberId) {
-      machine.after(0, Kind.MESSAGE, () -> notifyMember(place, PeerHost::removed));
+      machine.after(
+          0, Kind.MESSAGE, () -> notifyMember(place, host -> host.reportedRemoved(claimant)));
     }
   }
 }

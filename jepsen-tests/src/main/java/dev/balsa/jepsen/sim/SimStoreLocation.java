@@ -35,8 +35,12 @@ final class SimStoreLocation extends MemoryStoreLocation {
 
   /** A location with a copy of the data; this one must not be open. */
   SimStoreLocation duplicate() {
+    return duplicateFor(machine);
+  }
+
+  SimStoreLocation duplicateFor(Machine owner) {
     try {
-      return new SimStoreLocation(machine, read(bytes(backend())));
+      return new SimStoreLocation(owner, read(bytes(backend())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

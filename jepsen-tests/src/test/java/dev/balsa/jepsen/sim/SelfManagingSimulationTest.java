@@ -38,6 +38,9 @@ class SelfManagingSimulationTest {
             "members promoted",
             "members removed",
             "members relocated",
+            "mistake forgotten-flag",
+            "mistake copied-directory",
+            "clusters recovered twice",
             "majorities lost")) {
       assertTrue(happened.contains(event), () -> "no " + event + " in " + happened);
     }
