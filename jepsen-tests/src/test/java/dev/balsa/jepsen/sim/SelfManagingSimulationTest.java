@@ -40,7 +40,7 @@ class SelfManagingSimulationTest {
             "members relocated",
             "mistake forgotten-flag",
             "mistake copied-directory",
-            "clusters recovered twice",
+            "mistake two-recoveries",
             "majorities lost")) {
       assertTrue(happened.contains(event), () -> "no " + event + " in " + happened);
     }
