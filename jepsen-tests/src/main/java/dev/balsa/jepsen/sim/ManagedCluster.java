@@ -22,6 +22,7 @@ final class ManagedCluster {
   final MemberLog log;
   final SimDns dns;
   final MembershipFaults faults;
+  final DamageFaults damage;
 
   private final SimWorld world;
   private final SimRandom seeds;
@@ -48,6 +49,7 @@ final class ManagedCluster {
     log = new MemberLog(world.trace, checks);
     dns = new SimDns(this, world.seed, world.settings.managed.founders());
     faults = new MembershipFaults(world, this);
+    damage = new DamageFaults(world, this);
     lowestNumber = world.settings.managed.voters();
   }
 

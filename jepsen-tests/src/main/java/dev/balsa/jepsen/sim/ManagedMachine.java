@@ -14,12 +14,16 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.membership.AutopilotConfig;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.store.DamageMarker;
 import dev.balsa.wal.Wal;
+import dev.balsa.wal.disk.SimulatedCrash;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -147,13 +151,16 @@ final class ManagedMachine extends Machine {
       clusterId = 0;
       logs++;
     }
+    Optional<DataDamagedException> damage = marker().take();
     joiner =
-        Joiner.start(
-            joinConfig(),
-            process,
-            new SimJoinNetwork(this),
-            Backups.NONE,
-            world.injectionPoints.joinRules());
+        damage.isPresent()
+            ? Joiner.startDamaged(joinConfig(), process, new SimJoinNetwork(this), damage.get())
+            : Joiner.start(
+                joinConfig(),
+                process,
+                new SimJoinNetwork(this),
+                Backups.NONE,
+                world.injectionPoints.joinRules());
     var ignored =
         joiner
             .outcome()
@@ -222,7 +229,9 @@ final class ManagedMachine extends Machine {
       }
       return;
     } catch (IOException | MvccException refusal) {
-      refused(refusal);
+      if (!recordsDamage(refusal, true)) {
+        refused(refusal);
+      }
       return;
     }
     memberId = api().cluster().memberId();
@@ -298,13 +307,51 @@ final class ManagedMachine extends Machine {
 
   @Override
   void memberFailed(Throwable cause) {
-    if (!(cause instanceof MemberRemovedException)) {
+    if (recordsDamage(cause, false)) {
+      return;
+    } else if (!(cause instanceof MemberRemovedException)) {
       super.memberFailed(cause);
     } else if (afterStop != null) {
       finishStop();
     } else {
       startOver();
     }
+  }
+
+  /** Whether a fault has damaged this member's data, and left it to the member to heal. */
+  boolean hasDamage() {
+    return world.managed.damage.isDamaged(this);
+  }
+
+  private DamageMarker marker() {
+    return new DamageMarker(simulatedDisk(), WAL.getParent());
+  }
+
+  /** Starts over as a server does, if such damage is the cause of a failure. */
+  private boolean recordsDamage(Throwable failure, boolean atStart) {
+    Optional<DataDamagedException> damage = DataDamagedException.in(failure);
+    if (damage.isEmpty() || !hasDamage()) {
+      return false;
+    }
+    try {
+      if (atStart) {
+        marker().putOnce(damage.get());
+      } else {
+        marker().put(damage.get());
+      }
+    } catch (IOException e) {
+      note("cannot record its damage: " + e.getMessage());
+    } catch (SimulatedCrash crash) {
+      losePower(crash.getMessage());
+      bootLater();
+      return true;
+    }
+    if (afterStop == null) {
+      startOver();
+    } else {
+      finishStop();
+    }
+    return true;
   }
 
   private void startOver() {

@@ -115,6 +115,10 @@ final class MembershipChecks {
   /** Checks a process that finds no log, although its disk may have had one. */
   void startsEmpty(ManagedMachine machine) {
     long id = machine.id();
+    if (machine.hasDamage()) {
+      world.count("members that were rebuilt after damage");
+      return;
+    }
     if (id != 0 && !(newest != null && newest.autopilot().wasRemovedAutomatically(id))) {
       throw BrokenPromiseException.safety(
           "removal", "member %x gave up its data, but the cluster did not remove it".formatted(id));

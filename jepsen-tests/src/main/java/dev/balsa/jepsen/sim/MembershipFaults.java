@@ -40,6 +40,7 @@ final class MembershipFaults {
       List.copyOf(cluster.machines()).forEach(this::disturbFounding);
     }
     next();
+    cluster.damage.start();
   }
 
   private void disturbFounding(ManagedMachine machine) {
@@ -254,12 +255,13 @@ final class MembershipFaults {
 
   /** Whether nothing that an operator has begun is unfinished. */
   boolean isIdle() {
-    return pending == 0;
+    return pending == 0 && cluster.damage.areHealed();
   }
 
   /** Ends the faults. What is left to an operator: enough machines, and no pause. */
   void end() {
     over = true;
+    cluster.damage.end();
     cluster.dns.fail(SimDns.Failure.NONE);
     supervise();
   }

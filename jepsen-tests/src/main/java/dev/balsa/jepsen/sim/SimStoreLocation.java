@@ -63,7 +63,7 @@ final class SimStoreLocation extends MemoryStoreLocation {
 
   @Override
   protected Backend wrapBackend(MemoryBackend real) {
-    return injectionPoints().backend(machine, real);
+    return new DamageFaults.DamagedBlock(injectionPoints().backend(machine, real));
   }
 
   @Override

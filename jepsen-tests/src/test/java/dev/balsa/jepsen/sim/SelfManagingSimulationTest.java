@@ -35,6 +35,8 @@ class SelfManagingSimulationTest {
             "fault dns",
             "fault machine-added",
             "fault machine-taken-away",
+            "fault damaged-log",
+            "members that were rebuilt after damage",
             "members promoted",
             "members removed",
             "members relocated",

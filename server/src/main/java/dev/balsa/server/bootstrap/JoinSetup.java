@@ -23,6 +23,7 @@ import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
@@ -175,7 +176,7 @@ final class JoinSetup implements AutoCloseable {
   /** A member whose log is merely misplaced must not tell the others that it is empty. */
   private void requireEmptyStore() throws IOException {
     if (platform.store() instanceof StoreDirectory directory
-        && platform.environment().disk().exists(config.memberDir().resolve("store"))) {
+        && DataDirectories.hasStore(platform.environment().disk(), config.memberDir())) {
       try (StoreDirectory copy = new StoreDirectory(config, directory.encryption())) {
         if (copy.open(0).appliedIndex() > 0) {
           throw new StartException(
