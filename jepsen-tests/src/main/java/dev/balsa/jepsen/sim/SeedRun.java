@@ -33,12 +33,14 @@ final class SeedRun {
   private static final CheckOptions JUDGEMENT = new CheckOptions(0.06, Long.MAX_VALUE, 300_000, 10);
 
   private final SimWorld world;
+  private final HalfAliveFaults halfAlive;
 
   /**
    * @param injectionPoints the injection points between the members and their environment
    */
   SeedRun(long seed, SimSettings settings, InjectionPoints injectionPoints, TraceFilter filter) {
     this.world = new SimWorld(seed, settings, injectionPoints, filter);
+    this.halfAlive = new HalfAliveFaults(this, world);
   }
 
   SeedResult run() {
@@ -91,6 +93,7 @@ final class SeedRun {
     world.clients.forEach(Client::start);
     world.subscribers.forEach(Subscriber::start);
     world.nemesis.start();
+    halfAlive.start();
     if (world.managed == null) {
       world.operator.start();
     } else {
@@ -118,6 +121,7 @@ final class SeedRun {
     if (world.settings.has(SimFeature.BACKUPS)) {
       SimBackups.check(world);
     }
+    halfAlive.awaitHealthy(timeoutNanos());
     if (world.settings.deployment.mistakes().contains(SimMistake.LAST_COPY)) {
       new LastCopy(this, world).play(timeoutNanos());
     }
@@ -129,6 +133,7 @@ final class SeedRun {
   }
 
   private void liveness() {
+    halfAlive.end();
     world.nemesis.end();
     if (world.settings.has(SimFeature.FROM_ETCD)) {
       await(
@@ -144,6 +149,7 @@ final class SeedRun {
       await(world.managed::hasConverged, timeout, "the configured number of members vote");
     }
     await(this::hasOneLeader, timeout, "all members follow one leader");
+    halfAlive.playAlone(timeout);
     Long before = world.counts.get("writes");
     await(
         () -> !Objects.equals(before, world.counts.get("writes")),
