@@ -68,7 +68,9 @@ final class Application {
           .driver()
           .waitFor(
               "the cluster exists but has no leader to admit this member; members with data: "
-                  + names(trusted));
+                  + names(trusted)
+                  + "; start a majority of its voters with their data, or, if those are gone for"
+                  + " good, one survivor once with --force-new-cluster");
     } else if (isSplit(able)) {
       context
           .driver()
