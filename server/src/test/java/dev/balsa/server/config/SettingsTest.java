@@ -44,6 +44,7 @@ class SettingsTest {
       balsa-backup-command-timeout 1h
       balsa-backup-dir ""
       balsa-backup-identity ""
+      balsa-backup-read-only false
       balsa-backup-restore false
       balsa-backup-interval 24h
       balsa-backup-lag 10s

@@ -17,7 +17,8 @@ import java.util.function.LongPredicate;
  * the alarm from being raised and disarmed with every write.
  *
  * <p>A leader that has room also disarms the alarm of a member that is gone, which cannot do so
- * itself. If that member returns without room, it raises the alarm again.
+ * itself. If that member returns without room, it raises the alarm again. An alarm that names no
+ * member is an operator's, and stays.
  */
 final class NoSpaceAlarmReset implements PeriodicTask {
 
@@ -67,7 +68,7 @@ final class NoSpaceAlarmReset implements PeriodicTask {
             .filter(
                 each ->
                     each.memberId() == cluster.memberId()
-                        || (leads && !connected.test(each.memberId())))
+                        || (leads && each.memberId() != 0 && !connected.test(each.memberId())))
             .findFirst();
     if (alarm.isEmpty() || maintenance.storeSizeBytes() > quotaBytes - marginBytes(quotaBytes)) {
       return;

@@ -2,7 +2,6 @@ package dev.balsa.server.member.maintenance;
 
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
-import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeriodicTask;
@@ -24,7 +23,6 @@ final class SelfHashCheck implements PeriodicTask {
   private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final MemberApi memberApi;
-  private final ClusterView cluster;
   private final PeerLink peers;
 
   private volatile boolean requested;
@@ -39,7 +37,6 @@ final class SelfHashCheck implements PeriodicTask {
 
   SelfHashCheck(MemberApi memberApi, PeerLink peers, long nowNanos) {
     this.memberApi = memberApi;
-    this.cluster = memberApi.cluster();
     this.peers = peers;
     this.nextNanos = nowNanos;
   }
@@ -49,9 +46,10 @@ final class SelfHashCheck implements PeriodicTask {
     HashKv own = mine;
     if (own != null) {
       mine = null;
-      PeerHashRound.ask(peers, cluster, own.hashRevision(), others -> conclude(own, others));
+      PeerHashRound.ask(
+          peers, memberApi.cluster(), own.hashRevision(), others -> conclude(own, others));
     }
-    if (inProgress || !cluster.autopilot().enabled()) {
+    if (inProgress || !memberApi.cluster().autopilot().enabled()) {
       return;
     }
     if (memberApi.maintenance().damage().takeComparisonRequest()) {
@@ -70,7 +68,10 @@ final class SelfHashCheck implements PeriodicTask {
   }
 
   private boolean hasAlarm() {
-    return cluster.alarms().contains(new Alarm(cluster.memberId(), Alarm.CORRUPT));
+    return memberApi
+        .cluster()
+        .alarms()
+        .contains(new Alarm(memberApi.cluster().memberId(), Alarm.CORRUPT));
   }
 
   private void hash() {
@@ -83,12 +84,12 @@ final class SelfHashCheck implements PeriodicTask {
   }
 
   private void conclude(HashKv own, Map<Long, HashKv> others) {
-    HashTally tally = HashTally.of(cluster, own, others);
-    Optional<Boolean> verdict = tally.condemns(cluster.memberId(), hasAlarm());
+    HashTally tally = HashTally.of(memberApi.cluster(), own, others);
+    Optional<Boolean> verdict = tally.condemns(memberApi.cluster().memberId(), hasAlarm());
     if (verdict.isEmpty()) {
       LOG.warn("no majority of the other voters has one hash; will compare again");
     } else if (verdict.get()) {
-      boolean differs = tally.outsiders().contains(cluster.memberId());
+      boolean differs = tally.outsiders().contains(memberApi.cluster().memberId());
       String summary = differs ? "its data differ from the majority's" : "a CORRUPT alarm names it";
       memberApi.maintenance().damage().stop(new DataDamagedException(summary));
     } else {

@@ -11,6 +11,7 @@ import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.NodeConfig;
+import dev.balsa.server.member.PeriodicTask;
 import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.WriteApi;
 import dev.balsa.server.platform.env.StandIn;
@@ -138,9 +139,9 @@ class AutoCompactionTest {
   @Test
   void byDefaultNothingIsForgotten() {
     NodeConfig config = NodeConfig.of(100, 1_000, 50, 20, 1 << 20, 0);
-    assertEquals(
-        List.of(),
-        MaintenanceTasks.tasks(null, null, "3.7.0", config, SystemEnvironment.SYSTEM_CLOCK));
+    List<PeriodicTask> tasks =
+        MaintenanceTasks.tasks(null, null, "3.7.0", config, SystemEnvironment.SYSTEM_CLOCK);
+    assertEquals(List.of(SelfHashCheck.class), tasks.stream().map(Object::getClass).toList());
   }
 
   @Test
