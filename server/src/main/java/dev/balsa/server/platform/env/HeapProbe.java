@@ -1,6 +1,5 @@
 package dev.balsa.server.platform.env;
 
-
 /**
  * Finds out whether an {@link OutOfMemoryError} has passed. A server that runs out of memory while
  * it closes may keep its ports and file locks, and then cannot be started again in this JVM.
