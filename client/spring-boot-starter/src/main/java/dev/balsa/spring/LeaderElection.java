@@ -221,7 +221,10 @@ public final class LeaderElection implements SmartLifecycle {
     awaitEither(mine.lost(), end);
     // The event comes first, because a listener may be what ends the running actions.
     publish(new LeadershipChanged(settings.election(), false, 0));
-    awaitEither(mine.lost(), current.drained);
+    if (end.isDone()) {
+      // A closing client also reports a loss, and revoking the lease then would start a successor.
+      current.drained.join();
+    }
   }
 
   private static void awaitEither(CompletableFuture<?> one, CompletableFuture<?> other) {
