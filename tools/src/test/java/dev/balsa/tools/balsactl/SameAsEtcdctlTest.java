@@ -41,6 +41,10 @@ class SameAsEtcdctlTest {
       Pattern.compile(
           "\"(ClusterID|MemberID|RaftTerm|RaftIndex|RaftAppliedIndex|Leader|ID|TTL|DBSize|Lease)\""
               + " : -?\\d+");
+
+  /** The same indexes in the plain status: a new Balsa cluster has an entry for its format. */
+  private static final Pattern INDEXES = Pattern.compile("(?<=(true|false), \\d), \\d+, \\d+, ");
+
   private static final Pattern IDS = Pattern.compile("\\b[0-9a-f]{13,16}\\b");
   private static final Pattern TIMES_SIZES_VERSIONS =
       Pattern.compile("\\d+(\\.\\d+)?(ns|µs|ms|s| k?B)\\b|remaining\\(\\d+s\\)|\\b3\\.\\d+\\.\\d+");
@@ -127,6 +131,7 @@ class SameAsEtcdctlTest {
     text = PORTS.matcher(text).replaceAll("<address>");
     text = NUMBERS.matcher(text).replaceAll("\"$1\":<n>");
     text = FIELDS.matcher(text).replaceAll("\"$1\" : <n>");
+    text = INDEXES.matcher(text).replaceAll(", <n>, <n>, ");
     text = IDS.matcher(text).replaceAll("<id>");
     text = TIMES_SIZES_VERSIONS.matcher(text).replaceAll("<n>");
     text = SPACE.matcher(text).replaceAll(" ");
