@@ -94,6 +94,7 @@ final class SeedRun {
     world.subscribers.forEach(Subscriber::start);
     world.nemesis.start();
     halfAlive.start();
+    new UpgradeFinisher(world).start();
     if (world.managed == null) {
       world.operator.start();
     } else {
