@@ -26,7 +26,7 @@ jobs:
         run: |
           sudo systemctl mask etcd
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends etcd-server etcd-client
+          sudo apt-get install -y --no-install-recommends etcd-server etcd-client strace
       - name: Build the previous release for the rollback test
         run: |
           git worktree add "$RUNNER_TEMP/previous" 182f6760
