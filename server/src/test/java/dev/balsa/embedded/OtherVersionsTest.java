@@ -12,7 +12,6 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -101,12 +100,7 @@ class OtherVersionsTest {
   void aTransportThatDoesNotFitTheApplicationsGrpcIsRefusedWithTheRemedy() throws Exception {
     String path =
         classPathWith(others("oldest"), Pattern.compile("grpc-(inprocess|services|netty-shaded)"));
-    try (URLClassLoader loader =
-        new URLClassLoader(
-            Stream.of(path.split(File.pathSeparator))
-                .map(OtherVersionsTest::url)
-                .toArray(URL[]::new),
-            ClassLoader.getPlatformClassLoader())) {
+    try (URLClassLoader loader = new LastingLoader(path)) {
       String message = refusalOfAJoin(loader);
       assertTrue(message.contains("<artifactId>grpc-bom</artifactId><version>1.62.2<"), message);
       assertTrue(message.contains("enforcedPlatform(\"io.grpc:grpc-bom:1.62.2\")"), message);
@@ -115,9 +109,9 @@ class OtherVersionsTest {
 
   @Test
   void anOldRocksDbIsRefusedBeforeTheMemberJoins() throws Exception {
-    URL[] path = ownClassPath().stream().map(OtherVersionsTest::url).toArray(URL[]::new);
+    String path = String.join(File.pathSeparator, ownClassPath());
     try (URLClassLoader loader =
-        new URLClassLoader(path, ClassLoader.getPlatformClassLoader()) {
+        new LastingLoader(path) {
           @Override
           protected Class<?> findClass(String name) throws ClassNotFoundException {
             if (name.equals("org.rocksdb.TablePropertiesCollectorFactory")) { // as in version 7
@@ -176,10 +170,10 @@ class OtherVersionsTest {
   }
 
   /** Simulates a merged jar in which only the last of several service files survived. */
-  private static final class ServiceFilesLost extends URLClassLoader {
+  private static final class ServiceFilesLost extends LastingLoader {
 
-    private ServiceFilesLost(URL[] path) {
-      super(path, ClassLoader.getPlatformClassLoader());
+    private ServiceFilesLost(String path) {
+      super(path);
     }
 
     @Override
@@ -195,17 +189,9 @@ class OtherVersionsTest {
     }
   }
 
-  private static URL url(String path) {
-    try {
-      return Path.of(path).toUri().toURL();
-    } catch (MalformedURLException e) {
-      throw new IllegalArgumentException(e);
-    }
-  }
-
   @Test
   void theClientRunsWhereServiceFilesWereLostAndLeavesNoEventLoop() throws Exception {
-    URL[] path = ownClassPath().stream().map(OtherVersionsTest::url).toArray(URL[]::new);
+    String path = String.join(File.pathSeparator, ownClassPath());
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start();
         URLClassLoader loader = new ServiceFilesLost(path)) {
       Object output =
@@ -221,8 +207,8 @@ class OtherVersionsTest {
 
   @Test
   void jsonWebTokensWithoutTheirLibraryAreRefusedWithItsName() throws Exception {
-    URL[] path = ownClassPath().stream().map(OtherVersionsTest::url).toArray(URL[]::new);
-    try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
+    String path = String.join(File.pathSeparator, ownClassPath());
+    try (URLClassLoader loader = new LastingLoader(path)) {
       Method jwt =
           loader
               .loadClass(AuthConfig.TokenKind.class.getName())

@@ -34,6 +34,8 @@ final class PlainRules {
   private static final Pattern EXIT =
       Pattern.compile(
           "\\bSystem\\s*\\.\\s*exit\\b|\\bRuntime\\s*\\.\\s*getRuntime\\(\\)\\s*\\.\\s*halt\\b");
+  private static final Pattern LOADER =
+      Pattern.compile("(?:new|extends) (?:URL)?ClassLoader\\b|URLClassLoader\\.newInstance");
   private static final Pattern MAIN = Pattern.compile("\\bstatic\\s+void\\s+main\\s*\\(");
 
   /**
@@ -80,6 +82,13 @@ final class PlainRules {
     }
     return file.violations(
         EXIT, "only a main method may exit the process: throw, or return an exit code");
+  }
+
+  static List<Violation> noCollectableLoaders(SourceFile file) {
+    if (!file.isJava() || file.isMain() || file.className().equals("LastingLoader")) {
+      return List.of();
+    }
+    return file.violations(LOADER, "use a LastingLoader, or a process");
   }
 
   static List<Violation> notTooLong(SourceFile file) {

@@ -76,6 +76,11 @@ class TidyTest {
   }
 
   @Test
+  void noTestUnloadsTheNativeLibrariesOfOtherTests() {
+    check(PlainRules::noCollectableLoaders);
+  }
+
+  @Test
   void noWorkIsDeferred() {
     check(PlainRules::nothingPutOff);
   }

@@ -1,11 +1,7 @@
 package dev.balsa.server.platform.tracing;
 
-import java.io.File;
+import dev.balsa.embedded.LastingLoader;
 import java.io.IOException;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -14,35 +10,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * anew. It simulates an application that embeds the server without the tracing libraries.
  *
  * <p>All other classes are those of this JVM. Loaded anew, they would load their native libraries
- * again; and when this loader is collected, Netty's would unregister its native methods for the
- * whole JVM.
+ * again.
  */
-final class WithoutOpenTelemetry extends URLClassLoader {
+final class WithoutOpenTelemetry extends LastingLoader {
 
   private final List<String> requestedClasses = new CopyOnWriteArrayList<>();
 
   WithoutOpenTelemetry() {
-    super(classPath(), ClassLoader.getPlatformClassLoader());
-  }
-
-  private static URL[] classPath() {
-    String path = System.getProperty("java.class.path");
-    ClassLoader loader = WithoutOpenTelemetry.class.getClassLoader();
-    if (loader instanceof URLClassLoader urls) {
-      return urls.getURLs(); // the test launcher uses a class loader of its own
-    }
-    return Arrays.stream(path.split(File.pathSeparator, -1))
-        .map(File::new)
-        .map(WithoutOpenTelemetry::url)
-        .toArray(URL[]::new);
-  }
-
-  private static URL url(File file) {
-    try {
-      return file.toURI().toURL();
-    } catch (MalformedURLException e) {
-      throw new IllegalArgumentException(e);
-    }
+    super(System.getProperty("java.class.path"));
   }
 
   @Override
