@@ -1,12 +1,15 @@
 package dev.balsa.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyValue;
+import dev.balsa.programs.Ports;
+import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.CommandLine;
@@ -20,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +102,36 @@ class RegistryClusterTest extends ServerTrio {
     start(1);
     put(1, "b", "2");
     assertEquals("2", get(0, "b"), "a member with a log needs no registry");
+  }
+
+  @Test
+  void aMemberThatWaitsForOthersToRegisterSaysSoOnItsClientPort() throws Exception {
+    announce("pair", "2");
+    int[] ports = Ports.free(4);
+    FutureTask<BalsaServer> start = new FutureTask<>(() -> startOfPair("a", ports[0], ports[1]));
+    new Thread(start).start();
+    Get registered = Get.prefix(KEYS + "pair/members/");
+    while (operator.kv().get(registered).await().count() == 0) {
+      assertFalse(start.isDone(), "the member has ended before it registered");
+    }
+    String answer = HttpCalls.get(Ports.url(ports[0]) + "/readyz").body();
+    try (BalsaServer second = startOfPair("b", ports[2], ports[3]);
+        BalsaServer first = start.get()) {
+      assertEquals("[-]cluster failed: waiting for peers from discovery service", answer.strip());
+      assertEquals(List.of(ports[0], ports[2]), List.of(first.clientPort(), second.clientPort()));
+    }
+  }
+
+  private BalsaServer startOfPair(String name, int clientPort, int peerPort) throws IOException {
+    return BalsaServer.start(
+        config(
+            "--name=" + name,
+            "--data-dir=" + directory.resolve(name),
+            "--listen-client-urls=" + Ports.url(clientPort),
+            "--listen-peer-urls=" + Ports.url(peerPort),
+            "--initial-advertise-peer-urls=" + Ports.url(peerPort),
+            "--discovery-endpoints=" + registryUrl(),
+            "--discovery-token=pair"));
   }
 
   /** The keys are those that etcd members would write: hexadecimal id, name and URL. */

@@ -1,8 +1,5 @@
 package dev.balsa.server.bootstrap;
 
-import dev.balsa.server.api.pages.HttpPages;
-import dev.balsa.server.api.transport.HttpPort;
-import dev.balsa.server.api.transport.Listener;
 import dev.balsa.server.cluster.join.Backups;
 import dev.balsa.server.cluster.join.DataMoves;
 import dev.balsa.server.cluster.join.Identity;
@@ -21,14 +18,10 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.platform.metrics.Metrics;
-import dev.balsa.server.platform.tls.TlsServer;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -51,9 +44,6 @@ final class JoinSetup implements AutoCloseable {
   /** Null until then, and without a place for backups. */
   private FoundingBackups backups;
 
-  /** Answers probes until the real ports open; null before and after. */
-  private HttpPort probes;
-
   private volatile Supplier<String> waitingFor;
 
   /**
@@ -75,22 +65,16 @@ final class JoinSetup implements AutoCloseable {
     return config;
   }
 
-  /**
-   * Answers health checks on all ports for clients and monitoring, so that a supervisor does not
-   * take a waiting member for a dead one. Also finishes what the last start has ordered.
-   */
-  void begin(TlsServer tls, Metrics metrics) throws IOException {
+  /** Finishes what the last start has ordered. */
+  void begin() throws IOException {
     if (platform.store() instanceof StoreDirectory directory) {
       DataMoves.finish(directory.encryption().plainDisk(), config.dataDir(), config.walDir());
     }
-    if (platform.listens()) {
-      List<Listener> listeners = new ArrayList<>(ListenAddresses.forClients(config));
-      listeners.addAll(ListenAddresses.forHttp(config));
-      listeners.addAll(ListenAddresses.forMonitoring(config));
-      HttpPages pages =
-          HttpPages.whileWaiting(() -> waitingFor.get(), platform.environment(), metrics);
-      probes = HttpPort.forMonitoring(listeners, tls, pages);
-    }
+  }
+
+  /** Returns why the member is not ready. Any thread. */
+  String waitingFor() {
+    return waitingFor.get();
   }
 
   /**
@@ -232,28 +216,16 @@ final class JoinSetup implements AutoCloseable {
         : removal;
   }
 
-  /** Frees the addresses for the real ports. */
-  void closeProbes() {
-    if (probes != null) {
-      probes.close();
-      probes = null;
-    }
-  }
-
   @Override
   public void close() {
-    try {
-      closeProbes();
-    } finally {
-      if (joiner != null) {
-        joiner.close();
-      }
-      if (network != null) {
-        network.close();
-      }
-      if (backups != null) {
-        backups.close();
-      }
+    if (joiner != null) {
+      joiner.close();
+    }
+    if (network != null) {
+      network.close();
+    }
+    if (backups != null) {
+      backups.close();
     }
   }
 }

@@ -85,6 +85,7 @@ public final class ServerComponents implements AutoCloseable {
   /** Null without {@code --balsa-join}. */
   private JoinSetup join;
 
+  private WaitingProbes probes;
   private DamageHandler damage;
   private ClientEndpoints clientEndpoints;
 
@@ -161,8 +162,10 @@ public final class ServerComponents implements AutoCloseable {
     requireFreePorts(config);
 
     lockDirectories(config);
+    probes = new WaitingProbes(config, platform, tls, metrics);
     if (join != null) {
-      join.begin(tls, metrics);
+      join.begin();
+      probes.answer(join::waitingFor);
     }
     startMember(config, metrics);
     var unused = environment.failure().thenAccept(member.failure()::complete);
@@ -186,7 +189,7 @@ public final class ServerComponents implements AutoCloseable {
     if (join != null) {
       join.attach(member, startup::reason);
     }
-    startup.untilReady();
+    startup.untilReady(probes);
     if (config.initialCorruptCheck()) {
       startup.untilCompared();
     }
@@ -206,8 +209,8 @@ public final class ServerComponents implements AutoCloseable {
               audit,
               environment.forOptionalAgents()));
     }
+    probes.close();
     if (join != null) {
-      join.closeProbes();
       openMonitoring(config, tls);
     }
     clientEndpoints =
@@ -225,7 +228,9 @@ public final class ServerComponents implements AutoCloseable {
   private void openMonitoring(BalsaConfig config, TlsServer tls) throws IOException {
     List<Listener> monitored = ListenAddresses.forMonitoring(config);
     if (platform.listens() && !monitored.isEmpty()) {
-      monitoring = HttpPort.forMonitoring(monitored, tls, pages.forMonitoring(() -> serving));
+      monitoring =
+          HttpPort.forMonitoring(
+              monitored, tls, pages.forMonitoring(() -> serving, probes::reason));
     }
   }
 
@@ -314,6 +319,9 @@ public final class ServerComponents implements AutoCloseable {
         // Founders ask each other whether the cluster exists; behind a proxy, a closed port is
         // silent.
         peerPort.open();
+      }
+      if (join == null && !hasLog && ClusterDiscovery.registers(config)) {
+        probes.answer(() -> "waiting for peers from discovery service");
       }
       memberConfig =
           join != null
@@ -436,6 +444,9 @@ public final class ServerComponents implements AutoCloseable {
   @Override
   public void close() {
     List<Runnable> steps = new ArrayList<>();
+    if (probes != null) {
+      steps.add(probes::close);
+    }
     if (join != null) {
       steps.add(join::close);
     }

@@ -44,10 +44,12 @@ final class StartupMonitor {
   /**
    * Returns when the member may serve clients.
    *
+   * @param probes given the reason once the wait is long enough to be logged; an ordinary start
+   *     does not pay for opening its ports twice
    * @throws StartException if it never will
    * @throws MemberRemovedException if the others report that this member was removed
    */
-  void untilReady() throws IOException {
+  void untilReady(WaitingProbes probes) throws IOException {
     boolean addressesChecked = false;
     try {
       while (!awaitOutcome()) {
@@ -55,6 +57,7 @@ final class StartupMonitor {
           addresses.withoutLeader();
           addressesChecked = true;
         }
+        probes.answer(this::reason);
         LOG.warn(reason());
       }
     } catch (InterruptedException e) {

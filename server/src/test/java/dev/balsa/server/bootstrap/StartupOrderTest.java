@@ -21,11 +21,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +104,50 @@ class StartupOrderTest {
       cancel.complete(null);
     }
     assertEquals("the start was cancelled", start.get().getMessage());
+  }
+
+  @Test
+  @Tag("extended")
+  void aListedMemberSaysOnItsPortsWhatItWaitsForAndThenServesClientsThere() throws Exception {
+    int[] ports = Ports.free(4);
+    String own = Ports.url(ports[2]);
+    String other = Ports.url(ports[3]);
+    BalsaConfig config =
+        member(ports[2], ",other=" + other)
+            .set(MemberSettings.LISTEN_CLIENT_URLS, List.of(URI.create(Ports.url(ports[0]))))
+            .set(MonitoringSettings.LISTEN_METRICS_URLS, List.of(URI.create(Ports.url(ports[1]))))
+            .set(MemberSettings.DATA_DIR, directory.resolve("first").toString())
+            .build();
+    BalsaConfig second =
+        member(ports[3], "")
+            .set(MemberSettings.NAME, "other")
+            .set(MemberSettings.DATA_DIR, directory.resolve("second").toString())
+            .set(ClusterSettings.INITIAL_CLUSTER, "default=" + own + ",other=" + other)
+            .build();
+    CountDownLatch waiting = new CountDownLatch(1);
+    CompletableFuture<Void> cancel = new CompletableFuture<>();
+    FutureTask<BalsaServer> start =
+        new FutureTask<>(
+            () -> BalsaServer.start(config, ServerPlatform.ofTheMachine(config), cancel));
+    try (LogTap log = on("clients are not served yet", waiting::countDown)) {
+      new Thread(start).start();
+      waiting.await();
+      for (int port : List.of(ports[0], ports[1])) {
+        HttpResponse<String> answer = HttpCalls.get(Ports.url(port) + "/readyz");
+        assertEquals(503, answer.statusCode());
+        assertTrue(answer.body().contains("cannot reach other at " + other), answer.body());
+        assertEquals(200, status(port, "/livez"));
+      }
+      try (BalsaServer late = BalsaServer.start(second);
+          BalsaServer first = start.get()) {
+        for (int port : List.of(first.clientPort(), ports[1], late.clientPort())) {
+          assertEquals(200, status(port, "/readyz/linearizable_read"), log.lines::toString);
+        }
+        assertFalse(HttpCalls.get(Ports.url(ports[1]) + "/readyz").body().contains("[-]cluster"));
+      }
+    } finally {
+      cancel.complete(null);
+    }
   }
 
   @Test

@@ -102,8 +102,7 @@ public final class HttpPages {
             "/livez",
             (query, reply) -> reply.accept(PageResponse.ok(PageResponse.PLAIN_TEXT, "ok\n")),
             "/readyz",
-            (query, reply) ->
-                reply.accept(PageResponse.error(UNAVAILABLE, "[-]cluster failed: " + reason.get())),
+            (query, reply) -> reply.accept(waiting(reason.get())),
             "/health",
             (query, reply) ->
                 reply.accept(
@@ -111,6 +110,10 @@ public final class HttpPages {
                         ? PageResponse.ok(
                             PageResponse.JSON, "{\"health\":\"true\",\"reason\":\"\"}")
                         : PageResponse.error(UNAVAILABLE, NOT_HEALTHY))));
+  }
+
+  private static PageResponse waiting(String reason) {
+    return PageResponse.error(UNAVAILABLE, "[-]cluster failed: " + reason);
   }
 
   /** Whether these are the pages of a member that waits for its cluster. */
@@ -123,8 +126,9 @@ public final class HttpPages {
    *
    * @param serving whether the client ports are open. The monitoring port opens earlier and closes
    *     later, and must not attract clients meanwhile; liveness is not affected
+   * @param waitingFor what a starting member waits for; empty if it does not wait
    */
-  public HttpPages forMonitoring(BooleanSupplier serving) {
+  public HttpPages forMonitoring(BooleanSupplier serving, Supplier<String> waitingFor) {
     HttpPages monitoring =
         new HttpPages(
             this,
@@ -135,7 +139,14 @@ public final class HttpPages {
                     || path.startsWith("/readyz"));
     monitoring.pages.put(
         "/readyz",
-        (query, reply) -> pages.get("/readyz").get(query, unless(serving, NOT_READY, reply)));
+        (query, reply) -> {
+          String reason = waitingFor.get();
+          if (reason.isEmpty()) {
+            pages.get("/readyz").get(query, unless(serving, NOT_READY, reply));
+          } else {
+            reply.accept(waiting(reason));
+          }
+        });
     monitoring.pages.put(
         "/health",
         (query, reply) ->

@@ -73,7 +73,7 @@ class OperatorPagesTest {
       assertEquals("204 ", request(pages, "PUT", LOG, "{\"level\":\"WARNING\"}"));
       assertEquals("warn", level.get());
       String missing = "404 404 page not found\n";
-      assertEquals(missing, request(pages.forMonitoring(() -> true), "GET", LOG, ""));
+      assertEquals(missing, request(pages.forMonitoring(() -> true, () -> ""), "GET", LOG, ""));
       assertEquals(missing, request(pages, "GET", "/debug/pprof/", ""), "not asked for");
       HttpPages embedded = new HttpPages(replica.api(), ApiSettings.DEFAULT, new Metrics());
       assertEquals(missing, request(embedded, "GET", LOG, ""));
