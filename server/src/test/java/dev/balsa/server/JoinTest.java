@@ -104,7 +104,9 @@ class JoinTest extends JoiningServers {
     flags.addAll(List.of(joinList(0), "--balsa-voters=1"));
     start("a", 0);
     start("b", 1, "--balsa-voters=3");
-    assertTrue(failureOf("b").getMessage().contains("--balsa-voters is 3, but the cluster has 1"));
+    String refusal = failureOf("b").getMessage();
+    assertTrue(refusal.contains("--balsa-voters is 3, but the cluster has 1"), refusal);
+    assertTrue(refusal.contains("balsactl cluster set-voters 3"), refusal);
     assertEquals(1, cluster("a").members().size());
 
     start("b", 1);

@@ -83,7 +83,7 @@ class SecuredJoinTest extends JoiningServers {
     // Knowing the IDs of the cluster and of a member is not enough for the peer port.
     kill("b");
     start("b", 1);
-    awaitReason("b", "it has no join secret");
+    awaitReason("b", "this member has no join secret");
   }
 
   @Test

@@ -39,11 +39,11 @@ class StartupMonitorTest {
     assertEquals(
         "clients are not served yet: this member has not heard from a leader;"
             + " cannot reach m3 at http://10.0.0.3:2380;"
-            + " refused by m2 at http://10.0.0.2:2380: it belongs to cluster 7",
+            + " refused by m2 at http://10.0.0.2:2380: this member belongs to cluster 7",
         StartupMonitor.reason(
             status(0),
             List.of(OTHER, third),
-            other -> other.equals(OTHER) ? "it belongs to cluster 7" : "",
+            other -> other.equals(OTHER) ? "this member belongs to cluster 7" : "",
             List.of(),
             URL));
   }

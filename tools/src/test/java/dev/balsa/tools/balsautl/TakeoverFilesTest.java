@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Etcdctl;
 import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.MemberSettings;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -63,6 +68,29 @@ class TakeoverFilesTest extends OwnDirectory {
     UtlRun.ok("convert-to-etcd --data-dir", data);
     try (ServerProcess etcd = etcd()) {
       assertEquals("a\n" + MARK, Etcdctl.output(etcd.clientPort(), "get", "a").strip());
+    }
+  }
+
+  @Test
+  void keysOfTheV2ApiAreRefusedWithARemedyThatWorks() throws Exception {
+    assumeTrue(
+        Etcdctl.output(0, "version").matches("(?s).*version: 3\\.[45]\\..*"),
+        "etcd 3.6 has no v2 API");
+    try (ServerProcess etcd = ServerProcess.etcd(data, "--enable-v2")) {
+      etcd.awaitClusterVersion();
+      URI key = URI.create(Ports.url(etcd.clientPort()) + "/v2/keys/old?value=1");
+      HttpURLConnection put = (HttpURLConnection) key.toURL().openConnection(Proxy.NO_PROXY);
+      put.setRequestMethod("PUT");
+      assertEquals(HttpURLConnection.HTTP_CREATED, put.getResponseCode());
+      etcd.terminate();
+    }
+    String refusal = assertThrows(IOException.class, () -> Balsa.start(data).close()).getMessage();
+    assertTrue(refusal.contains("v2 API") && refusal.contains("balsautl migrate"), refusal);
+
+    Path copy = directory.resolve("copy");
+    UtlRun.ok("migrate --from-data-dir", data, "--data-dir", copy);
+    try (BalsaServer balsa = Balsa.start(copy)) {
+      assertEquals("a\n" + MARK, Etcdctl.output(balsa.clientPort(), "get", "a").strip());
     }
   }
 

@@ -259,8 +259,8 @@ record PeerHandshake(
           LOG.warn("rejected peer connection: " + rejection, "from", from);
         }
         String description =
-            rejection
-                + "; this is member "
+            forCaller(rejection)
+                + "; the peer is member "
                 + Long.toHexString(host.memberId())
                 + " of cluster "
                 + Long.toHexString(host.clusterId());
@@ -272,6 +272,11 @@ record PeerHandshake(
       }
       return Contexts.interceptCall(
           Context.current().withValue(CALLER, handshake), call, headers, next);
+    }
+
+    /** Rewords a reason for the caller's log, where "it" would read as the refusing member. */
+    private static String forCaller(String reason) {
+      return reason.replaceFirst("^it ", "this member ").replaceFirst("^its ", "this member's ");
     }
 
     /**

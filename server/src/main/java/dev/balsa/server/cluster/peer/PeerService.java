@@ -300,7 +300,7 @@ record PeerService(PeerTransport transport) {
       if (isRemoved()) {
         ended = true;
         Status rejection =
-            Status.FAILED_PRECONDITION.withDescription("it was removed from the cluster");
+            Status.FAILED_PRECONDITION.withDescription("this member was removed from the cluster");
         call.close(rejection, PeerHandshake.removedTrailers());
         return;
       }

@@ -56,7 +56,8 @@ record EtcdMembership(ClusterSnapshot facts, int minor) {
     }
     if (hasUserKeys) {
       throw new StartException(
-          "etcd has keys of the v2 API, which Balsa does not support; they would be lost");
+          "etcd has keys of the v2 API, which Balsa does not support; they would be lost."
+              + " To go on without them, copy the data to a new directory with balsautl migrate");
     }
     int minor = store.minor(atEnd.facts().version());
     ClusterSnapshot stored = store.members();

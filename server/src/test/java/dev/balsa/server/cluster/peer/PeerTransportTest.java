@@ -148,7 +148,10 @@ class PeerTransportTest {
     assertEquals(B, stranger.unreachable.take());
     assertTrue(b.received.isEmpty());
     assertFalse(strangers.isConnected(B));
-    assertTrue(strangers.refusal(B).startsWith("it belongs to cluster "), strangers.refusal(B));
+    assertEquals(
+        "this member belongs to cluster %x; the peer is member %x of cluster %x"
+            .formatted(CLUSTER + 1, B, CLUSTER),
+        strangers.refusal(B));
   }
 
   @Test
