@@ -12,8 +12,8 @@ public final class AuditSettings {
       Setting.text(
           "balsa-audit-log",
           "FILE",
-          "Write an audit log, one JSON line per request, to this file or to stdout. The"
-              + " file is rotated according to --log-rotation-config-json.");
+          "Write one JSON line per request to stdout or this file, rotated according to"
+              + " --log-rotation-config-json.");
 
   public static final Setting<String> AUDIT_METHODS =
       Setting.of(

@@ -13,7 +13,7 @@ public final class BackupSettings {
       Setting.text(
           "balsa-backup-dir",
           "DIR|URL",
-          "Directory for periodic backups, or s3://BUCKET/PREFIX with the usual AWS_* variables; empty disables backups.");
+          "Directory for periodic backups, or s3://BUCKET/PREFIX with the usual AWS_* variables.");
 
   /** Time from one backup to the next. */
   public static final Setting<Duration> INTERVAL =
@@ -37,24 +37,21 @@ public final class BackupSettings {
           "balsa-backup-lag",
           ValueTypes.duration(),
           "10s",
-          "Maximum time until an acknowledged write is archived in the backup directory; at"
-              + " least 1s.");
+          "Maximum time until an acknowledged write is archived; at" + " least 1s.");
 
   /** The recipients for whom backups are encrypted. */
   public static final Setting<String> RECIPIENT =
       Setting.text(
           "balsa-backup-recipient",
           "KEY|FILE,...",
-          "Encrypt backups and the archived log to these age public keys (age1...); empty"
-              + " disables encryption.");
+          "Encrypt backups and the archived log to these age public keys (age1...).");
 
   /** The upload command; empty for none. */
   public static final Setting<String> COMMAND =
       Setting.text(
           "balsa-backup-command",
           "CMD",
-          "Command to run for each finished file, without a shell; {} is replaced by the"
-              + " path. Empty for none.");
+          "Command to run for each finished file, without a shell; {} is replaced by the path.");
 
   /** How long the upload command may take. */
   public static final Setting<Duration> COMMAND_TIMEOUT =
@@ -68,7 +65,8 @@ public final class BackupSettings {
   public static final Setting<Boolean> RESTORE =
       Setting.off(
           "balsa-backup-restore",
-          "With --balsa-join: if all members have lost their data, restore the newest backup and archived log instead of waiting for an operator.");
+          "With --balsa-join: if all members have lost their data, restore the newest backup and"
+              + " archived log.");
 
   /** Whether the backups belong to another cluster, which this one only restores. */
   public static final Setting<Boolean> READ_ONLY =
@@ -81,7 +79,7 @@ public final class BackupSettings {
       Setting.text(
           "balsa-backup-identity",
           "FILE",
-          "File with the age private key with which --balsa-backup-restore reads encrypted backups.");
+          "File with the age private key for --balsa-backup-restore.");
 
   /** Whether a value of {@link #DIRECTORY} is a URL and not a path. */
   public static boolean isUrl(String location) {

@@ -38,19 +38,16 @@ public final class ClientTlsSettings {
               + " certificate.");
 
   public static final Setting<String> CLIENT_CRL_FILE =
-      Setting.text(
-          "client-crl-file", "FILE", "Certificate revocation list for client certificates.");
+      Setting.text("client-crl-file", "FILE", "Revocation list for client certificates.");
 
   public static final Setting<String> CLIENT_CERT_ALLOWED_HOSTNAME =
       Setting.text(
           "client-cert-allowed-hostname",
           "HOST,...",
-          "Allowed host names; a client certificate must match one of them.");
+          "A client certificate must match one of these hosts.");
 
   public static final Setting<Boolean> AUTO_TLS =
-      Setting.off(
-          "auto-tls",
-          "Generate a self-signed certificate for client connections if none is configured.");
+      Setting.off("auto-tls", "Generate a self-signed server certificate if none is configured.");
 
   static SettingGroup group() {
     return new SettingGroup(

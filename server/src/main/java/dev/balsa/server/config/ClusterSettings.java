@@ -38,15 +38,14 @@ public final class ClusterSettings {
           "initial-cluster-state",
           ValueTypes.oneOf("new", "existing"),
           "new",
-          "Whether to create a new cluster or join an existing one. Ignored if data exists.");
+          "Create a cluster or join one. Ignored if data exists.");
 
   public static final Setting<String> INITIAL_CLUSTER_TOKEN =
       Setting.of(
           "initial-cluster-token",
           ValueTypes.text("TOKEN"),
           "etcd-cluster",
-          "Token that distinguishes clusters with the same addresses; cluster and member IDs"
-              + " are derived from it.");
+          "Distinguishes clusters with the same addresses, and determines cluster and member IDs.");
 
   public static final Setting<Boolean> STRICT_RECONFIG_CHECK =
       Setting.of(
@@ -60,8 +59,7 @@ public final class ClusterSettings {
           "pre-vote",
           ValueTypes.bool(),
           "true",
-          "Use Raft's pre-vote phase, so that a rejoining member does not disrupt a healthy"
-              + " leader.");
+          "Use Raft's pre-vote, so that a rejoining member disrupts no leader.");
 
   public static final Setting<Long> MAX_LEARNERS =
       Setting.of(
@@ -82,20 +80,20 @@ public final class ClusterSettings {
           "balsa-observer-timeout",
           ValueTypes.duration(),
           "72h",
-          "Time after which the leader removes an unreachable observer; 0 disables removal.");
+          "Time until an unreachable observer is removed; 0 means never.");
 
   public static final Setting<Duration> DOWNGRADE_CHECK_TIME =
       Setting.of(
           "downgrade-check-time",
           ValueTypes.duration(),
           "5s",
-          "Interval at which the leader checks whether a downgrade has finished.");
+          "Interval between checks whether a downgrade has finished.");
 
   public static final Setting<Boolean> FINISH_UPGRADE =
       Setting.off(
           "balsa-finish-upgrade",
-          "Finish an upgrade as soon as all members run the new release, as balsactl cluster"
-              + " finish-upgrade does. Afterwards you cannot roll back.");
+          "Finish an upgrade once all members run the new release. Afterwards you cannot roll"
+              + " back.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -38,8 +38,7 @@ public final class DiscoverySettings {
       Setting.text(
           "discovery-endpoints",
           "URL,...",
-          "Endpoints of the discovery service, the cluster in which the members of a new"
-              + " cluster register.");
+          "The discovery service: a running cluster in which new members register.");
 
   public static final Setting<String> DISCOVERY_TOKEN =
       Setting.text(
@@ -111,7 +110,7 @@ public final class DiscoverySettings {
           "discovery-fallback",
           ValueTypes.oneOf("exit", "proxy"),
           "exit",
-          "Action if discovery fails; only exit is supported.");
+          "Only exit is supported.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -14,8 +14,7 @@ public final class GuardSettings {
           "corrupt-check-time",
           ValueTypes.duration(),
           "0s",
-          "Interval at which the leader checks all members for data corruption; 0 disables"
-              + " the check.");
+          "Interval between the leader's checks for corrupt members; 0 disables them.");
 
   /** Has an effect only if the feature gate CompactHashCheck is on. */
   public static final Setting<Duration> COMPACT_HASH_CHECK_TIME =
@@ -45,7 +44,7 @@ public final class GuardSettings {
           "balsa-verify-interval",
           ValueTypes.duration(),
           "24h",
-          "Interval at which the member verifies the checksums of its log and store in the background; 0 disables it.");
+          "Interval between background verifications of log and store; 0 disables them.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -29,8 +29,7 @@ public final class JoinSettings {
           "balsa-voters",
           ValueTypes.number("N", 1, 9),
           "3",
-          "Number of members that vote; all others are observers. Stored in the cluster when it"
-              + " is founded.");
+          "Number of voters, stored when the cluster is founded; other members are observers.");
 
   /** 0 for the number of voters. */
   public static final Setting<Long> FOUNDERS =
@@ -38,7 +37,7 @@ public final class JoinSettings {
           "balsa-founders",
           ValueTypes.number("N", 0, 100),
           "0",
-          "Number of empty members that the join list must lead to before they found a cluster; 0"
+          "Empty members that the join list must lead to before founding; 0"
               + " means --balsa-voters.");
 
   public static final Setting<Duration> VOTER_TIMEOUT =
@@ -60,7 +59,7 @@ public final class JoinSettings {
           "balsa-bootstrap",
           ValueTypes.bool(),
           "true",
-          "Whether this member may found a cluster; if false, it only joins one.");
+          "Whether this member may found a cluster, or only join one.");
 
   public static final Setting<Boolean> EPHEMERAL =
       Setting.off(

@@ -14,8 +14,7 @@ public final class LimitSettings {
           "quota-backend-bytes",
           ValueTypes.number("BYTES", Long.MIN_VALUE, Long.MAX_VALUE),
           "0",
-          "Store size at which writes are rejected until space is freed; 0 means 2 GiB, a"
-              + " negative value disables the quota.");
+          "Store size at which writes are rejected; 0 means 2 GiB, negative unlimited.");
 
   /** Not in etcd, which leaves the alarm to the operator. */
   public static final Setting<Boolean> AUTO_DISARM =
@@ -50,8 +49,7 @@ public final class LimitSettings {
           "grpc-keepalive-min-time",
           ValueTypes.duration(),
           "5s",
-          "Minimum interval between client pings; clients that ping more often are"
-              + " disconnected.");
+          "Clients that ping more often are disconnected.");
 
   /** Zero for no pings. */
   public static final Setting<Duration> GRPC_KEEPALIVE_INTERVAL =
@@ -66,7 +64,7 @@ public final class LimitSettings {
           "grpc-keepalive-timeout",
           ValueTypes.duration(),
           "20s",
-          "Time to wait for a ping response before closing the connection.");
+          "Close a connection whose ping is not answered in time.");
 
   static SettingGroup group() {
     return new SettingGroup(

@@ -16,14 +16,14 @@ public final class LoggingSettings {
           "log-format",
           ValueTypes.oneOf("json", "console"),
           "json",
-          "Log format: one JSON object per line, or human-readable columns.");
+          "One JSON object per line, or human-readable columns.");
 
   public static final Setting<String> LOG_OUTPUTS =
       Setting.of(
           "log-outputs",
           ValueTypes.text("NAME,..."),
           "default",
-          "Comma-separated log outputs: stderr (the default), stdout or file paths.");
+          "Where to log: stderr (the default), stdout or file paths.");
 
   public static final Setting<Boolean> ENABLE_LOG_ROTATION =
       Setting.off(
@@ -44,14 +44,14 @@ public final class LoggingSettings {
           "warning-apply-duration",
           ValueTypes.duration(),
           "100ms",
-          "Log a warning if applying a request takes longer than this.");
+          "Warn if applying a request takes longer.");
 
   public static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION =
       Setting.of(
           "warning-unary-request-duration",
           ValueTypes.duration(),
           "300ms",
-          "Log a warning if a unary request takes longer than this.");
+          "Warn if a unary request takes longer.");
 
   static SettingGroup group() {
     return new SettingGroup(

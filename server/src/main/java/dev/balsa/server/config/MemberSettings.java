@@ -14,15 +14,12 @@ public final class MemberSettings {
           "name",
           ValueTypes.text("NAME"),
           "default",
-          "Human-readable name of this member, unique in the cluster; must match its entry"
-              + " in --initial-cluster.");
+          "Unique name of this member; must match its entry" + " in --initial-cluster.");
 
   /** Empty for {@code <name>.etcd}; read it through {@link BalsaConfig#dataDir()}. */
   public static final Setting<String> DATA_DIR =
       Setting.text(
-          "data-dir",
-          "DIR",
-          "Path to the data directory. Default: <name>.etcd in the working directory.");
+          "data-dir", "DIR", "Data directory. Default: <name>.etcd in the working directory.");
 
   /**
    * Empty for a directory inside the data directory; read it through {@link BalsaConfig#walDir()}.
@@ -38,14 +35,14 @@ public final class MemberSettings {
           "listen-client-urls",
           ValueTypes.urls(),
           "http://localhost:2379",
-          "URLs to listen on for client traffic: IP addresses or localhost, each with a port.");
+          "Where to listen for clients: IP addresses or localhost, each with a port.");
 
   public static final Setting<List<URI>> LISTEN_PEER_URLS =
       Setting.of(
           "listen-peer-urls",
           ValueTypes.urls(),
           "http://localhost:2380",
-          "URLs to listen on for peer traffic: IP addresses or localhost, each with a port.");
+          "Where to listen for peers: IP addresses or localhost, each with a port.");
 
   public static final Setting<String> ZONE =
       Setting.text(
@@ -77,8 +74,7 @@ public final class MemberSettings {
           "snapshot-count",
           ValueTypes.count(),
           "10000",
-          "Number of applied entries between snapshots, after which older WAL files can be"
-              + " deleted.");
+          "Applied entries between snapshots, after which older WAL files can be" + " deleted.");
 
   /** Entries kept in memory after a snapshot, for followers that lag a little. */
   public static final Setting<Long> SNAPSHOT_CATCHUP_ENTRIES =
@@ -86,8 +82,7 @@ public final class MemberSettings {
           "snapshot-catchup-entries",
           ValueTypes.count(),
           "5000",
-          "Number of entries to keep after a snapshot, so that slow followers can catch up"
-              + " from the log.");
+          "Entries to keep after a snapshot, from which slow followers catch up.");
 
   /** How often a leader sends heartbeats. */
   public static final Setting<Duration> HEARTBEAT_INTERVAL =
@@ -118,7 +113,7 @@ public final class MemberSettings {
           "max-wals",
           ValueTypes.count(),
           "5",
-          "Amount of obsolete WAL to retain, in units of 64 MB; 0 keeps all.");
+          "Obsolete WAL to retain, in units of 64 MB; 0 keeps all.");
 
   /** The leader priority of the member with these settings. */
   public static int leaderPriority(BalsaConfig config) {

@@ -13,7 +13,7 @@ public final class MonitoringSettings {
           "metrics",
           ValueTypes.oneOf("basic", "extensive"),
           "basic",
-          "Metrics detail; extensive adds a latency histogram for each gRPC method.");
+          "extensive adds a latency histogram for each gRPC method.");
 
   public static final Setting<List<URI>> LISTEN_METRICS_URLS =
       Setting.of(

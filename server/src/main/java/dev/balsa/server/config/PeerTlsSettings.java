@@ -35,24 +35,23 @@ public final class PeerTlsSettings {
           "CA certificates for verifying peers; if set, every peer must present a certificate.");
 
   public static final Setting<String> PEER_CRL_FILE =
-      Setting.text("peer-crl-file", "FILE", "Certificate revocation list for peer certificates.");
+      Setting.text("peer-crl-file", "FILE", "Revocation list for peer certificates.");
 
   public static final Setting<String> PEER_CERT_ALLOWED_CN =
       Setting.text(
           "peer-cert-allowed-cn",
           "NAME,...",
-          "Allowed common names; a peer's client certificate must match one of them.");
+          "A peer's client certificate must have one of these common names.");
 
   public static final Setting<String> PEER_CERT_ALLOWED_HOSTNAME =
       Setting.text(
           "peer-cert-allowed-hostname",
           "HOST,...",
-          "Allowed host names; a peer's client certificate must match one of them.");
+          "A peer's client certificate must match one of these hosts.");
 
   public static final Setting<Boolean> PEER_AUTO_TLS =
       Setting.off(
-          "peer-auto-tls",
-          "Generate a self-signed certificate for peer connections if none is configured.");
+          "peer-auto-tls", "Generate a self-signed peer certificate if none is configured.");
 
   public static final Setting<Boolean> PEER_SKIP_CLIENT_SAN_VERIFICATION =
       Setting.off(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 
 /** Renders the reference pages as Markdown. */
@@ -15,6 +16,7 @@ final class References {
 
   private static final String GENERATED =
       "<!-- Generated from the code by ReferencesTest; see .github/CONTRIBUTING.md. -->\n";
+  private static final String ROCKSDB = "balsa_rocksdb_";
   private static final String WITHOUT_EFFECT = "\nAccepted without effect";
   private static final Pattern FLAG =
       Pattern.compile(
@@ -62,9 +64,13 @@ final class References {
     StringBuilder page = new StringBuilder(GENERATED);
     page.append("# Metrics\n\nBeside [etcd's metrics](monitoring.md#metrics-and-health),")
         .append(" `/metrics` has these.\n\n| metric | type | meaning |\n|---|---|---|\n");
-    Collections.list(registry.metricFamilySamples()).stream()
-        .filter(family -> family.name.startsWith("balsa_"))
-        .sorted(Comparator.comparing(family -> family.name))
+    List<Collector.MetricFamilySamples> families =
+        Collections.list(registry.metricFamilySamples()).stream()
+            .filter(family -> family.name.startsWith("balsa_"))
+            .sorted(Comparator.comparing(family -> family.name))
+            .toList();
+    families.stream()
+        .filter(family -> !family.name.startsWith(ROCKSDB))
         .forEach(
             family ->
                 page.append(
@@ -73,12 +79,18 @@ final class References {
                         code(family.name + (family.type == Collector.Type.COUNTER ? "_total" : "")),
                         family.type.name().toLowerCase(Locale.ROOT),
                         prose(family.help))));
-    return page.toString();
+    return page
+        + "\nThese gauges show RocksDB's properties of the same names, over all column families:\n"
+        + families.stream()
+            .filter(family -> family.name.startsWith(ROCKSDB))
+            .map(family -> code(family.name))
+            .collect(Collectors.joining(",\n"))
+        + ".\n";
   }
 
   static String commands(List<CommandLine> programs) {
     StringBuilder page = new StringBuilder(GENERATED);
-    page.append("# Commands\n\nAdd `--help` to a command for its options and their defaults.\n");
+    page.append("# Commands\n\nAdd `--help` to a command for its details and options.\n");
     for (CommandLine program : programs) {
       page.append("\n## ").append(program.getCommandName());
       page.append("\n\n| command | what it does |\n|---|---|\n");
@@ -94,9 +106,14 @@ final class References {
         addCommands(command, page);
       } else if (!spec.usageMessage().hidden()) {
         String description = String.join(" ", spec.usageMessage().description()).replace("%n", " ");
-        page.append(row(code(spec.qualifiedName()), prose(description)));
+        page.append(row(code(spec.qualifiedName()), prose(summary(description))));
       }
     }
+  }
+
+  /** Returns the first sentence, without details that follow a colon. */
+  private static String summary(String text) {
+    return text.split("(?<=\\.) +(?=[A-Z])", 2)[0].replaceFirst(": .*", ".");
   }
 
   private static String row(String... cells) {
