@@ -3,48 +3,25 @@ package dev.balsa.embedded;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.platform.env.BackgroundTask;
-import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.Environment;
-import dev.balsa.wal.disk.Disk;
+import dev.balsa.server.platform.env.ForwardingEnvironment;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.random.RandomGenerator;
 
 /** An environment whose agents and tasks all pass a {@link FaultGate}. Thread-safe. */
-final class GatedEnvironment implements Environment {
+final class GatedEnvironment extends ForwardingEnvironment {
 
-  private final Environment world;
   private final FaultGate gate;
   private final Set<AgentHandle> running = ConcurrentHashMap.newKeySet();
 
   GatedEnvironment(Environment world, FaultGate gate) {
-    this.world = world;
+    super(world);
     this.gate = gate;
   }
 
   /** Wakes all agents, so that they look at the clock. */
   void wakeAll() {
     running.forEach(AgentHandle::wake);
-  }
-
-  @Override
-  public Clock clock() {
-    return world.clock();
-  }
-
-  @Override
-  public RandomGenerator random(String purpose) {
-    return world.random(purpose);
-  }
-
-  @Override
-  public RandomGenerator secrets(String purpose) {
-    return world.secrets(purpose);
-  }
-
-  @Override
-  public Disk disk() {
-    return world.disk();
   }
 
   @Override
@@ -79,11 +56,6 @@ final class GatedEnvironment implements Environment {
     }
   }
 
-  @Override
-  public void close() {
-    world.close();
-  }
-
   private final class Handle implements AgentHandle {
     private final AgentHandle handle;
 
@@ -103,16 +75,10 @@ final class GatedEnvironment implements Environment {
     }
   }
 
-  private final class Gated implements Agent {
-    private final Agent agent;
+  private final class Gated extends ForwardingAgent {
 
     private Gated(Agent agent) {
-      this.agent = agent;
-    }
-
-    @Override
-    public String name() {
-      return agent.name();
+      super(agent);
     }
 
     @Override
@@ -122,7 +88,7 @@ final class GatedEnvironment implements Environment {
       }
       try {
         // The agent may have waited at the gate: read the clock again.
-        return agent.doWork(clock().nanoTime());
+        return super.doWork(clock().nanoTime());
       } finally {
         gate.leave();
       }
@@ -130,17 +96,7 @@ final class GatedEnvironment implements Environment {
 
     @Override
     public long deadlineNanos() {
-      return gate.isDead() ? Long.MAX_VALUE : agent.deadlineNanos();
-    }
-
-    @Override
-    public void onFailure(Throwable cause) {
-      agent.onFailure(cause);
-    }
-
-    @Override
-    public void onClose() {
-      agent.onClose();
+      return gate.isDead() ? Long.MAX_VALUE : super.deadlineNanos();
     }
   }
 }

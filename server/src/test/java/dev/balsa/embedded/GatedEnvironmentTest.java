@@ -1,6 +1,6 @@
 package dev.balsa.embedded;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.balsa.server.platform.env.Environment;
 import java.lang.reflect.Method;
@@ -12,7 +12,7 @@ class GatedEnvironmentTest {
   void nothingFallsBackToADefaultInsteadOfTheRealEnvironment() throws Exception {
     for (Method method : Environment.class.getMethods()) {
       Method own = GatedEnvironment.class.getMethod(method.getName(), method.getParameterTypes());
-      assertEquals(GatedEnvironment.class, own.getDeclaringClass(), method::toString);
+      assertFalse(own.getDeclaringClass().isInterface(), method::toString);
     }
   }
 }

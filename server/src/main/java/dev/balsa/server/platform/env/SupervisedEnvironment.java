@@ -2,18 +2,15 @@ package dev.balsa.server.platform.env;
 
 import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
-import dev.balsa.wal.disk.Disk;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.random.RandomGenerator;
 
 /**
  * An environment that reports when one of its agents dies, or a background task ends with an {@link
  * Error}. A member must not go on without them, because it would look healthy. Thread-safe.
  */
-public final class SupervisedEnvironment implements Environment {
+public final class SupervisedEnvironment extends ForwardingEnvironment {
 
-  private final Environment world;
   private final CompletableFuture<Throwable> failure;
   private final boolean essential;
 
@@ -24,7 +21,7 @@ public final class SupervisedEnvironment implements Environment {
 
   private SupervisedEnvironment(
       Environment world, CompletableFuture<Throwable> failure, boolean essential) {
-    this.world = world;
+    super(world);
     this.failure = failure;
     this.essential = essential;
   }
@@ -45,26 +42,6 @@ public final class SupervisedEnvironment implements Environment {
   /** Returns the first failure, or null. Needs no memory, unlike the callbacks of a future. */
   public Throwable failureNow() {
     return failure.getNow(null);
-  }
-
-  @Override
-  public Clock clock() {
-    return world.clock();
-  }
-
-  @Override
-  public RandomGenerator random(String purpose) {
-    return world.random(purpose);
-  }
-
-  @Override
-  public RandomGenerator secrets(String purpose) {
-    return world.secrets(purpose);
-  }
-
-  @Override
-  public Disk disk() {
-    return world.disk();
   }
 
   @Override
@@ -97,47 +74,21 @@ public final class SupervisedEnvironment implements Environment {
     }
   }
 
-  @Override
-  public void close() {
-    world.close();
-  }
-
-  private final class Supervised implements Agent {
-    private final Agent agent;
+  private final class Supervised extends ForwardingAgent {
 
     private Supervised(Agent agent) {
-      this.agent = agent;
-    }
-
-    @Override
-    public String name() {
-      return agent.name();
-    }
-
-    @Override
-    public int doWork(long nowNanos) throws Exception {
-      return agent.doWork(nowNanos);
-    }
-
-    @Override
-    public long deadlineNanos() {
-      return agent.deadlineNanos();
+      super(agent);
     }
 
     @Override
     public void onFailure(Throwable cause) {
       try {
-        agent.onFailure(cause);
+        super.onFailure(cause);
       } finally {
         if (essential || cause instanceof Error) {
           failure.complete(cause);
         }
       }
-    }
-
-    @Override
-    public void onClose() {
-      agent.onClose();
     }
   }
 }
