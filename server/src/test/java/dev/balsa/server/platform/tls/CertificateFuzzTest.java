@@ -33,9 +33,11 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1OctetString;
@@ -151,26 +153,32 @@ class CertificateFuzzTest {
     }
     boolean[] usage = certificate.getKeyUsage();
     return (usage != null && Arrays.equals(usage, new boolean[usage.length]))
-        || permitsRangeWithHostBits(certificate);
+        || constraints(certificate).stream().anyMatch(CertificateFuzzTest::hasHostBitsOrDistance);
   }
 
-  private static boolean permitsRangeWithHostBits(X509Certificate certificate) throws IOException {
+  private static List<GeneralSubtree> constraints(X509Certificate certificate) throws IOException {
     byte[] value = certificate.getExtensionValue(Extension.nameConstraints.getId());
-    GeneralSubtree[] permitted =
-        value == null
-            ? null
-            : NameConstraints.getInstance(JcaX509ExtensionUtils.parseExtensionValue(value))
-                .getPermittedSubtrees();
-    for (GeneralSubtree subtree : permitted == null ? new GeneralSubtree[0] : permitted) {
-      if (subtree.getBase().getName() instanceof ASN1OctetString octets) {
-        byte[] range = octets.getOctets();
-        int half = range.length / 2;
-        if (IntStream.range(0, half).anyMatch(i -> (range[i] & ~range[half + i]) != 0)) {
-          return true;
-        }
-      }
+    if (value == null) {
+      return List.of();
     }
-    return false;
+    NameConstraints both =
+        NameConstraints.getInstance(JcaX509ExtensionUtils.parseExtensionValue(value));
+    return Stream.of(both.getPermittedSubtrees(), both.getExcludedSubtrees())
+        .filter(Objects::nonNull)
+        .flatMap(Arrays::stream)
+        .toList();
+  }
+
+  private static boolean hasHostBitsOrDistance(GeneralSubtree subtree) {
+    if (subtree.getMinimum().signum() != 0 || subtree.getMaximum() != null) {
+      return true;
+    }
+    byte[] range =
+        subtree.getBase().getName() instanceof ASN1OctetString octets
+            ? octets.getOctets()
+            : new byte[0];
+    int half = range.length / 2;
+    return IntStream.range(0, half).anyMatch(i -> (range[i] & ~range[half + i]) != 0);
   }
 
   @Test

@@ -210,6 +210,15 @@ final class CertificateShapes {
     reject("excluded mail domain", constrained("", "email:b.test", "email:a@b.test"));
     reject("critical directory constraint", constrained("O=other", ""));
     accept("other directory constraint", c -> constrain(c.intermediate(), false, "O=other", ""));
+    accept(
+        "constraint with distances",
+        c -> {
+          GeneralSubtree[] permitted = {
+            new GeneralSubtree(CertificateDraft.name("localhost"), BigInteger.ONE, BigInteger.TWO)
+          };
+          c.intermediate()
+              .with(Extension.nameConstraints, true, new NameConstraints(permitted, null));
+        });
     accept("root's constraint met", c -> constrain(c.root, true, "localhost", ""));
     reject("root's constraint broken", c -> constrain(c.root, false, "b.test", ""));
     accept(
