@@ -23,7 +23,9 @@ record ThreeServers(EmbeddedBalsa members) implements ClientTarget {
 
   @Override
   public String[] endpoints() {
-    return members.endpoints().toArray(String[]::new);
+    return members.endpoints().stream()
+        .map(url -> URI.create(url).getAuthority())
+        .toArray(String[]::new);
   }
 
   @Override
