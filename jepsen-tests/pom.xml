@@ -12,6 +12,7 @@
   <description>Correctness tests: simulation, fault injection and history checkers.</description>
 
   <properties>
+    <test.jvms>2</test.jvms>
     <!-- Not a library, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>

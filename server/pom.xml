@@ -16,8 +16,8 @@
     <!-- The module descriptor is not among the sources, so Javadoc has to use the class path. -->
     <legacyMode>true</legacyMode>
     <module-info.name>balsa.server</module-info.name>
-    <!-- All other modules wait for this one, so its tests may use the whole machine. -->
-    <test.jvms>3</test.jvms>
+    <!-- All other modules wait for this one, so its tests may use the whole machine. They wait half of their time. -->
+    <test.jvms>4</test.jvms>
   </properties>
 
   <dependencies>

@@ -161,7 +161,12 @@ class OtherVersionsTest {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(options);
     command.addAll(
-        List.of("-XX:TieredStopAtLevel=1", "-cp", classPath, SmallApplication.class.getName()));
+        List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-cp",
+            classPath,
+            SmallApplication.class.getName()));
     command.addAll(List.of(more));
     Process application = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -168,6 +168,8 @@ class SimulationTest {
                 List.of(
                     java,
                     "-Xmx1g",
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
                     "-cp",
                     System.getProperty("java.class.path"),
                     SimMain.class.getName(),

@@ -3,14 +3,20 @@ package dev.balsa.tools.tidy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Forbids calls that access time, randomness or threads other than through the environment. */
 final class BannedCalls implements Rule {
 
-  private record Ban(Pattern pattern, String message) {
+  /** The words in a pattern, without escapes such as {@code \b}. */
+  private static final Pattern NAME = Pattern.compile("(?<!\\\\)\\w{4,}");
+
+  /** Every match contains one of the names, and looking for those first is much faster. */
+  private record Ban(Pattern pattern, List<String> names, String message) {
     static Ban of(String regex, String replacement) {
-      return new Ban(Pattern.compile(regex), "banned call: use " + replacement);
+      List<String> names = NAME.matcher(regex).results().map(MatchResult::group).toList();
+      return new Ban(Pattern.compile(regex), names, "banned call: use " + replacement);
     }
   }
 
@@ -94,7 +100,7 @@ final class BannedCalls implements Rule {
             ban.pattern().pattern().contains("new\\s+Thread")
                 && file.module().equals("server")
                 && WITH_THREADS.contains(file.className());
-        if (!excused) {
+        if (!excused && ban.names().stream().anyMatch(file.code()::contains)) {
           violations.addAll(file.violations(ban.pattern(), ban.message()));
         }
       }

@@ -26,7 +26,7 @@ final class PlainRules {
               + "o|registry\\.[a-z]+\\.(?:io|org|com))\\b");
   private static final Pattern MUTABLE_STATIC =
       Pattern.compile(
-          "(?m)^\\s*(?:(?:private|protected|public|volatile|transient)\\s+)*static\\s+(?!final\\b|class\\b|interface\\b|enum\\b|record\\b|abstract\\b|sealed\\b|non-sealed\\b|synchronized\\b|native\\b|strictfp\\b)"
+          "(?m)^ *+(?:(?:private|protected|public|volatile|transient)\\s+)*static\\s+(?!final\\b|class\\b|interface\\b|enum\\b|record\\b|abstract\\b|sealed\\b|non-sealed\\b|synchronized\\b|native\\b|strictfp\\b)"
               + "(?:volatile\\s+)?[\\w.<>\\[\\],? ]+?\\s+\\w+\\s*(?:=[^=]|;)");
   private static final Pattern MUTABLE_CONSTANT =
       Pattern.compile(

@@ -23,6 +23,7 @@ class ConsoleScriptsTest {
   private static final List<String> RULES =
       List.of(
           "--noEmit",
+          "--skipLibCheck", // the declarations that come with tsc
           "--allowJs",
           "--checkJs",
           "--strict",
