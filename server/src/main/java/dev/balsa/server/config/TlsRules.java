@@ -3,6 +3,7 @@ package dev.balsa.server.config;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Validates the settings about TLS, with etcd's messages. */
@@ -133,7 +134,8 @@ final class TlsRules {
       if (UrlList.isSecure(url) && !given) {
         throw new ConfigException(
             "cannot listen on TLS for "
-                + url.getRawAuthority().replaceFirst("^localhost:", "127.0.0.1:")
+                + Objects.requireNonNullElse(url.getRawAuthority(), url.toString())
+                    .replaceFirst("^localhost:", "127.0.0.1:")
                 + ": KeyFile and CertFile are not presented");
       }
       warnAboutPlaintext(url, "HTTP", given, auth ? "--peer-client-cert-auth" : "");

@@ -175,6 +175,8 @@ class CommandLineTest {
             + " must be provided for metrics secure url",
         "--listen-peer-urls=https://localhost:2380 | cannot listen on TLS for 127.0.0.1:2380:"
             + " KeyFile and CertFile are not presented",
+        "--listen-peer-urls=unixs:///run/peer.sock | cannot listen on TLS for"
+            + " unixs:///run/peer.sock: KeyFile and CertFile are not presented",
         "--tls-min-version=TLS1.1 | unexpected TLS version \"TLS1.1\"",
         "--tls-min-version=TLS1.3 --tls-max-version=TLS1.2 | min version (TLS1.3) is greater than"
             + " max version (TLS1.2)",
