@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +50,6 @@ class DeploymentTest {
   }
 
   @Test
-  @Tag("extended")
   void instancesWithTemporaryDirectoriesScaleFromThreeToOneAndBack() {
     List<EmbeddedBalsa> first = List.of(startIn("a", 0), startIn("b", 1), startIn("c", 2));
     first.forEach(each -> each.ready().join());
@@ -106,7 +104,6 @@ class DeploymentTest {
   }
 
   @Test
-  @Tag("extended")
   void theFilesOfAKilledInstanceAreDeletedByTheNextOneAndNoOthers() throws Exception {
     Path foreign = Files.createDirectory(directory.resolve("balsa-embedded-notes"));
     Process application =

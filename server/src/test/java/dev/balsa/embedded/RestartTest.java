@@ -92,7 +92,6 @@ class RestartTest {
   }
 
   @Test
-  @Tag("extended")
   @SuppressWarnings("try") // the lock only has to be held
   void aRestartThatFailsIsTriedAgainAndForcesNoNewCluster() throws Exception {
     builder().start().close();

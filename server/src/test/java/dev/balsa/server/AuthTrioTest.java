@@ -21,8 +21,6 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Space;
 import dev.balsa.server.api.services.TestUsers;
-import dev.balsa.server.config.AuthSettings;
-import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Channel;
 import java.io.IOException;
@@ -36,14 +34,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Users, roles and tokens on three members. */
-class AuthTrioTest extends ServerTrio {
+class AuthTrioTest extends ServerCluster {
 
   private static final String PASSWORD = "correct-horse-battery-staple";
-
-  @Override
-  void adjust(BalsaConfig.Builder builder) {
-    builder.set(AuthSettings.BCRYPT_COST, 4L);
-  }
 
   private static PutRequest put(String key) {
     return putOf(key, "1").build();
@@ -52,7 +45,7 @@ class AuthTrioTest extends ServerTrio {
   @Test
   void everyMemberKnowsUsersAndTokensAndKeepsUsers() throws Exception {
     form();
-    TestUsers people = new TestUsers(channels[0]);
+    TestUsers people = new TestUsers(channel(0));
     people.enable();
     people.add("alice", Permission.Type.READWRITE, "a", ByteString.EMPTY);
     aTokenIsGoodEverywhereAtOnce(people);
@@ -67,7 +60,7 @@ class AuthTrioTest extends ServerTrio {
       String token = people.logIn("alice");
       for (int i = 0; i < SIZE; i++) {
         KVGrpc.KVBlockingStub kv =
-            KVGrpc.newBlockingStub(TestUsers.with("token", token, channels[i]));
+            KVGrpc.newBlockingStub(TestUsers.with("token", token, channel(i)));
         assertTrue(kv.put(put("a")).hasHeader());
         assertEquals(1, kv.range(rangeOf("a").build()).getCount());
       }
@@ -78,7 +71,7 @@ class AuthTrioTest extends ServerTrio {
     String token = people.logIn("alice");
     for (int round = 0; round < 10; round++) {
       KVGrpc.KVBlockingStub hers =
-          KVGrpc.newBlockingStub(TestUsers.with("token", token, channels[1 + round % 2]));
+          KVGrpc.newBlockingStub(TestUsers.with("token", token, channel(1 + round % 2)));
       String key = "round" + round;
       fails(EtcdError.PERMISSION_DENIED, () -> hers.put(put(key)));
       people.allow("alice", Permission.Type.READWRITE, key, ByteString.EMPTY);
@@ -98,7 +91,7 @@ class AuthTrioTest extends ServerTrio {
                     .setPassword(PASSWORD)
                     .build());
     var token =
-        AuthGrpc.newBlockingStub(channels[0])
+        AuthGrpc.newBlockingStub(channel(0))
             .authenticate(
                 dev.balsa.api.AuthenticateRequest.newBuilder()
                     .setName("carol")
@@ -122,7 +115,7 @@ class AuthTrioTest extends ServerTrio {
     for (int i = 0; i < SIZE; i++) {
       assertTrue(authRevision(i) > 0); // answered by a member that has caught up
       List<String> records = new ArrayList<>();
-      try (BackendSnapshot pinned = servers[i].memberApi().maintenance().pin()) {
+      try (BackendSnapshot pinned = server(i).memberApi().maintenance().pin()) {
         for (Space space : List.of(Space.AUTH, Space.AUTH_USERS, Space.AUTH_ROLES)) {
           collect(pinned, space, records);
         }
@@ -158,9 +151,9 @@ class AuthTrioTest extends ServerTrio {
     }
     // Tokens are only kept in memory, so users log in again.
     KVGrpc.KVBlockingStub stale =
-        KVGrpc.newBlockingStub(TestUsers.with("token", token, channels[2]));
+        KVGrpc.newBlockingStub(TestUsers.with("token", token, channel(2)));
     fails(EtcdError.INVALID_AUTH_TOKEN, () -> stale.put(put("a")));
-    Channel root = new TestUsers(channels[1]).as("root");
+    Channel root = new TestUsers(channel(1)).as("root");
     assertEquals(
         List.of("alice", "carol", "root"),
         AuthGrpc.newBlockingStub(root)
@@ -175,7 +168,7 @@ class AuthTrioTest extends ServerTrio {
   }
 
   private long authRevision(int i) {
-    return AuthGrpc.newBlockingStub(channels[i])
+    return AuthGrpc.newBlockingStub(channel(i))
         .authStatus(AuthStatusRequest.getDefaultInstance())
         .getAuthRevision();
   }

@@ -26,7 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Three members that generate their own certificates, for each other and for clients. */
-class AutoTlsTest extends ServerTrio {
+class AutoTlsTest extends ServerCluster {
 
   @Override
   String peerScheme() {

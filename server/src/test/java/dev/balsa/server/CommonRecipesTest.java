@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A cluster and its Java clients work with certificates that Java's own checks reject. */
-class CommonRecipesTest extends ServerTrio {
+class CommonRecipesTest extends ServerCluster {
 
   private CommonRecipe.Issued files;
 
@@ -50,7 +50,7 @@ class CommonRecipesTest extends ServerTrio {
       put(0, "k", "by a plain client");
       try (BalsaClient client =
           BalsaClient.builder()
-              .endpoints(servers[0].endpoints().get(1))
+              .endpoints(server(0).endpoints().get(1))
               .tls(trust.identity(files.certificate(), files.key()))
               .requestTimeout(Duration.ofMinutes(1))
               .build()) {

@@ -1,6 +1,5 @@
 package dev.balsa.server;
 
-import static dev.balsa.server.api.services.Calls.failureOf;
 import static dev.balsa.server.api.services.Calls.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,6 +16,7 @@ import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.api.services.Calls;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.GuardSettings;
@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A member whose files were changed while it was stopped. */
-class CorruptionTest extends ServerTrio {
+class CorruptionTest extends ServerCluster {
 
   private final CountDownLatch pace = new CountDownLatch(1);
   private Duration checkTime = Duration.ZERO;
@@ -95,7 +95,7 @@ class CorruptionTest extends ServerTrio {
   private List<AlarmMember> awaitAlarm() throws InterruptedException {
     while (true) {
       List<AlarmMember> alarms =
-          MaintenanceGrpc.newBlockingStub(channels[0])
+          MaintenanceGrpc.newBlockingStub(channel(0))
               .alarm(AlarmRequest.getDefaultInstance())
               .getAlarmsList();
       if (!alarms.isEmpty()) {
@@ -111,26 +111,26 @@ class CorruptionTest extends ServerTrio {
     int victim = corruptOne();
     start(victim);
     long revision = put(0, "other", "v");
-    KVGrpc.newBlockingStub(channels[0])
+    KVGrpc.newBlockingStub(channel(0))
         .compact(CompactionRequest.newBuilder().setRevision(revision).build());
     List<AlarmMember> alarms = awaitAlarm();
     assertEquals(1, alarms.size());
     assertEquals(AlarmType.CORRUPT, alarms.get(0).getAlarm());
-    assertEquals(servers[victim].memberApi().cluster().memberId(), alarms.get(0).getMemberID());
+    assertEquals(server(victim).memberApi().cluster().memberId(), alarms.get(0).getMemberID());
   }
 
   private Status putRefused(int i) {
     PutRequest put = putOf("x", "").build();
-    return failureOf(() -> KVGrpc.newBlockingStub(channels[i]).put(put));
+    return Calls.failureOf(() -> KVGrpc.newBlockingStub(channel(i)).put(put));
   }
 
   private String page(int i, String path) throws Exception {
-    return HttpCalls.get(servers[i].endpoint() + path).body();
+    return HttpCalls.get(server(i).endpoint() + path).body();
   }
 
   private void assertCorruptEverywhere() throws Exception {
     for (int i = 0; i < SIZE; i++) {
-      while (servers[i].memberApi().cluster().alarms().isEmpty()) {
+      while (server(i).memberApi().cluster().alarms().isEmpty()) {
         assertTrue(!pace.await(20, TimeUnit.MILLISECONDS));
       }
       assertEquals(Status.Code.DATA_LOSS, putRefused(i).getCode());
@@ -144,7 +144,7 @@ class CorruptionTest extends ServerTrio {
     checkTime = Duration.ofMillis(300);
     int victim = corruptOne();
     start(victim);
-    long victimId = servers[victim].memberApi().cluster().memberId();
+    long victimId = server(victim).memberApi().cluster().memberId();
     List<AlarmMember> alarms = awaitAlarm();
     assertEquals(1, alarms.size());
     assertEquals(victimId, alarms.get(0).getMemberID());
@@ -158,11 +158,10 @@ class CorruptionTest extends ServerTrio {
     }
     restartAll();
     assertEquals(
-        List.of(new Alarm(victimId, Alarm.CORRUPT)),
-        servers[victim].memberApi().cluster().alarms());
+        List.of(new Alarm(victimId, Alarm.CORRUPT)), server(victim).memberApi().cluster().alarms());
     assertCorruptEverywhere();
 
-    MaintenanceGrpc.newBlockingStub(channels[0])
+    MaintenanceGrpc.newBlockingStub(channel(0))
         .alarm(
             AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
@@ -181,7 +180,7 @@ class CorruptionTest extends ServerTrio {
       put(i % SIZE, "k" + i % 10, "v" + i);
     }
     for (int i = 0; i < SIZE; i++) {
-      assertEquals(List.of(), servers[i].memberApi().cluster().alarms());
+      assertEquals(List.of(), server(i).memberApi().cluster().alarms());
     }
   }
 
@@ -191,7 +190,6 @@ class CorruptionTest extends ServerTrio {
     initialCheck = true;
     Exception e = assertThrows(java.io.UncheckedIOException.class, () -> start(victim));
     assertTrue(e.getMessage().contains("found data inconsistency with peers"), e.getMessage());
-    servers[victim] = null;
   }
 
   @Test

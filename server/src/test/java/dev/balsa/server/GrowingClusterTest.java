@@ -33,17 +33,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Members are added and removed, with real ports, threads and files. */
-class GrowingClusterTest extends ServerTrio {
+class GrowingClusterTest extends ServerCluster {
 
   private String authToken = "simple";
 
   @Override
   void adjust(BalsaConfig.Builder builder) {
-    builder.set(AuthSettings.AUTH_TOKEN, authToken).set(AuthSettings.BCRYPT_COST, 4L);
+    builder.set(AuthSettings.AUTH_TOKEN, authToken);
   }
 
   private ClusterGrpc.ClusterBlockingStub cluster(int i) {
-    return ClusterGrpc.newBlockingStub(channels[i]);
+    return ClusterGrpc.newBlockingStub(channel(i));
   }
 
   private long add(int at, int i, boolean learner) {
@@ -62,7 +62,7 @@ class GrowingClusterTest extends ServerTrio {
 
   private double countedPromotions(int i) throws Exception {
     String name = "etcd_server_learner_promote_successes ";
-    return HttpCalls.get("http://127.0.0.1:" + servers[i].clientPort() + "/metrics")
+    return HttpCalls.get("http://127.0.0.1:" + server(i).clientPort() + "/metrics")
         .body()
         .lines()
         .filter(line -> line.startsWith(name))
@@ -72,13 +72,12 @@ class GrowingClusterTest extends ServerTrio {
 
   private void assertLearnerServesLittle(int i) {
     withRetries(
-        () ->
-            KVGrpc.newBlockingStub(channels[i]).range(rangeOf("a").setSerializable(true).build()));
+        () -> KVGrpc.newBlockingStub(channel(i)).range(rangeOf("a").setSerializable(true).build()));
     assertTrue(status(i).getIsLearner());
     for (Executable refused :
         List.<Executable>of(
-            () -> KVGrpc.newBlockingStub(channels[i]).range(rangeOf("a").build()),
-            () -> KVGrpc.newBlockingStub(channels[i]).put(PutRequest.getDefaultInstance()),
+            () -> KVGrpc.newBlockingStub(channel(i)).range(rangeOf("a").build()),
+            () -> KVGrpc.newBlockingStub(channel(i)).put(PutRequest.getDefaultInstance()),
             () -> cluster(i).memberList(MemberListRequest.getDefaultInstance()))) {
       fails(EtcdError.NOT_SUPPORTED_FOR_LEARNER, refused);
     }
@@ -102,16 +101,15 @@ class GrowingClusterTest extends ServerTrio {
     assertTrue(promoted.stream().noneMatch(Member::getIsLearner));
     assertEquals(2, countedPromotions(0) + countedPromotions(1));
     put(2, "b", "b");
-    long first = servers[0].memberApi().cluster().memberId();
+    long first = server(0).memberApi().cluster().memberId();
     MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(first).build();
     assertEquals(2, withRetries(() -> cluster(1).memberRemove(remove)).getMembersCount());
-    servers[0].awaitTermination();
-    assertTrue(servers[0].wasRemoved());
+    server(0).awaitTermination();
+    assertTrue(server(0).wasRemoved());
     put(1, "c", "c");
     assertEquals("b", get(1, "b"));
     assertEquals("c", get(2, "c"));
-    servers[0].close();
-    servers[0] = null;
+    stop(0);
     IOException received = assertThrows(IOException.class, () -> start(0, config(0, "new", 0)));
     assertEquals("the member has been permanently removed from the cluster", received.getMessage());
   }
@@ -133,12 +131,12 @@ class GrowingClusterTest extends ServerTrio {
     long second = add(0, 1, true);
     start(1, config(1, "existing", 0, 1));
     promote(0, second);
-    TestUsers people = new TestUsers(channels[0]);
+    TestUsers people = new TestUsers(channel(0));
     people.enable();
     people.add("alice", Permission.Type.READWRITE, "a", ByteString.EMPTY);
     String token = people.logIn("alice");
     KVGrpc.KVBlockingStub there =
-        KVGrpc.newBlockingStub(TestUsers.with("token", token, channels[1]));
+        KVGrpc.newBlockingStub(TestUsers.with("token", token, channel(1)));
     assertTrue(withRetries(() -> there.put(putOf("a", "").build())).hasHeader());
   }
 

@@ -12,11 +12,10 @@ import dev.balsa.programs.Ports;
 import dev.balsa.server.member.MemberRemovedException;
 import java.nio.file.Files;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that all start with the same {@code --balsa-join}. */
-class JoinTest extends JoiningServers {
+class JoinTest extends ServerCluster {
 
   @Test
   void emptyMembersWaitBesideAStoppedOneAndRejoinUnderNewIds() throws Exception {
@@ -152,7 +151,6 @@ class JoinTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aMemberWithAMisplacedLogDoesNotCountAsEmpty() throws Exception {
     flags.addAll(List.of(joinList(0), "--balsa-voters=1"));
     start("a", 0);
@@ -165,7 +163,6 @@ class JoinTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void anExistingClusterOptsInAndOutByRollingRestarts() throws Exception {
     List<String> names = List.of("a", "b", "c");
     flags.clear();

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Members return with empty disks and their old flags, in a cluster with TLS. */
-class LostDisksTest extends ServerTrio {
+class LostDisksTest extends ServerCluster {
 
   private boolean forceNewCluster;
 
@@ -87,9 +87,9 @@ class LostDisksTest extends ServerTrio {
   @Test
   void aRemovedOrRebuiltMemberThatStartsAsAFounderIsRefusedAndCanStillJoin() throws Exception {
     form();
-    long id = servers[2].memberApi().cluster().memberId();
+    long id = server(2).memberApi().cluster().memberId();
     wipe(2);
-    ClusterGrpc.ClusterBlockingStub cluster = ClusterGrpc.newBlockingStub(channels[0]);
+    ClusterGrpc.ClusterBlockingStub cluster = ClusterGrpc.newBlockingStub(channel(0));
     put(0, "key", "value");
     cluster.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     get(1, "key"); // both have applied the change
@@ -107,7 +107,7 @@ class LostDisksTest extends ServerTrio {
   void theLastCopyIsKeptWhenTheOthersHaveFoundedTheClusterAgain() throws Exception {
     form();
     put(2, "key", "old");
-    long id = servers[2].memberApi().cluster().memberId();
+    long id = server(2).memberApi().cluster().memberId();
     stop(2);
     wipe(0);
     wipe(1);
@@ -118,7 +118,7 @@ class LostDisksTest extends ServerTrio {
     assertLastCopyStops();
 
     // Not told to delete its directory either, as a removed member would be.
-    ClusterGrpc.newBlockingStub(channels[0])
+    ClusterGrpc.newBlockingStub(channel(0))
         .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     assertEquals("new", get(1, "key"));
     assertLastCopyStops();

@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** One page can show all members, because each member can query the others' status. */
-class MemberStatusTest extends ServerTrio {
+class MemberStatusTest extends ServerCluster {
 
   @Test
   void aMemberReportsItsStatusToPeersUntilItStops() throws Exception {
     form();
     put(0, "a", "1");
-    long asked = servers[1].memberApi().cluster().memberId();
+    long asked = server(1).memberApi().cluster().memberId();
     StatusResponse received = send(asked);
     assertEquals("3.7.0", received.getVersion());
     assertEquals(status(0).getLeader(), received.getLeader());
@@ -29,7 +29,7 @@ class MemberStatusTest extends ServerTrio {
 
   private StatusResponse send(long memberId) throws Exception {
     CompletableFuture<StatusResponse> response = new CompletableFuture<>();
-    servers[0].memberApi().membership().queriesTo(memberId).status(response::complete);
+    server(0).memberApi().membership().queriesTo(memberId).status(response::complete);
     return response.get(30, TimeUnit.SECONDS);
   }
 }

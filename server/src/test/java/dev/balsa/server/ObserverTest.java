@@ -38,7 +38,6 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.server.api.services.StreamProbe;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.api.transport.HttpCalls;
-import dev.balsa.server.config.AuthSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.ClusterSettings;
@@ -58,7 +57,7 @@ import org.junit.jupiter.api.Test;
  * Non-voting members that serve clients, with real ports, threads and files: member 0 votes, the
  * others observe.
  */
-class ObserverTest extends ServerTrio {
+class ObserverTest extends ServerCluster {
 
   private static final int OBSERVER = 1;
   private static final int SECOND_OBSERVER = 2;
@@ -67,7 +66,6 @@ class ObserverTest extends ServerTrio {
   void adjust(BalsaConfig.Builder builder) {
     builder
         .set(ClusterSettings.OBSERVER, true)
-        .set(AuthSettings.BCRYPT_COST, 4L)
         .set(ClientTlsSettings.AUTO_TLS, true)
         .set(
             MemberSettings.LISTEN_CLIENT_URLS,
@@ -82,7 +80,7 @@ class ObserverTest extends ServerTrio {
         withRetries(
                 () ->
                     ClientCalls.blockingUnaryCall(
-                        channels[0],
+                        channel(0),
                         ObserverMethods.getMemberAddMethod(),
                         CallOptions.DEFAULT,
                         request))
@@ -195,7 +193,7 @@ class ObserverTest extends ServerTrio {
   }
 
   private void leasesLocksAndElectionsAreTheLeaders() throws Exception {
-    Channel there = channels[OBSERVER];
+    Channel there = channel(OBSERVER);
     long lease =
         LeaseGrpc.newBlockingStub(there)
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())
@@ -224,14 +222,12 @@ class ObserverTest extends ServerTrio {
     for (ByteString key : List.of(locked, elected)) {
       assertEquals(
           1,
-          KVGrpc.newBlockingStub(channels[0])
-              .range(rangeOf(key.toStringUtf8()).build())
-              .getCount());
+          KVGrpc.newBlockingStub(channel(0)).range(rangeOf(key.toStringUtf8()).build()).getCount());
     }
   }
 
   private void pagesAndJsonAreThere() throws Exception {
-    String endpoint = servers[OBSERVER].endpoint();
+    String endpoint = server(OBSERVER).endpoint();
     assertEquals(200, HttpCalls.get(endpoint + "/readyz").statusCode());
     assertEquals(200, HttpCalls.get(endpoint + "/health").statusCode());
     String json = HttpCalls.post(endpoint + "/v3/kv/range", "{\"key\":\"dw==\"}", "").body();
@@ -250,14 +246,14 @@ class ObserverTest extends ServerTrio {
   }
 
   private boolean hasSentItsStore(int from, long to) throws Exception {
-    return HttpCalls.get(servers[from].endpoint() + "/metrics")
+    return HttpCalls.get(server(from).endpoint() + "/metrics")
         .body()
         .contains("etcd_network_snapshot_send_success{To=\"" + Long.toHexString(to) + "\"");
   }
 
   /** Returns root's connection. */
   private Channel permissionsHold() {
-    TestUsers people = new TestUsers(channels[OBSERVER]);
+    TestUsers people = new TestUsers(channel(OBSERVER));
     Channel root = people.enable();
     people.add("alice", Permission.Type.READWRITE, "a", ByteString.EMPTY);
     KVGrpc.KVBlockingStub hers = KVGrpc.newBlockingStub(people.as("alice"));
@@ -267,7 +263,7 @@ class ObserverTest extends ServerTrio {
     fails(EtcdError.PERMISSION_DENIED, () -> hers.put(putOf("b", "").build()));
     fails(
         EtcdError.USER_EMPTY,
-        () -> KVGrpc.newBlockingStub(channels[OBSERVER]).range(rangeOf("a").build()));
+        () -> KVGrpc.newBlockingStub(channel(OBSERVER)).range(rangeOf("a").build()));
     return root;
   }
 }

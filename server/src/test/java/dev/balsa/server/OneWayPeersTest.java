@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The third member can connect to the others, but they cannot connect to it. */
-class OneWayPeersTest extends ServerTrio {
+class OneWayPeersTest extends ServerCluster {
 
   private static final int UNREACHABLE = 2;
 
@@ -74,10 +74,10 @@ class OneWayPeersTest extends ServerTrio {
     form();
     put(UNREACHABLE, "a", "1");
     assertEquals("1", get(0, "a"));
-    long id = servers[UNREACHABLE].memberApi().cluster().memberId();
+    long id = server(UNREACHABLE).memberApi().cluster().memberId();
     withRetries(
         () ->
-            MaintenanceGrpc.newBlockingStub(channels[leader()])
+            MaintenanceGrpc.newBlockingStub(channel(leader()))
                 .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build()));
     for (int i = 0; i < SIZE; i++) {
       put(i, "b", "by " + i);
@@ -100,7 +100,7 @@ class OneWayPeersTest extends ServerTrio {
 
   /** Sends the requests that followers make to the leader outside of Raft. */
   private void queriesItsLeases() {
-    LeaseGrpc.LeaseBlockingStub follower = LeaseGrpc.newBlockingStub(channels[0]);
+    LeaseGrpc.LeaseBlockingStub follower = LeaseGrpc.newBlockingStub(channel(0));
     long lease =
         withRetries(() -> follower.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()))
             .getID();

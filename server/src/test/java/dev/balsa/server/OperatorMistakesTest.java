@@ -13,11 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A flag left on, a copied directory or an old one costs no acknowledged write. */
-class OperatorMistakesTest extends JoiningServers {
+class OperatorMistakesTest extends ServerCluster {
   private static final String FORCE = "--force-new-cluster";
   private static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -67,7 +66,6 @@ class OperatorMistakesTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aFlagThatIsLeftOnActsOnceEvenIfNoMemberAnswers() throws Exception {
     startThree();
     kill("a", "b", "c");
@@ -90,7 +88,6 @@ class OperatorMistakesTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aMemberWithWritesThatARecoveryLacksKeepsThem() {
     startThree();
     lose("a", "b");
@@ -109,7 +106,6 @@ class OperatorMistakesTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void withoutAJoinListTheFlagActsButTheOthersDoNotFollow() {
     startThreeWithoutJoin();
     lose("a", "b");
@@ -126,7 +122,6 @@ class OperatorMistakesTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void twoSurvivorsWithTheFlagWaitAndTwoRecoveriesRaiseTheAlarm() throws Exception {
     startThree();
     kill("a", "b", "c");
@@ -152,7 +147,6 @@ class OperatorMistakesTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aCopyExitsBesideTheOriginalAndStaysOutWithoutIt() throws Exception {
     startThree();
     kill("c");
@@ -163,14 +157,13 @@ class OperatorMistakesTest extends JoiningServers {
     start("copy", 3);
 
     assertTrue(failureOf("copy").getMessage().contains("a copy of this member's data"));
-    assertTrue(status("c").contains("a second process with its ID"), status("c"));
+    await("the warning", () -> status("c").contains("a second process with its ID"));
     kill("c");
     start("copy", 3);
     assertTrue(failureOf("copy").getMessage().contains("a copy of this member's data"));
   }
 
   @Test
-  @Tag("extended")
   void withoutAJoinListACopyThatTheOthersRefuseExits() throws Exception {
     startThreeWithoutJoin();
     lose("c", "a");
@@ -183,11 +176,10 @@ class OperatorMistakesTest extends JoiningServers {
 
     assertTrue(failureOf("copy").getMessage().contains("a copy of this member's data"));
     put("a", "served");
-    assertTrue(status("a").contains("a second process with its ID"), status("a"));
+    await("the warning", () -> status("a").contains("a second process with its ID"));
   }
 
   @Test
-  @Tag("extended")
   void theOriginalThatReturnsAfterItsCopyHasTakenOverExits() throws Exception {
     startThree();
     lose("c", "a");
@@ -215,7 +207,6 @@ class OperatorMistakesTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aMemberWhoseOldDirectoryIsPutBackJoinsUnderANewId() throws Exception {
     startThree();
     long oldId = cluster("c").memberId();
@@ -228,7 +219,6 @@ class OperatorMistakesTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void withoutAJoinListItStaysOutEvenWhenTheLeaderThatNoticedIsGone() throws Exception {
     startThreeWithoutJoin();
     putAnOldDirectoryBack();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** All peer traffic passes through nginx, which ends HTTP/2 as the proxy of a service mesh does. */
-class ProxiedPeersTest extends ServerTrio {
+class ProxiedPeersTest extends ServerCluster {
 
   private final int[] proxyPorts = Ports.free(SIZE);
   private Process nginx;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Members that register in a running cluster and find each other there. */
-class RegistryClusterTest extends ServerTrio {
+class RegistryClusterTest extends ServerCluster {
 
   private static final String DOWN = "http://127.0.0.1:1";
   private static final String KEYS = "/_etcd/registry/";
@@ -152,7 +152,7 @@ class RegistryClusterTest extends ServerTrio {
   }
 
   private Map<String, String> membersOfTheTrio() {
-    return servers[0].memberApi().cluster().members().stream()
+    return server(0).memberApi().cluster().members().stream()
         .collect(
             Collectors.toMap(
                 member -> Long.toHexString(member.id()),

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three members that authenticate each other and their clients with certificates. */
 @Tag("extended")
-class SecuredClusterTest extends ServerTrio {
+class SecuredClusterTest extends ServerCluster {
 
   private static final Clock CLOCK = new SystemEnvironment("test").clock();
 

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Who is admitted to a self-managing cluster, and joining with TLS, users and encryption. */
-class SecuredJoinTest extends JoiningServers {
+class SecuredJoinTest extends ServerCluster {
 
   private String file(String flag, String name, String content) throws IOException {
     return flag + "=" + Files.writeString(directory.resolve(name), content);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with {@code --balsa-join} whose files are damaged. */
-class SelfHealingTest extends JoiningServers {
+class SelfHealingTest extends ServerCluster {
   private static final List<String> ALL = List.of("a", "b", "c");
 
   /** The largest table has keys; the smallest has the store's other records. */
@@ -85,13 +85,13 @@ class SelfHealingTest extends JoiningServers {
     start(name, ALL.indexOf(name));
   }
 
-  private String leader() {
+  private String leaderName() {
     await("a leader", () -> ALL.stream().anyMatch(name -> cluster(name).status().leader()));
     return ALL.stream().filter(name -> cluster(name).status().leader()).findAny().orElse("a");
   }
 
   private String follower() {
-    return ALL.get((ALL.indexOf(leader()) + 1) % ALL.size());
+    return ALL.get((ALL.indexOf(leaderName()) + 1) % ALL.size());
   }
 
   private Throwable verify(String name) {
@@ -153,7 +153,6 @@ class SelfHealingTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void nothingIsDeletedWhenTwoOfThreeAreDamagedAndTheStatusNamesTheSurvivor() throws Exception {
     startWithData();
     kill("a", "b");
@@ -175,7 +174,6 @@ class SelfHealingTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aDamagedMemberRunsWhileTheQuorumNeedsIt() throws Exception {
     startWithData();
     long formerId = cluster("a").memberId();
@@ -192,10 +190,9 @@ class SelfHealingTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aLeaderWhoseSnapshotIsRefusedFindsItsDamage() throws Exception {
     startWithData("--balsa-verify-interval=0");
-    String leader = leader();
+    String leader = leaderName();
     FLIPPED_BYTE.inflict(files(leader, ".*\\.sst").get(0));
     long formerId = cluster(leader).memberId();
     start("d", 3);
@@ -205,7 +202,6 @@ class SelfHealingTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void damageThatKeepsReturningLeavesOneCopyAndAMemberThatStaysOut() throws Exception {
     startWithData();
     for (int i = 0; i < 2; i++) {
@@ -230,7 +226,6 @@ class SelfHealingTest extends JoiningServers {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("extended")
   void aMemberThatDisagreesWithTheMajorityIsRebuiltWithoutAnAlarm(boolean leads) throws Exception {
     startWithData();
     String victim = follower();

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** Three members that connect through Unix domain sockets. */
-class SocketPeersTest extends ServerTrio {
+class SocketPeersTest extends ServerCluster {
 
   private String scheme = "unix";
   private TestAuthority authority;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Members that find each other through a domain name. */
-class SrvClusterTest extends ServerTrio {
+class SrvClusterTest extends ServerCluster {
 
   private static final String SERVICE = "_etcd-server-blue._tcp.balsa.test";
 
@@ -69,7 +69,7 @@ class SrvClusterTest extends ServerTrio {
       get(i, "a"); // the member has caught up after this read
       assertEquals(
           List.of("m0", "m1", "m2"),
-          servers[i].memberApi().cluster().members().stream()
+          server(i).memberApi().cluster().members().stream()
               .map(MemberInfo::name)
               .sorted()
               .toList());

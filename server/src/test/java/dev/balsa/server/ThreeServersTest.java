@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of a cluster of three servers. */
-class ThreeServersTest extends ServerTrio {
+class ThreeServersTest extends ServerCluster {
 
   @Test
   void threeServersFormOneClusterAndEachTakesWritesAndLinearizableReads() throws Exception {
@@ -45,7 +45,7 @@ class ThreeServersTest extends ServerTrio {
       leaders.add(status.getLeader());
       clusters.add(status.getHeader().getClusterId());
       put(i, "key-" + i, "value-" + i);
-      assertEquals(3, servers[i].memberApi().cluster().members().size());
+      assertEquals(3, server(i).memberApi().cluster().members().size());
     }
     assertEquals(1, leaders.size());
     assertNotEquals(Set.of(0L), leaders);
@@ -62,7 +62,7 @@ class ThreeServersTest extends ServerTrio {
     HttpResponse<String> members = HttpCalls.get(peerPort + "/members");
     assertEquals(200, members.statusCode());
     assertEquals(
-        Long.toHexString(servers[i].memberApi().cluster().clusterId()),
+        Long.toHexString(server(i).memberApi().cluster().clusterId()),
         members.headers().firstValue("X-Etcd-Cluster-ID").orElse(""));
     JsonArray each = JsonParser.parseString(members.body()).getAsJsonArray();
     assertEquals(SIZE, each.size());
@@ -71,13 +71,13 @@ class ThreeServersTest extends ServerTrio {
       assertEquals(1, fields.getAsJsonArray("peerURLs").size(), members::body);
       assertTrue(fields.get("name").getAsString().startsWith("m"), members::body);
       assertEquals(
-          List.of("http://127.0.0.1:2379"),
+          List.of(clientUrl(Integer.parseInt(fields.get("name").getAsString().substring(1)))),
           fields.getAsJsonArray("clientURLs").asList().stream()
               .map(JsonElement::getAsString)
               .toList());
     }
     assertEquals(
-        HttpCalls.get(servers[i].endpoint() + "/version").body(),
+        HttpCalls.get(server(i).endpoint() + "/version").body(),
         HttpCalls.get(peerPort + "/version").body());
     assertEquals(405, HttpCalls.post(peerPort + "/members", "", "").statusCode());
     assertEquals(404, HttpCalls.get(peerPort + "/raft/probing").statusCode());
@@ -91,8 +91,7 @@ class ThreeServersTest extends ServerTrio {
     Metadata wanted = new Metadata();
     wanted.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
     Channel careful =
-        ClientInterceptors.intercept(
-            channels[0], MetadataUtils.newAttachHeadersInterceptor(wanted));
+        ClientInterceptors.intercept(channel(0), MetadataUtils.newAttachHeadersInterceptor(wanted));
     StreamProbe<WatchResponse> watch = new StreamProbe<>();
     WatchGrpc.newStub(careful).watch(watch).onNext(watchOf("k"));
     stop(1);
@@ -100,7 +99,7 @@ class ThreeServersTest extends ServerTrio {
     watch.endsWith(EtcdError.NO_LEADER);
     awaitErrors("etcdserver: no leader");
     RangeRequest local = rangeOf("k").setSerializable(true).build();
-    assertEquals(1, KVGrpc.newBlockingStub(channels[0]).range(local).getCount());
+    assertEquals(1, KVGrpc.newBlockingStub(channel(0)).range(local).getCount());
     fails(EtcdError.NO_LEADER, () -> KVGrpc.newBlockingStub(careful).range(local));
     start(1);
     assertEquals("v", get(0, "k"));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Members are downgraded one after the other, which completes the cluster's downgrade, and then
  * upgraded in the same way.
  */
-class VersionMonitorTest extends ServerTrio {
+class VersionMonitorTest extends ServerCluster {
 
   private String version = "3.7.0";
 
@@ -39,7 +39,7 @@ class VersionMonitorTest extends ServerTrio {
       assertEquals("", get(i, "k"));
       assertEquals(
           new Downgrade(true, "3.6.0"),
-          servers[i].memberApi().cluster().downgrade(),
+          server(i).memberApi().cluster().downgrade(),
           "before member " + i);
       stop(i);
       start(i);
@@ -52,8 +52,7 @@ class VersionMonitorTest extends ServerTrio {
     version = "3.7.0";
     for (int i = 0; i < SIZE; i++) {
       assertEquals("", get(i, "k"));
-      assertEquals(
-          "3.6.0", servers[i].memberApi().cluster().clusterVersion(), "before member " + i);
+      assertEquals("3.6.0", server(i).memberApi().cluster().clusterVersion(), "before member " + i);
       stop(i);
       start(i);
     }
@@ -68,7 +67,7 @@ class VersionMonitorTest extends ServerTrio {
       await(i, "3.7.0", false);
     }
     var unused =
-        MaintenanceGrpc.newBlockingStub(channels[0])
+        MaintenanceGrpc.newBlockingStub(channel(0))
             .downgrade(
                 DowngradeRequest.newBuilder()
                     .setAction(DowngradeRequest.DowngradeAction.ENABLE)
@@ -87,9 +86,9 @@ class VersionMonitorTest extends ServerTrio {
       throws InterruptedException {
     BooleanSupplier there =
         () ->
-            clusterVersion.equals(servers[member].memberApi().cluster().clusterVersion())
+            clusterVersion.equals(server(member).memberApi().cluster().clusterVersion())
                 && ((member == SIZE - 1 && inProgress)
-                    || servers[member].memberApi().cluster().downgrade().enabled() == inProgress);
+                    || server(member).memberApi().cluster().downgrade().enabled() == inProgress);
     synchronized (this) {
       for (int i = 0; i < 6_000 && !there.getAsBoolean(); i++) {
         wait(10); // there is no notification: polls every ten milliseconds

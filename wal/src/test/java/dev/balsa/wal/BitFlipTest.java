@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -53,7 +52,6 @@ class BitFlipTest {
   }
 
   @Test
-  @Tag("extended")
   void everyFlippedBitOfAnEncryptedLogIsDetectedOrHarmless() throws IOException {
     TestKeys keys = new TestKeys(1);
     writeLog(new EncryptedDisk(disk, keys)).close();

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -111,7 +110,6 @@ class CutOffTest {
   }
 
   @Test
-  @Tag("extended")
   void aPartitionIsCheapAndAfterwardsWatchesResumeAndLeasesSurviveOrAreReportedLost() {
     far = throughTheProxies().build();
     Recorder seen = Recorder.of(far, Watch.prefix("cut/"));

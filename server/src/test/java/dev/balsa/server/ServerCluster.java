@@ -1,0 +1,480 @@
+package dev.balsa.server;
+
+import static dev.balsa.server.api.services.Calls.putOf;
+import static dev.balsa.server.api.services.Calls.rangeOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import com.google.common.base.Throwables;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.MaintenanceGrpc;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.RangeRequest;
+import dev.balsa.api.StatusRequest;
+import dev.balsa.api.StatusResponse;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Ports;
+import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.CommandLine;
+import dev.balsa.server.config.MemberSettings;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.store.StoreDirectory;
+import dev.balsa.wal.disk.FileDisk;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Servers in this JVM, with real ports, threads and files. A member has a name and runs in a slot.
+ * {@link #startThree} starts a cluster that manages its own membership. {@link #form} starts one
+ * with fixed members, which tests address by number: member 0 is {@code m0} in slot 0.
+ */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+abstract class ServerCluster {
+
+  static final int SIZE = 3;
+
+  private static final int SLOTS = 6;
+  private static final long WAIT_SECONDS = 60;
+
+  /**
+   * Errors that clients get while leadership or a connection changes, or while members are not
+   * healthy yet.
+   */
+  private static final Set<String> PASSING =
+      Set.of(
+          EtcdError.UNHEALTHY.text(),
+          EtcdError.LEARNER_NOT_READY.text(),
+          EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
+
+  @TempDir Path directory;
+
+  /** A slot is an address: a peer port and a client port. */
+  private final int[] ports = Ports.free(2 * SLOTS);
+
+  private final Map<String, Start> starts = new ConcurrentHashMap<>();
+  private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+  /** Flags for all members that start by name from now on; a later one replaces an earlier one. */
+  final List<String> flags = new ArrayList<>(List.of(joinList(0, 1, 2)));
+
+  /** How wrong the wall clock is for members that start from now on. */
+  volatile Duration clockShift = Duration.ZERO;
+
+  private record Start(
+      int slot, CompletableFuture<BalsaServer> server, CompletableFuture<Void> cancel) {}
+
+  int peerPort(int slot) {
+    return ports[slot];
+  }
+
+  /** Returns the peer URL that a member advertises. */
+  String peerUrl(int i) {
+    return peerScheme() + "://127.0.0.1:" + peerPort(i);
+  }
+
+  /** Returns the peer URL on which a member listens. */
+  String listenPeerUrl(int i) {
+    return peerUrl(i);
+  }
+
+  /** Returns the scheme of the peer URLs. */
+  String peerScheme() {
+    return "http";
+  }
+
+  String clientUrl(int slot) {
+    return Ports.url(ports[SLOTS + slot]);
+  }
+
+  final String joinList(int... slots) {
+    return Arrays.stream(slots)
+        .mapToObj(slot -> "127.0.0.1:" + ports[slot])
+        .collect(Collectors.joining(",", "--balsa-join=", ""));
+  }
+
+  /** Called after the ports were chosen and before the first start. */
+  void portsAreChosen() throws Exception {
+    // for subclasses
+  }
+
+  /** Changes the settings of all members. */
+  void adjust(BalsaConfig.Builder builder) {
+    // for subclasses
+  }
+
+  private BalsaConfig.Builder settings(String name, int slot, List<String> more) {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "--name=" + name,
+                "--data-dir=" + directory.resolve(name),
+                "--listen-peer-urls=" + Ports.url(peerPort(slot)),
+                "--listen-client-urls=" + clientUrl(slot),
+                "--advertise-client-urls=" + clientUrl(slot),
+                "--heartbeat-interval=50",
+                "--bcrypt-cost=4",
+                "--unsafe-no-fsync"));
+    all.addAll(more);
+    return CommandLine.parse(all, Map.of()).config().toBuilder();
+  }
+
+  BalsaConfig config(int i) {
+    return config(i, "new", 0, 1, 2);
+  }
+
+  /**
+   * Returns the settings of one member.
+   *
+   * @param state {@code new} or {@code existing}
+   * @param listed the members in its {@code --initial-cluster}
+   */
+  BalsaConfig config(int i, String state, int... listed) {
+    String members =
+        Arrays.stream(listed)
+            .mapToObj(member -> nameOf(member) + "=" + peerUrl(member))
+            .collect(Collectors.joining(","));
+    BalsaConfig.Builder builder =
+        settings(nameOf(i), i, List.of())
+            .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create(listenPeerUrl(i))))
+            .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, List.of(URI.create(peerUrl(i))))
+            .set(ClusterSettings.INITIAL_CLUSTER, members)
+            .set(ClusterSettings.INITIAL_CLUSTER_STATE, state);
+    adjust(builder);
+    return builder.build();
+  }
+
+  private static String nameOf(int i) {
+    return "m" + i;
+  }
+
+  /** Starts a member in the background, with the data directory of its name. */
+  void start(String name, int slot, String... more) {
+    List<String> all = new ArrayList<>(flags);
+    all.addAll(List.of(more));
+    BalsaConfig.Builder builder = settings(name, slot, all);
+    adjust(builder);
+    launch(name, slot, builder.build());
+  }
+
+  void start(int i) {
+    try {
+      start(i, config(i));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Starts a fixed member, and waits until it serves. */
+  void start(int i, BalsaConfig config) throws IOException {
+    launch(nameOf(i), i, config);
+    try {
+      server(i);
+    } catch (CompletionException e) {
+      Throwables.throwIfInstanceOf(e.getCause(), IOException.class);
+      throw e;
+    }
+  }
+
+  private void launch(String name, int slot, BalsaConfig config) {
+    Start start = new Start(slot, new CompletableFuture<>(), new CompletableFuture<>());
+    starts.put(name, start);
+    new Thread(() -> run(config, start), "start-" + name).start();
+  }
+
+  private void run(BalsaConfig config, Start start) {
+    try {
+      start.server().complete(BalsaServer.start(config, platform(config), start.cancel()));
+    } catch (RestartRequiredException e) {
+      run(config, start);
+    } catch (IOException | RuntimeException e) {
+      start.server().completeExceptionally(e);
+    }
+  }
+
+  private ServerPlatform platform(BalsaConfig config) {
+    ServerPlatform real = ServerPlatform.ofTheMachine(config);
+    long shift = clockShift.toMillis();
+    Clock wrong =
+        new Clock() {
+          @Override
+          public long nanoTime() {
+            return SystemEnvironment.SYSTEM_CLOCK.nanoTime();
+          }
+
+          @Override
+          public long wallMillis() {
+            return SystemEnvironment.SYSTEM_CLOCK.wallMillis() + shift;
+          }
+        };
+    if (shift == 0) {
+      return real;
+    }
+    DataEncryption encryption = new DataEncryption(config, new FileDisk());
+    real.environment().close();
+    return new ServerPlatform(
+        new SystemEnvironment(config.name(), wrong, encryption.disk(), Thread::new),
+        new StoreDirectory(config, encryption),
+        real.log(),
+        real.peers(),
+        real.inProcessAddress(),
+        real.listens(),
+        real.calls());
+  }
+
+  /** Starts a, b and c in the first three slots, and waits until they serve. */
+  void startThree() {
+    start("a", 0);
+    start("b", 1);
+    start("c", 2);
+    List.of("a", "b", "c").forEach(this::server);
+  }
+
+  /** Starts three fixed members, and waits until they serve. */
+  void form() throws Exception {
+    portsAreChosen();
+    restartAll();
+  }
+
+  void restartAll() {
+    IntStream.range(0, SIZE).forEach(i -> launch(nameOf(i), i, config(i)));
+    IntStream.range(0, SIZE).forEach(this::server);
+  }
+
+  BalsaServer server(int i) {
+    return server(nameOf(i));
+  }
+
+  BalsaServer server(String name) {
+    return starts.get(name).server().copy().orTimeout(WAIT_SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  ClusterView cluster(String name) {
+    return server(name).memberApi().cluster();
+  }
+
+  /** Returns the exception with which a start ends. */
+  Throwable failureOf(String name) throws Exception {
+    try {
+      starts.get(name).server().get(WAIT_SECONDS, TimeUnit.SECONDS);
+      return fail(name + " has started");
+    } catch (ExecutionException e) {
+      return e.getCause();
+    }
+  }
+
+  /** Stops a member as a crash does, or cancels its start. */
+  void kill(String... names) {
+    for (String name : names) {
+      Start start = starts.get(name);
+      if (start == null) {
+        continue;
+      }
+      start.cancel().complete(null);
+      BalsaServer server = start.server().exceptionally(failed -> null).join();
+      if (server != null) {
+        server.abort(() -> {});
+      }
+    }
+  }
+
+  /** Stops a fixed member gracefully, if it runs. */
+  void stop(int i) {
+    Optional.ofNullable(channels.remove(i)).ifPresent(ManagedChannel::shutdownNow);
+    running(i).ifPresent(BalsaServer::close);
+    kill(nameOf(i));
+    starts.remove(nameOf(i));
+  }
+
+  void stopAll() {
+    IntStream.range(0, SIZE).forEach(this::stop);
+  }
+
+  private Optional<BalsaServer> running(int i) {
+    return Optional.ofNullable(starts.get(nameOf(i)))
+        .map(start -> start.server().exceptionally(failed -> null).getNow(null));
+  }
+
+  /** Returns the number of the fixed member that leads, or -1. */
+  int leader() {
+    return IntStream.range(0, SIZE)
+        .filter(
+            i -> running(i).filter(it -> it.memberApi().cluster().status().leader()).isPresent())
+        .findFirst()
+        .orElse(-1);
+  }
+
+  void wipe(String name) throws IOException {
+    Files.move(
+        directory.resolve(name), Files.createTempDirectory(directory, "wiped").resolve(name));
+  }
+
+  @AfterEach
+  void killAll() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+    kill(starts.keySet().toArray(String[]::new));
+  }
+
+  /** Returns a connection to a fixed member, which lasts until the member stops. */
+  ManagedChannel channel(int i) {
+    return channels.computeIfAbsent(
+        i,
+        any ->
+            NettyChannelBuilder.forAddress("127.0.0.1", server(i).clientPort())
+                .usePlaintext()
+                .build());
+  }
+
+  /** A connection to the second client URL of a member, which is for TLS. */
+  ManagedChannel overTls(int i) {
+    return Grpc.newChannelBuilder(
+            server(i).endpoints().get(1).replace("https://", ""),
+            TlsChannelCredentials.newBuilder()
+                .trustManager(InsecureTrustManagerFactory.INSTANCE.getTrustManagers())
+                .build())
+        .build();
+  }
+
+  StatusResponse status(int i) {
+    return MaintenanceGrpc.newBlockingStub(channel(i)).status(StatusRequest.getDefaultInstance());
+  }
+
+  /** Retries a call while it fails with a temporary error. */
+  static <T> T withRetries(Supplier<T> call) {
+    while (true) {
+      try {
+        return call.get();
+      } catch (StatusRuntimeException e) {
+        boolean passes =
+            e.getStatus().getCode() == Status.Code.UNAVAILABLE
+                || PASSING.contains(e.getStatus().getDescription());
+        assertTrue(passes, () -> "refused: " + e.getStatus());
+      }
+    }
+  }
+
+  void put(String name, String value) {
+    try (BalsaClient client = BalsaClient.connect(server(name).endpoint())) {
+      client.kv().put("key", value).await();
+    }
+  }
+
+  long put(int i, String key, String value) {
+    PutRequest put = putOf(key, value).build();
+    return withRetries(() -> KVGrpc.newBlockingStub(channel(i)).put(put).getHeader().getRevision());
+  }
+
+  String get(int i, String key) {
+    RangeRequest range = rangeOf(key).build();
+    return withRetries(
+        () -> KVGrpc.newBlockingStub(channel(i)).range(range).getKvs(0).getValue().toStringUtf8());
+  }
+
+  String get(String name) {
+    try (BalsaClient client = BalsaClient.connect(server(name).endpoint())) {
+      return client.kv().get("key").await().orElseThrow().value().toString();
+    }
+  }
+
+  /** Waits until the member list consists of these members, all of them voters. */
+  void awaitVoters(String... names) {
+    Set<Long> ids =
+        Arrays.stream(names).map(name -> cluster(name).memberId()).collect(Collectors.toSet());
+    for (String name : names) {
+      await(
+          "the voters " + List.of(names) + " on " + name,
+          () -> {
+            List<MemberInfo> members = cluster(name).members();
+            return members.size() == ids.size()
+                && members.stream().allMatch(each -> !each.learner() && ids.contains(each.id()));
+          });
+    }
+  }
+
+  /** Waits until the readiness probe of a member that is not serving gives this reason. */
+  void awaitReason(String name, String words) {
+    String[] last = {""};
+    BooleanSupplier says =
+        () -> {
+          last[0] = page(name, "/readyz?verbose");
+          return last[0].startsWith("503") && last[0].contains(words);
+        };
+    if (!holdsInTime(says)) {
+      fail(name + " does not say \"" + words + "\" but " + last[0]);
+    }
+  }
+
+  /** Returns the status and the text of a page, or the error. */
+  String page(String name, String path) {
+    try {
+      HttpURLConnection http =
+          (HttpURLConnection)
+              URI.create(clientUrl(starts.get(name).slot()) + path).toURL().openConnection();
+      try {
+        int status = http.getResponseCode();
+        byte[] text =
+            (status == 200 ? http.getInputStream() : http.getErrorStream()).readAllBytes();
+        return status + " " + new String(text, StandardCharsets.UTF_8);
+      } finally {
+        http.disconnect();
+      }
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    if (!holdsInTime(condition)) {
+      fail("timed out waiting for " + what);
+    }
+  }
+
+  private static boolean holdsInTime(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadline > 0) {
+        return false;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(25));
+    }
+    return true;
+  }
+}
