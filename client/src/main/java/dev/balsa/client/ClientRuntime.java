@@ -84,6 +84,18 @@ final class ClientRuntime {
         .begin(requestQueue);
   }
 
+  /**
+   * Sends a request to any server, and saves waking a callback thread for its response. Only the
+   * client's own callbacks may depend on the reply, and none of them may block.
+   */
+  <Q, A, R> Reply<R> unaryInline(
+      MethodDescriptor<Q, A> method, Q request, RetrySafety safety, Function<A, R> result) {
+    Duration timeout = settings.requestTimeout();
+    return new RetryingCall<>(this, method, request, safety, result, timeout, null, true)
+        .completeInline()
+        .begin(requestQueue);
+  }
+
   /** Sends a request to one server, bypassing the request queue. */
   <Q, A, R> Reply<R> unaryAt(
       String endpoint,

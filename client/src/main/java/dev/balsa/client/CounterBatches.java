@@ -52,6 +52,7 @@ final class CounterBatches {
   Reply<Long> add(Bytes prefix, long delta) {
     Reply<Long> reply = new Reply<>();
     reply.onCancel(() -> {}); // so that it is cancelled, and not sent, if its caller stops waiting
+    reply.direct(calls.immediateReplies());
     Addition addition = new Addition(delta, reply, CallbackExecutor.depthHere(), System.nanoTime());
     boolean idle;
     synchronized (this) {
@@ -122,7 +123,7 @@ final class CounterBatches {
       return;
     }
     Reply<TxnResult> written =
-        send(() -> kv.commit(transaction(prefix, cells, cell, total(batch))));
+        send(() -> kv.commitInline(transaction(prefix, cells, cell, total(batch))));
     var unused =
         written.whenComplete(
             (result, failure) -> {
@@ -175,7 +176,10 @@ final class CounterBatches {
     for (Addition each : batch) {
       value += each.delta();
       long result = value;
-      calls.execute(each.depth(), each.reply(), () -> each.reply().complete(result));
+      Runnable completion = () -> each.reply().complete(result);
+      if (!each.reply().handOver(completion)) {
+        calls.execute(each.depth(), each.reply(), completion);
+      }
     }
     return true;
   }

@@ -140,11 +140,16 @@ public final class Kv {
 
   /** Executes a transaction. */
   public Reply<TxnResult> commit(Txn txn) {
-    return calls.unary(
-        KVGrpc.getTxnMethod(),
-        wire.request(txn),
-        txn.readsOnly() ? RetrySafety.READ : RetrySafety.ofWrite(txn.isIdempotent()),
-        wire::result);
+    return calls.unary(KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result);
+  }
+
+  /** Like {@link #commit}; see {@link ClientRuntime#unaryInline}. */
+  Reply<TxnResult> commitInline(Txn txn) {
+    return calls.unaryInline(KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result);
+  }
+
+  private static RetrySafety safety(Txn txn) {
+    return txn.readsOnly() ? RetrySafety.READ : RetrySafety.ofWrite(txn.isIdempotent());
   }
 
   /** Compacts the history before a revision. The server frees the space in the background. */

@@ -53,9 +53,13 @@ public final class NamedLock {
         .acquired();
   }
 
-  /** Begins an acquisition under the lease that all of the client's reentrant locks share. */
+  /**
+   * Begins an acquisition under the lease that all of the client's reentrant locks share. Callbacks
+   * on its replies and on that of the release must not block.
+   */
   SessionAcquisition acquireInSharedSession(Duration ttl, boolean wait) {
-    return new SessionAcquisition(() -> sessions.open(ttl, true), this::queued, value, wait)
+    return new SessionAcquisition(
+            () -> sessions.open(ttl, true), lease -> queued(lease).completeInline(), value, wait)
         .begin();
   }
 

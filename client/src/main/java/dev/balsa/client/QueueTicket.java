@@ -35,6 +35,7 @@ final class QueueTicket {
   private final CompletableFuture<Void> blocked = new CompletableFuture<>();
   private Bytes value;
   private boolean waits;
+  private boolean inline;
   private volatile Bytes key;
   private volatile int slot = LeaseQueueKeys.NO_SLOT;
   private volatile long createRevision;
@@ -61,6 +62,19 @@ final class QueueTicket {
     this.policy = policy;
     prefix = Bytes.of(name + "/");
     key = keyWith(0);
+  }
+
+  /**
+   * Declares that no callback of the application depends on this ticket's replies, so that they
+   * need no callback thread. Call it before the ticket joins.
+   */
+  QueueTicket completeInline() {
+    inline = true;
+    return this;
+  }
+
+  private Reply<TxnResult> commit(Txn txn) {
+    return inline ? kv.commitInline(txn) : kv.commit(txn);
   }
 
   private Bytes keyWith(long suffix) {
@@ -179,7 +193,7 @@ final class QueueTicket {
             .then(Put.of(key, value).withLease(lease), queue)
             .orElse(Get.key(key), queue);
     var unused =
-        kv.commit(again ? create.idempotent() : create)
+        commit(again ? create.idempotent() : create)
             .whenComplete((result, failure) -> created(result, failure, again, then));
   }
 
@@ -290,9 +304,13 @@ final class QueueTicket {
     dispatch(() -> fail(reason));
   }
 
-  /** Leaves the watch's thread, because the caller's callbacks may block. */
+  /** Leaves the watch's thread if the application has callbacks, because they may block. */
   private void dispatch(Runnable outcome) {
-    calls.execute(Math.max(depth, CallbackExecutor.depthHere()), first, outcome);
+    if (inline) {
+      outcome.run();
+    } else { // at least 1, because blocked callbacks may be waiting for this one
+      calls.execute(Math.max(1, Math.max(depth, CallbackExecutor.depthHere())), first, outcome);
+    }
   }
 
   LeaseLostException keyDeleted() {
@@ -348,7 +366,7 @@ final class QueueTicket {
   }
 
   private Reply<?> removeKey() {
-    Reply<?> removing = createRevision > 0 || inDoubt ? kv.commit(removal()) : Reply.of(null);
+    Reply<?> removing = createRevision > 0 || inDoubt ? commit(removal()) : Reply.of(null);
     return (Reply<?>)
         removing.whenComplete(
             (removed, failure) -> {

@@ -28,7 +28,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
   // Set before the reply is handed out.
   private boolean readsOnly;
 
-  /** Null unless the request may go to an embedded member. */
+  /** Null unless the request may go to an embedded member, or adds to a counter. */
   private ImmediateReplies immediateReplies;
 
   /** Takes the task that completes this reply to a waiting thread; null if none has waited. */
@@ -89,7 +89,7 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
     return awaited;
   }
 
-  /** Declares that the request may go to an embedded member, which enables {@link #handOver}. */
+  /** Lets a thread that waits complete this reply; see {@link #handOver}. */
   void direct(ImmediateReplies limit) {
     immediateReplies = limit;
   }

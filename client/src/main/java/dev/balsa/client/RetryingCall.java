@@ -39,6 +39,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   private final Reply<R> reply = new Reply<>();
 
   private Consumer<R> onDiscard = made -> {};
+  private boolean inline;
 
   /** Null if the request bypasses the queue or has left it. */
   private RequestQueue queue;
@@ -93,6 +94,12 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
    */
   RetryingCall<Q, A, R> onDiscard(Consumer<R> action) {
     onDiscard = action;
+    return this;
+  }
+
+  /** Lets the thread that receives a successful response complete the reply. */
+  RetryingCall<Q, A, R> completeInline() {
+    inline = true;
     return this;
   }
 
@@ -288,6 +295,8 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         };
     if (immediate) {
       calls.immediateReplies().defer(depth, reply, completion);
+    } else if (inline) {
+      RequestQueue.runDelivery(completion);
     } else if (!reply.handOver(completion)) {
       calls.execute(depth, reply, completion);
     }

@@ -148,6 +148,8 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
   private void verified(WatchResponse first, Throwable failure) {
     if (failure == null) {
       handle(first);
+      // With one response in reserve, an embedded member's stream stays ready after each event.
+      call.request(1);
       return;
     }
     synchronized (streams) {
@@ -164,6 +166,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
   private void handle(WatchResponse response) {
     restores.observe(opened, ResponseFacts.of(response));
+    Watcher reached = null;
     synchronized (streams) {
       if (ended || epoch() != restores.epoch()) { // then the pool is about to replace this stream
         return;
@@ -173,8 +176,11 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       } else if (response.getCanceled()) {
         canceled(response);
       } else {
-        onResponse(response);
+        reached = onResponse(response);
       }
+    }
+    if (reached != null) {
+      reached.deliverInline();
     }
     call.request(1);
   }
@@ -200,16 +206,18 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  private void onResponse(WatchResponse response) {
+  /** Returns the watcher that has got the response; null if it has ended. */
+  private Watcher onResponse(WatchResponse response) {
     Watcher watcher = watchers.get(response.getWatchId());
     if (watcher == null) {
-      return;
+      return null;
     }
     if (response.getEventsCount() > 0) {
       watcher.events(response);
     } else {
       watcher.progress(response.getHeader().getRevision());
     }
+    return watcher;
   }
 
   @Override

@@ -32,6 +32,9 @@ public final class Watcher implements AutoCloseable {
   static final int MAX_EVENTS_WAITING = 4_096;
   static final long MAX_BYTES_WAITING = 8 << 20;
 
+  /** The depth of a listener that gets its events from {@link #deliverInline}. */
+  static final int INLINE = CallbackExecutor.URGENT;
+
   /** The estimated size of an event without its keys and values. */
   private static final int EVENT_BYTES = 32;
 
@@ -319,17 +322,33 @@ public final class Watcher implements AutoCloseable {
       held.clear();
       leaveStream();
     }
-    scheduleDelivery();
+    if (depth != INLINE || events == 0) {
+      scheduleDelivery();
+    }
   }
 
   private void scheduleDelivery() {
+    if (beginDelivery()) {
+      streams.calls.execute(depth, null, this::deliverAll);
+    }
+  }
+
+  /** Called by a stream after {@link #events}, when it no longer holds the monitor. */
+  void deliverInline() {
+    if (depth == INLINE && beginDelivery()) {
+      RequestQueue.runDelivery(this::deliverAll);
+    }
+  }
+
+  /** Returns false if there is nothing to deliver, or another thread does it. */
+  private boolean beginDelivery() {
     synchronized (signals) {
       if (delivery || !canDeliver()) {
-        return;
+        return false;
       }
       delivery = true;
+      return true;
     }
-    streams.calls.execute(depth, null, this::deliverAll);
   }
 
   private boolean canDeliver() {

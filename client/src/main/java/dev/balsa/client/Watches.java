@@ -62,9 +62,12 @@ public final class Watches {
     return new Watcher(streams, keys, watch, listener, demand, CallbackExecutor.depthHere());
   }
 
-  /** Creates a watch on which any callback may depend; its listener must not block. */
+  /**
+   * Creates a watch on which any callback may depend. Its listener must not block, because it gets
+   * events on the thread that receives them.
+   */
   Watcher prepareShared(Watch watch, WatchListener listener) {
-    return new Watcher(streams, keys, watch, listener, Long.MAX_VALUE, CallbackExecutor.URGENT);
+    return new Watcher(streams, keys, watch, listener, Long.MAX_VALUE, Watcher.INLINE);
   }
 
   void start(Watcher watcher) {
