@@ -61,6 +61,7 @@ final class SessionAcquisition {
 
   private void attempt() {
     SessionUse use = sessions.get();
+    use.serve(acquired);
     var unused =
         use.granted()
             .whenComplete(

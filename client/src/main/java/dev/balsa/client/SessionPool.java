@@ -41,6 +41,9 @@ final class SessionPool {
   /** The sessions without users, latest first. */
   private final Deque<Session> idle = new ArrayDeque<>();
 
+  /** The sessions with users. */
+  private final Set<Session> busy = new HashSet<>();
+
   private boolean trimScheduled;
 
   /** A lease and its users. Guarded by the pool. */
@@ -95,6 +98,7 @@ final class SessionPool {
       }
       use = new SessionUse(this, session, session.granted.isDone());
       session.users.add(use);
+      busy.add(session);
     }
     if (fresh) {
       grant(session);
@@ -169,6 +173,7 @@ final class SessionPool {
       if (!session.users.remove(use) || !session.users.isEmpty()) {
         return Reply.of(null);
       }
+      busy.remove(session);
       shared.remove(session.ttl, session);
       over = session.retired;
       if (!over) {
@@ -213,14 +218,20 @@ final class SessionPool {
   }
 
   /**
-   * Revokes the sessions without locks. The others expire: the work that their locks protect may
-   * still be running.
+   * Revokes the sessions without locks, and so also the keys that are still being removed. The
+   * others expire: the work that their locks protect may still be running.
    */
   void close() {
-    List<Session> last;
+    List<Session> last = new ArrayList<>();
     synchronized (this) {
-      last = List.copyOf(idle);
+      last.addAll(idle);
       idle.clear();
+      for (Session each : busy) {
+        if (each.granted.isDone() && each.users.stream().allMatch(SessionUse::isLeaving)) {
+          retire(each);
+          last.add(each);
+        }
+      }
     }
     if (last.isEmpty()) {
       return;

@@ -10,9 +10,12 @@ final class SessionUse {
   private final boolean reused;
   private final Reply<LeaseLostException> lost = new Reply<>();
 
-  // Guarded by this.
+  /** The reply that this use serves; null until it is known. */
+  private volatile Reply<HeldLock> acquisition;
+
+  // Changed under the monitor.
   private boolean disclosed;
-  private boolean ended;
+  private volatile boolean ended;
 
   SessionUse(SessionPool pool, Session session, boolean reused) {
     this.pool = pool;
@@ -28,6 +31,16 @@ final class SessionUse {
   /** Whether the lease is older than this use, and so may have ended unnoticed. */
   boolean isReused() {
     return reused;
+  }
+
+  void serve(Reply<HeldLock> reply) {
+    acquisition = reply;
+  }
+
+  /** Whether the caller neither holds the lock nor waits for it, although its key may remain. */
+  boolean isLeaving() {
+    Reply<HeldLock> reply = acquisition;
+    return ended || (reply != null && reply.isCompletedExceptionally());
   }
 
   /** Completes when the lease is lost; cancelled when this use ends. */

@@ -24,6 +24,9 @@ import dev.balsa.testkit.BalsaTest;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,6 +191,69 @@ class LockSessionTest {
       job.unlock();
       assertTrue(next.await().fence() > fence);
     }
+  }
+
+  @Test
+  void aReentrantLockIsHandedOverAndReleasedWithoutACallbackThread(EmbeddedBalsa balsa)
+      throws InterruptedException {
+    AtomicInteger callbacks = new AtomicInteger();
+    Executor counting =
+        task -> {
+          callbacks.incrementAndGet();
+          new Thread(task).start();
+        };
+    try (BalsaClient counted = balsa.clientBuilder().executor(counting).build()) {
+      FencedLock lock = counted.locks().reentrant("job", TTL);
+      int rounds = 0;
+      // Only the first round needs a lease and a watch, unless the machine pauses for a second.
+      do {
+        callbacks.set(0);
+        HeldLock held = other.locks().acquire("job", TTL).await();
+        Thread waiter =
+            new Thread(
+                () -> {
+                  lock.lock();
+                  lock.unlock();
+                });
+        waiter.start();
+        awaitKeys(2);
+        held.unlock().await();
+        waiter.join();
+        awaitKeys(0);
+      } while (callbacks.get() > 0 && ++rounds < 100);
+      assertEquals(0, callbacks.get());
+    }
+  }
+
+  @Test
+  void theApplicationsCallbackAfterAHandOverRunsOnACallbackThread() {
+    HeldLock held = other.locks().acquire("job", TTL).await();
+    CompletableFuture<String> name = new CompletableFuture<>();
+    var unused =
+        client
+            .locks()
+            .acquire("job", TTL)
+            .thenRun(() -> name.complete(Thread.currentThread().getName()));
+    awaitKeys(2);
+    held.unlock().await();
+    assertTrue(name.join().startsWith("balsa-client-"), name::join);
+  }
+
+  private void awaitKeys(int count) {
+    while (other.kv().get(Get.prefix("job/").countOnly()).await().count() != count) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Test
+  void aWaiterThatIsCancelledLeavesTheQueueEvenIfItsClientClosesAtOnce() {
+    HeldLock held = other.locks().acquire("job", TTL).await();
+    var waiting = client.locks().acquire("job", TTL);
+    var unused = waiting.whenComplete((lock, cancelled) -> client.close());
+    awaitKeys(2);
+    waiting.cancel(true);
+    awaitKeys(1);
+    assertTrue(isTrue(held.held()));
   }
 
   @Test

@@ -211,7 +211,7 @@ class BalsaCtlTest {
   void aWaiterThatIsStoppedLeavesTheQueue() {
     Running holder = ctl.start(Map.of(), "", "lock", "gate");
     awaitPrinted(holder, "gate/");
-    Running next = ctl.start(Map.of(), "", "lock", "gate");
+    Running next = ctl.start(Map.of(), "", "lock", "--ttl=600", "gate");
     await(
         "the second in the queue",
         () -> ok("get", "gate/", "--prefix").split("gate/", -1).length > 2);
