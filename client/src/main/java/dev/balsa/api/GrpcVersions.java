@@ -35,6 +35,7 @@ public final class GrpcVersions {
    * conflict, because many combinations work. Opens no socket.
    */
   public static Optional<String> conflict() {
+    NettyDefaults.apply();
     try {
       var unusedServer =
           NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.NettyDefaults;
 import dev.balsa.client.dns.FreshDns;
 import dev.balsa.client.dns.HostPort;
 import dev.balsa.client.dns.MachineName;
@@ -43,6 +44,7 @@ final class ChannelBuilder implements AutoCloseable {
 
   ChannelBuilder(ClientSettings settings) {
     this.settings = settings;
+    NettyDefaults.apply();
     GrpcCompatibility.complete();
     MachineName.settle();
     otherTransport = GrpcCompatibility.needOtherTransport();

@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import dev.balsa.api.NettyDefaults;
 import dev.balsa.client.pem.FileErrors;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.bootstrap.AuditLogFactory;
@@ -65,7 +66,7 @@ public final class ServerMain {
     disableDnsCache();
     useEpollSelectors();
     setDefault(NETTY + "leakDetection.level", "disabled"); // takes stack traces; for tests
-    setDefault(NETTY + "jfr.enabled", "false"); // events that delay the first request by 0.2 s
+    NettyDefaults.apply();
     CommandLine commandLine;
     try {
       commandLine = CommandLine.parse(List.of(RawArguments.of(args)), System.getenv());
