@@ -16,6 +16,7 @@ import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -206,6 +207,62 @@ class LeaseTimeTest {
     assertEquals(60L, renew());
     restartAll();
     assertTrue(secondsLeft() >= 59);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void aLeaseThatWasRenewedRarelyExpiresInTimeAfterItsLastRenewal(long seed) throws Exception {
+    form(seed, 3);
+    grant(ID, 30);
+    for (int i = 0; i < 3; i++) {
+      pass(10 * SECOND);
+      long start = now(0);
+      assertEquals(30L, renew());
+      passed = now(0) - start;
+      led = 0;
+    }
+    restartAll();
+    pass(3 * SECOND);
+    restartLeader();
+    pass(60 * SECOND);
+    assertTrue(passed >= 30 * SECOND, () -> "expired after " + passed + " ns");
+    assertTrue(led <= 30 * SECOND + MOST_LATE, () -> "expired after " + led + " ns");
+  }
+
+  @Test
+  void aRareRenewalMovesTheCheckpointAndAFrequentOneRemovesIt() throws Exception {
+    form(9, 1);
+    grant(ID, 60);
+    pass(10 * SECOND);
+    long before = cluster.machine(0).store.leases().stamp(ID);
+    assertEquals(60L, renew());
+    assertEquals(10_000, (double) (cluster.machine(0).store.leases().stamp(ID) - before), 500);
+    pass(3 * SECOND);
+    assertEquals(60L, renew());
+    assertEquals(0, cluster.machine(0).store.leases().stamp(ID));
+  }
+
+  @Test
+  void aStreamOfRareRenewalsSharesFewEntries() throws Exception {
+    form(10, 1);
+    for (long id = 1; id <= 400; id++) {
+      grant(id, 600);
+    }
+    pass(10 * SECOND);
+    cluster.machine(0).timeStandsStill = true;
+    cluster.stepNanos = SECOND / 2_000;
+    long index = leader().cluster().status().committedIndex();
+    List<Object> heard = new ArrayList<>();
+    for (long id = 1; id <= 400; id++) {
+      leader().leases().keepAlive(id, new RecordedReplies(heard));
+      if (id % 5 == 0) {
+        cluster.pass(cluster.stepNanos);
+      }
+    }
+    cluster.turnUntil(() -> heard.size() == 400, "all answers");
+    assertEquals(Collections.nCopies(400, 600L), heard);
+    long entries = leader().cluster().status().committedIndex() - index;
+    assertTrue(entries <= 10, () -> entries + " entries");
   }
 
   @Test

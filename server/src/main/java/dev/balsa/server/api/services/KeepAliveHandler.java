@@ -26,7 +26,7 @@ import java.util.List;
 final class KeepAliveHandler implements StreamHandler.Method {
 
   /** The most unanswered requests of a stream; the next one is read when there are fewer. */
-  static final int MAX_IN_FLIGHT = 128;
+  static final int MAX_IN_FLIGHT = 512;
 
   private final ApiContext context;
 

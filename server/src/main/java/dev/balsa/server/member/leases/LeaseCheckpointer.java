@@ -18,15 +18,15 @@ import org.agrona.collections.LongHashSet;
 
 /**
  * Writes the leader's checkpoint commands, one at a time. Each may advance the {@link LeaseClock},
- * add the checkpoints of leases that have become idle, and remove those of renewed leases.
+ * add the checkpoints of leases that have become idle, and move or remove those of renewed leases.
  *
  * <pre>
  *   renewed in memory   -- idle for 4 s, or a new leader --&gt;   checkpointed
- *                       &lt;-- a renewal is committed ---------
+ *                       &lt;-- renewed again within 4 s -------
  * </pre>
  *
- * <p>So a lease that is renewed often never appears in the log, and an idle one appears once. Apply
- * thread only.
+ * <p>So a lease that is renewed often never appears in the log, an idle one appears once, and one
+ * that is renewed rarely appears once for each renewal. Apply thread only.
  */
 final class LeaseCheckpointer {
 
@@ -51,6 +51,14 @@ final class LeaseCheckpointer {
   /** The most renewals in one entry, and the most leases that are examined for it. */
   private static final int MAX_PER_ENTRY = 1_000;
 
+  /**
+   * An entry costs as much as a hundred renewals in it. So after one with several renewals, the
+   * next ones gather for this long for each but the first: a client that renews its leases one
+   * after the other never waits.
+   */
+  private static final long GATHER_NANOS_PER_RENEWAL = 500_000L;
+
+  private static final long MAX_GATHER_NANOS = 25_000_000L;
   private static final int MAX_WAITING_RENEWALS = 1 << 18;
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
@@ -61,7 +69,7 @@ final class LeaseCheckpointer {
     final List<Renewal> renewals = new ArrayList<>();
     final LongHashSet renewed = new LongHashSet();
 
-    /** When each idle lease was last renewed, by ID. */
+    /** When each lease that gets a checkpoint was last renewed, by ID. */
     final TreeMap<Long, Long> idle = new TreeMap<>();
 
     /** Set on any thread; null until then. */
@@ -94,6 +102,15 @@ final class LeaseCheckpointer {
 
   private long nextScanNanos;
 
+  /** Until when renewals wait for others. */
+  private long gatherUntilNanos;
+
+  /**
+   * Whether an entry that has failed may still be applied. The {@link LeaseClock} would then skip
+   * the checkpoints of the next one, so a renewal cannot rely on them.
+   */
+  private boolean inDoubt;
+
   /**
    * @param enabled whether to add checkpoints; renewals remove those that exist in any case
    */
@@ -119,6 +136,7 @@ final class LeaseCheckpointer {
     leads = true;
     leadsSinceNanos = nowNanos;
     nextScanNanos = nowNanos;
+    gatherUntilNanos = nowNanos;
     countedNanos = clockNanos;
   }
 
@@ -176,13 +194,22 @@ final class LeaseCheckpointer {
       overdue = new LongArrayList(ids, ids.length, 0);
     }
     boolean scans = recording && nowNanos - nextScanNanos >= 0;
-    if (!scans && renewals.isEmpty()) {
+    boolean gathers = renewals.size() < MAX_PER_ENTRY && nowNanos - gatherUntilNanos < 0;
+    if (!scans && (renewals.isEmpty() || gathers)) {
       return work;
     }
     Proposed next = new Proposed();
     while (!renewals.isEmpty() && next.renewals.size() < MAX_PER_ENTRY) {
-      next.renewed.add(renewals.element().id());
-      next.renewals.add(renewals.remove());
+      Renewal renewal = renewals.remove();
+      next.renewed.add(renewal.id());
+      next.renewals.add(renewal);
+      if (staysCheckpointed(renewal.id(), nowNanos)) {
+        next.idle.put(renewal.id(), nowNanos);
+      }
+    }
+    if (!next.renewals.isEmpty()) {
+      long gatherNanos = (next.renewals.size() - 1) * GATHER_NANOS_PER_RENEWAL;
+      gatherUntilNanos = nowNanos + Math.min(MAX_GATHER_NANOS, gatherNanos);
     }
     work += scans ? findIdle(next, nowNanos) : 0;
     if (!next.renewals.isEmpty() || !next.idle.isEmpty() || isTickDue(nowNanos)) {
@@ -191,6 +218,20 @@ final class LeaseCheckpointer {
       work++;
     }
     return work;
+  }
+
+  /** When {@link #doWork} must be called for renewals that gather. */
+  long deadlineNanos() {
+    return proposed == null && !renewals.isEmpty() ? gatherUntilNanos : Long.MAX_VALUE;
+  }
+
+  /** A lease that was idle before this renewal would probably need a new checkpoint after it. */
+  private boolean staysCheckpointed(long id, long nowNanos) {
+    if (!recording || inDoubt || !clock.hasCheckpoint(id)) {
+      return false;
+    }
+    long idleMillis = clock.millis() - clock.checkpointMillis(id);
+    return idleMillis * NANOS_PER_MILLI + (nowNanos - countedNanos) >= IDLE_NANOS;
   }
 
   /** The next scan must not be too late for the tick. */
@@ -232,7 +273,9 @@ final class LeaseCheckpointer {
   private byte[] encode(Proposed entry, long nowNanos) {
     LeaseCheckpointRequest.Builder resets = LeaseCheckpointRequest.newBuilder();
     for (Renewal renewal : entry.renewals) {
-      resets.addCheckpoints(LeaseCheckpoint.newBuilder().setID(renewal.id()));
+      if (!entry.idle.containsKey(renewal.id())) {
+        resets.addCheckpoints(LeaseCheckpoint.newBuilder().setID(renewal.id()));
+      }
     }
     if (!recording) {
       return resets.build().toByteArray();
@@ -261,13 +304,14 @@ final class LeaseCheckpointer {
         overdue.addLong(id);
       }
     }
+    inDoubt = entry.outcome instanceof CommandOutcome.Failed;
     if (entry.outcome instanceof CommandOutcome.Failed failed) {
       nextScanNanos = nowNanos + SCAN_NANOS;
       entry.renewals.forEach(renewal -> renewal.reply().failed(failed.error()));
       return 1;
     }
     for (Renewal renewal : entry.renewals) {
-      if (tracker.checkpointRemoved(renewal.id())) {
+      if (!entry.idle.containsKey(renewal.id()) && tracker.checkpointRemoved(renewal.id())) {
         watch(renewal.id(), nowNanos);
       }
       renewal.answer().run();

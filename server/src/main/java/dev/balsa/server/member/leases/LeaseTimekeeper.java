@@ -156,9 +156,9 @@ public final class LeaseTimekeeper {
     return expired.size();
   }
 
-  /** When {@link #expire} should be called next. */
+  /** When {@link #doWork} and {@link #expire} should be called next. */
   public long deadlineNanos() {
-    return tracker.deadlineNanos();
+    return Math.min(tracker.deadlineNanos(), checkpointer.deadlineNanos());
   }
 
   /** Fails the renewals that wait for the log. */
