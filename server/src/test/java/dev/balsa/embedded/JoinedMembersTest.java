@@ -108,6 +108,32 @@ class JoinedMembersTest {
     }
   }
 
+  @Test
+  @Tag("extended")
+  void aLeaseKeepsItsTimeWhileAllInstancesAreReplacedWithTlsUsersAndEncryption() throws Exception {
+    UnaryOperator<EmbeddedBalsa.Builder> settings = secured();
+    startThree(settings);
+    long startNanos = System.nanoTime();
+    long lease = instances.get(0).client().leases().grantUnattended(Duration.ofHours(1)).await();
+    while (secondsLeft(lease) > 3_590) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    for (int i = 0; i < 3; i++) {
+      instances.get(i).close();
+      instances.set(i, settings.apply(withDirectory(i)).start());
+    }
+    closeAll();
+    instances.clear();
+    startThree(settings);
+    long left = secondsLeft(lease);
+    assertTrue(left <= 3_592, left + " s left");
+    assertTrue(left >= 3_598 - Duration.ofNanos(System.nanoTime() - startNanos).toSeconds());
+  }
+
+  private long secondsLeft(long lease) {
+    return instances.get(0).client().leases().info(lease).await().remainingSeconds();
+  }
+
   /** A linearizable read shows what the other members have published before they were ready. */
   private static void awaitClientUrls(EmbeddedBalsa balsa) {
     assertTrue(
@@ -131,6 +157,11 @@ class JoinedMembersTest {
   }
 
   private void startThreeSecured(UnaryOperator<EmbeddedBalsa.Builder> settings) throws Exception {
+    UnaryOperator<EmbeddedBalsa.Builder> secured = secured();
+    startThree(builder -> secured.apply(settings.apply(builder)));
+  }
+
+  private UnaryOperator<EmbeddedBalsa.Builder> secured() throws Exception {
     TestAuthority authority = TestAuthority.in(directory, "authority");
     var own = authority.issue("app", TestAuthority.Wish.of("app", "127.0.0.1"));
     Path key = directory.resolve("key");
@@ -138,15 +169,13 @@ class JoinedMembersTest {
         key,
         Base64.getEncoder()
             .encodeToString("0123456789abcdefghijklmnopqrstuv".getBytes(StandardCharsets.UTF_8)));
-    startThree(
-        builder ->
-            settings
-                .apply(builder)
-                .tls(own.certificate(), own.key(), authority.certificate())
-                .encryptionKey(key)
-                .flag("root-password", "secret")
-                .flag("strict-reconfig-check", "false")
-                .user("root", "secret"));
+    return builder ->
+        builder
+            .tls(own.certificate(), own.key(), authority.certificate())
+            .encryptionKey(key)
+            .flag("root-password", "secret")
+            .flag("strict-reconfig-check", "false")
+            .user("root", "secret");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -100,6 +101,30 @@ class RestoreAtFoundingTest extends JoiningServers {
       assertTrue(server(name).memberApi().reads().view().compactRevision() > 1_000_000_000);
     }
     assertFalse(cluster("a").clusterId() == lostCluster);
+  }
+
+  /** It may have been renewed after the last write that the backups have. */
+  @Test
+  @Tag("extended")
+  void aRestoredLeaseStartsAgainAndThenKeepsItsTime() throws Exception {
+    flags.addAll(List.of(RESTORE, joinList(0), ALONE));
+    start("a", 0);
+    try (BalsaClient client = BalsaClient.builder().endpoints(clientUrl(0)).build()) {
+      long lease = client.leases().grantUnattended(Duration.ofHours(1)).await();
+      LongSupplier left = () -> client.leases().info(lease).await().remainingSeconds();
+      await("ten seconds of the lease", () -> left.getAsLong() <= 3_590);
+      putAndArchive("a", "archived");
+      lose("a");
+      start("a", 0);
+      assertEquals("archived", get("a"));
+      assertTrue(left.getAsLong() > 3_590);
+      await("ten seconds of the restored lease", () -> left.getAsLong() <= 3_590);
+      kill("a");
+      start("a", 0);
+      assertEquals("archived", get("a"));
+      long kept = left.getAsLong();
+      assertTrue(kept > 3_500 && kept <= 3_592, kept + " s left");
+    }
   }
 
   @Test

@@ -37,10 +37,10 @@ class LockFailoverTest {
   private final Semaphore turns = new Semaphore(0);
   private volatile boolean over;
 
-  private void compete(FencedLock lock, long patienceMillis) {
+  private void compete(FencedLock lock, long timeoutMillis) {
     try {
       while (!over) {
-        if (lock.tryLock(patienceMillis, TimeUnit.MILLISECONDS)) {
+        if (lock.tryLock(timeoutMillis, TimeUnit.MILLISECONDS)) {
           try {
             assertEquals(1, owners.incrementAndGet());
             assertTrue(fence.getAndSet(lock.fence()) < lock.fence());
@@ -75,10 +75,10 @@ class LockFailoverTest {
         clients.add(client);
         assertTrue(client.locks().reentrant("keeps-the-lease-" + i, TTL).tryLock());
         FencedLock lock = client.locks().reentrant("job", TTL);
-        for (long patience : List.of(0L, 5L, Long.MAX_VALUE)) {
+        for (long timeoutMillis : List.of(0L, 5L, Long.MAX_VALUE)) {
           threads.add(
               CompletableFuture.runAsync(
-                  () -> compete(lock, patience), task -> new Thread(task).start()));
+                  () -> compete(lock, timeoutMillis), task -> new Thread(task).start()));
         }
       }
       for (int round = 0; round < 4; round++) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Put;
 import dev.balsa.programs.Etcdctl;
 import dev.balsa.server.client.Proxy;
 import dev.balsa.server.config.BalsaConfig;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -219,6 +222,36 @@ class JoinedEtcdTest {
   }
 
   /** An etcd that does not understand a refusal repeats its request until its client gives up. */
+  /** etcd would not remove Balsa's checkpoints, so each new leader starts the time again. */
+  @Test
+  @Tag("extended")
+  void aLeaseIsNeverCutShortWhileEtcdAndAMemberLeadInTurn() throws Exception {
+    stop();
+    etcd = EtcdProcess.start("--experimental-enable-lease-checkpoint");
+    etcdctl = new Etcdctl(etcd.endpoint());
+    client = new WireClient(etcd.clientPort());
+    String etcdId = run("member", "list").split(",", -1)[0];
+    try (EmbeddedBalsa balsa = join();
+        BalsaClient there = BalsaClient.builder().endpoints(balsa.endpoint()).build()) {
+      String balsaId = promote(balsa);
+      run("move-leader", balsaId);
+      long lease = there.leases().grantUnattended(Duration.ofSeconds(20)).await();
+      there.kv().put(Put.of("token", "").withLease(lease)).await();
+      while (there.leases().info(lease).await().remainingSeconds() > 13) {
+        LockSupport.parkNanos(HEARTBEAT.toNanos());
+      }
+      assertEquals(0, new Etcdctl(balsa.endpoint()).run("move-leader", etcdId).exit());
+      long renewedNanos = System.nanoTime();
+      assertTrue(run("lease", "keep-alive", "--once", Long.toHexString(lease)).contains("TTL(20)"));
+      run("move-leader", balsaId);
+      while (there.kv().get("token").await().isPresent()) {
+        LockSupport.parkNanos(HEARTBEAT.toNanos());
+      }
+      assertTrue(System.nanoTime() - renewedNanos >= Duration.ofSeconds(20).toNanos());
+      assertAlike(balsa, etcd);
+    }
+  }
+
   private void refusesToPromote(String voter, Etcdctl through) {
     String[] add = {"member", "add", "away", "--learner", "--peer-urls=http://127.0.0.1:1"};
     // etcdctl puts a space before an id of 15 digits.
