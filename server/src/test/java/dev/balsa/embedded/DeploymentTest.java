@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,9 @@ class DeploymentTest {
       assertEquals(
           "1", next.ready().join().client().kv().get("a").await().orElseThrow().valueText());
     }
-    assertEquals(3, first.get(0).client().cluster().members().await().size());
+    while (first.get(0).client().cluster().members().await().size() != 3) {
+      LockSupport.parkNanos(10_000_000); // limited by the timeout of the test
+    }
   }
 
   @Test

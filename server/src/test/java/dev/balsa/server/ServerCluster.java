@@ -391,8 +391,15 @@ abstract class ServerCluster {
     }
   }
 
+  private BalsaClient connect(String name) {
+    return BalsaClient.builder()
+        .endpoints(server(name).endpoint())
+        .requestTimeout(Duration.ofSeconds(WAIT_SECONDS))
+        .build();
+  }
+
   void put(String name, String value) {
-    try (BalsaClient client = BalsaClient.connect(server(name).endpoint())) {
+    try (BalsaClient client = connect(name)) {
       client.kv().put("key", value).await();
     }
   }
@@ -409,7 +416,7 @@ abstract class ServerCluster {
   }
 
   String get(String name) {
-    try (BalsaClient client = BalsaClient.connect(server(name).endpoint())) {
+    try (BalsaClient client = connect(name)) {
       return client.kv().get("key").await().orElseThrow().value().toString();
     }
   }

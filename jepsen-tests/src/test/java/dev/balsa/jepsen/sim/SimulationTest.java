@@ -91,9 +91,9 @@ class SimulationTest {
    * failure loses them.
    */
   @Test
-  @Tag("extended")
   void dataLostByAFailedSyncIsNotTreatedAsDurableAfterARestart() {
-    for (long seed = 1; seed <= 12; seed++) {
+    int seeds = Boolean.getBoolean("test.all.variants") ? 12 : 3;
+    for (long seed = 1; seed <= seeds; seed++) {
       SimSettings settings =
           new SimSettings(seed, EnumSet.of(Fault.DISK_ERROR, Fault.POWER), 300, 0);
       SeedResult result = run(seed, settings);

@@ -24,7 +24,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -89,7 +88,6 @@ class ReleasedDataTest extends OwnDirectory {
     }
   }
 
-  @Tag("extended")
   @ParameterizedTest
   @ValueSource(strings = "182f6760")
   void theDirectoriesOfASelfManagingClusterOpenCompletely(String release) throws IOException {

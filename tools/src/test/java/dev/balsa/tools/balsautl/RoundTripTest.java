@@ -11,7 +11,6 @@ import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import java.nio.file.Path;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,7 +36,6 @@ class RoundTripTest extends OwnDirectory {
   private final long begunNanos = System.nanoTime();
 
   @Test
-  @Tag("extended")
   void fromEtcdToBalsaAndBackEverythingIsKept() throws Exception {
     OnPath.assume("etcd", "etcdctl");
     System.out.println("round trip: -Droundtrip.seed=" + SEED + " -Droundtrip.keys=" + KEYS);
