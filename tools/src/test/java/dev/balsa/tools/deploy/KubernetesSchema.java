@@ -25,6 +25,8 @@ final class KubernetesSchema {
           "V1NetworkPolicy",
           "policy/v1 PodDisruptionBudget",
           "V1PodDisruptionBudget",
+          "apps/v1 Deployment",
+          "V1Deployment",
           "apps/v1 StatefulSet",
           "V1StatefulSet");
 
