@@ -46,7 +46,12 @@ record ConnectionError(String text, Throwable cause) {
       }
       deepest = each;
     }
-    if (text.contains("not SETTINGS") || text.contains("closed for unknown reason")) {
+    if (text.contains("closed for unknown reason")) {
+      // A member that waits for its cluster answers only probes, and hangs up like a port with TLS.
+      return "it closed the connection; it may still wait for its cluster (see /readyz), or need https:// ("
+          + text
+          + ")";
+    } else if (text.contains("not SETTINGS")) {
       return "it does not speak plaintext HTTP/2; try https:// (" + text + ")";
     }
     return deepest == null ? text : messageOf(deepest);
