@@ -308,7 +308,6 @@ class JoinedMembersTest {
   }
 
   @Test
-  @Tag("extended")
   void aProgramThatAddsJoinKeepsItsData() {
     try (EmbeddedBalsa alone =
         EmbeddedBalsa.builder().directory(directory.resolve("app-0")).start()) {

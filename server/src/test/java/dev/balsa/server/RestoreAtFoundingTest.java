@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A self-managing cluster that has lost all its disks never starts empty beside its backups. */
-class RestoreAtFoundingTest extends JoiningServers {
+class RestoreAtFoundingTest extends ServerCluster {
 
   private static final String RESTORE = "--balsa-backup-restore";
   private static final String ALONE = "--balsa-voters=1";
@@ -178,7 +178,6 @@ class RestoreAtFoundingTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aReadOnlyRehearsalLeavesNoTrace() throws Exception {
     rehearse("--balsa-backup-read-only");
     put("rehearsal", "rehearsed");
@@ -193,7 +192,6 @@ class RestoreAtFoundingTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void aClockThatWasAheadDoesNotMakeTheFirstClusterTheNewest() throws Exception {
     flags.add(RESTORE);
     clockShift = Duration.ofHours(2);
@@ -211,7 +209,6 @@ class RestoreAtFoundingTest extends JoiningServers {
   }
 
   @Test
-  @Tag("extended")
   void anOldMemberThatReturnsHearsWhichSideIsTheRestoreAndWhoHasWhichWrites() {
     flags.addAll(List.of(joinList(0), ALONE, RESTORE));
     start("old", 0);

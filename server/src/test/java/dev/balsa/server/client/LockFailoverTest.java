@@ -19,13 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A contended lock stays exclusive, and no key stays behind, while leaders die. */
 @BalsaTest(members = 3)
-@Tag("extended")
 @Timeout(300)
 class LockFailoverTest {
 
