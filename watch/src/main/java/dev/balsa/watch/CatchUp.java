@@ -8,6 +8,9 @@ final class CatchUp {
   /** The maximum number of distinct revisions in one message, as in etcd. */
   private static final int MAX_MESSAGE_REVISIONS = 1000;
 
+  /** The budget is charged this much for reading one byte of a message from the store. */
+  private static final int READ_BYTES_PER_SENT = 3;
+
   private final WatcherRegistry registry;
   private final WatchHistory history;
   private final RecentHistory recent;
@@ -56,6 +59,7 @@ final class CatchUp {
       }
       throw e;
     }
+    watcher.stream.pace.sent(part.from, part.to, current);
     watcher.nextRevision = part.to;
     if (part.to > current) {
       registry.caughtUp(watcher);
@@ -87,7 +91,10 @@ final class CatchUp {
       return shared;
     }
     int revisions = Math.min(MAX_MESSAGE_REVISIONS, config.catchUpRevisions());
-    builder.start(watcher.wants, history, revisions, config.messageBytes());
+    long factor = watcher.stream.pace.factor(registry.lagging());
+    builder.start(watcher.wants, history, revisions, factor * config.messageBytes());
+    budget.extend(
+        (factor - 1) * revisions / 4, (factor - 1) * READ_BYTES_PER_SENT * config.messageBytes());
     long at = from;
     do {
       RevisionRange revisionRange = revisionRange(watcher.group, at, current, budget);

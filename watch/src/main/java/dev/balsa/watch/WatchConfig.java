@@ -17,7 +17,9 @@ package dev.balsa.watch;
  *     WatchHub#doWork} reads or sends; a revision is never split, so the last one may exceed it
  * @param messageBytes size at which a message with past events is complete; a revision is never
  *     split, so the last one may exceed it. Each stream that is behind has about one such message
- *     in its transport, so it should be small
+ *     in its transport, so it should be small. It is up to 16 times as large, and {@code
+ *     catchUpBytes} larger with it, for a stream that would otherwise fall further behind the
+ *     writers
  * @param recentRevisions number of revisions kept in memory for watchers that fall behind briefly
  * @param recentBytes approximate number of bytes of events kept in memory for the same purpose
  */

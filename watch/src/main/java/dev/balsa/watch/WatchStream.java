@@ -26,6 +26,8 @@ public final class WatchStream {
   /** Watchers that need past events, in the order in which they are served. */
   final WatcherList lagging = new WatcherList();
 
+  final CatchUpPace pace = new CatchUpPace();
+
   /** Whether the stream is in the hub's queue. */
   boolean queued;
 

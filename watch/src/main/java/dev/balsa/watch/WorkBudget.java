@@ -5,6 +5,7 @@ final class WorkBudget {
 
   private long units;
   private long bytes;
+  private boolean extended;
 
   WorkBudget(long units, long bytes) {
     this.units = units;
@@ -14,6 +15,14 @@ final class WorkBudget {
   void charge(long usedUnits, long usedBytes) {
     units -= usedUnits;
     bytes -= usedBytes;
+  }
+
+  /** Allows more work, once. */
+  void extend(long moreUnits, long moreBytes) {
+    if (!extended && moreBytes > 0) {
+      extended = true;
+      charge(-moreUnits, -moreBytes);
+    }
   }
 
   boolean isLeft() {

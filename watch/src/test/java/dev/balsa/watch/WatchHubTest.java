@@ -41,6 +41,25 @@ class WatchHubTest {
   }
 
   @Test
+  void aStreamThatTakesOneMessageForEachBatchCatchesUpWithLargeBatches() {
+    HubFixture busy = new HubFixture(WatchConfig.DEFAULT);
+    RecordingSink sink = new RecordingSink();
+    WatchStream stream = busy.hub.open(sink);
+    stream.create(WatchRequest.of(new byte[] {0}, new byte[] {0}));
+    String pod = "p".repeat(10_000);
+    for (int batch = 0; batch < 60; batch++) {
+      sink.room(0);
+      for (int i = 0; i < 50; i++) {
+        busy.write(new Write("pod-" + i, pod));
+      }
+      sink.room(batch < 20 ? 0 : 1); // until it needs more than the recent history
+      stream.onReady();
+      busy.hub.doWork();
+    }
+    assertEquals(60 * 50, sink.messages.stream().mapToInt(each -> each.batch().size()).sum(), 50);
+  }
+
+  @Test
   void streamsDoNotAllGetProgressAtOnce() {
     List<RecordingSink> sinks = Stream.generate(RecordingSink::new).limit(100).toList();
     sinks.forEach(sink -> fixture.hub.open(sink).create(PROGRESS));
