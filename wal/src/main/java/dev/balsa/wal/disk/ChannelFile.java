@@ -10,7 +10,11 @@ import java.nio.file.Path;
 /** A file of the operating system. */
 final class ChannelFile implements DiskFile {
 
-  private static final int ZERO_BYTES_AT_ONCE = 1 << 16;
+  /**
+   * One page. Linux caches a larger write in one piece, and each later sync of a few bytes in it
+   * examines the whole piece and counts it as written.
+   */
+  private static final int ZERO_BYTES_AT_ONCE = 1 << 12;
 
   private final Path path;
   private final FileChannel channel;
