@@ -17,6 +17,9 @@ final class CompactionHashes {
   /** A longer history is not hashed, because that would take seconds of CPU time. */
   static final long MAX_VERSIONS = 1_000_000;
 
+  /** Nor is a larger store, which would be read completely at every compaction. */
+  static final long MAX_STORE_BYTES = 32L << 20;
+
   /** The newest is last. */
   private final ConcurrentLinkedDeque<CompactionHash> hashes = new ConcurrentLinkedDeque<>();
 
@@ -41,7 +44,9 @@ final class CompactionHashes {
   void begin(View view, Supplier<BackendSnapshot> history, Predicate<Runnable> background) {
     long revision = markedRevision;
     markedRevision = 0;
-    if (revision == 0 || view.versionCount() > MAX_VERSIONS) {
+    if (revision == 0
+        || view.versionCount() > MAX_VERSIONS
+        || view.backend().sizeBytes() > MAX_STORE_BYTES) {
       return;
     }
     CompactionHash next = new CompactionHash(markBefore, revision, view.index(), history.get());

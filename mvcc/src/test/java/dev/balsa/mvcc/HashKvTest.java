@@ -159,6 +159,17 @@ class HashKvTest {
   }
 
   @Test
+  void aCompactionDoesNotReadALargeStoreToHashIt() {
+    store.beginBatch();
+    for (int i = 0; i < 3; i++) {
+      store.apply(Op.Put.of(bytes("k"), new byte[(int) CompactionHashes.MAX_STORE_BYTES / 2]));
+    }
+    store.commitBatch(1, 1);
+    compact(4);
+    assertEquals(List.of(), background);
+  }
+
+  @Test
   void overlappingAndUnhashableCompactionsHaveNoHash() {
     store.beginBatch();
     life();
