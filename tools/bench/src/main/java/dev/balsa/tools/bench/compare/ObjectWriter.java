@@ -4,6 +4,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Get;
+import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -24,6 +26,12 @@ import org.HdrHistogram.Histogram;
  */
 final class ObjectWriter {
 
+  static final int PAGE = 500;
+
+  private static final int MAX_PAGES = 200;
+  private static final int FILL_REQUESTS = 100_000;
+  private static final int FILL_ATTEMPTS = 10;
+  private static final int MAX_GROUP = 32;
   private static final int MAX_IN_FLIGHT = 200;
 
   /** The value of an object's version. */
@@ -42,6 +50,7 @@ final class ObjectWriter {
   private final AtomicLong lost = new AtomicLong();
   private final Histogram micros = new ConcurrentHistogram(2);
   private long versions;
+  private volatile Throwable fillFailure;
 
   ObjectWriter(BalsaClient client, String prefix, int objects, Values values) {
     this.client = client;
@@ -50,14 +59,45 @@ final class ObjectWriter {
     this.revisions = new AtomicLongArray(objects);
   }
 
-  /** Creates every object. */
+  /** Creates every object; of very many, several with each request. */
   void fill() {
-    for (int object = 0; object < revisions.length(); object++) {
-      inFlight.acquireUninterruptibly();
-      update(object, System.nanoTime());
+    int group = Math.min(MAX_GROUP, Math.max(1, revisions.length() / FILL_REQUESTS));
+    for (int from = 0; from < revisions.length() && fillFailure == null; from += group) {
+      int permits = (group + 3) / 4;
+      inFlight.acquireUninterruptibly(permits);
+      int to = Math.min(revisions.length(), from + group);
+      Put[] puts = IntStream.range(from, to).mapToObj(this::nextVersion).toArray(Put[]::new);
+      create(from, puts, permits, FILL_ATTEMPTS);
     }
     drain();
-    micros.reset();
+    if (fillFailure != null) {
+      throw new IllegalStateException("cannot create the objects", fillFailure);
+    }
+  }
+
+  private void create(int from, Put[] puts, int permits, int attempts) {
+    var unused =
+        client
+            .kv()
+            .commit(Txn.when().then(puts))
+            .whenComplete(
+                (result, failure) -> {
+                  if (failure == null) {
+                    for (int i = 0; i < puts.length; i++) {
+                      note(from + i, 0, result);
+                    }
+                  } else if (attempts > 1) {
+                    create(from, puts, permits, attempts - 1);
+                    return;
+                  } else {
+                    fillFailure = failure;
+                  }
+                  inFlight.release(permits);
+                });
+  }
+
+  private Put nextVersion(int object) {
+    return Put.of(Bytes.of(key(object)), Bytes.of(values.of(object, versions++)));
   }
 
   /**
@@ -97,7 +137,7 @@ final class ObjectWriter {
   private void update(int object, long dueNanos) {
     String key = key(object);
     long known = revisions.get(object);
-    Put put = Put.of(Bytes.of(key), Bytes.of(values.of(object, versions++)));
+    Put put = nextVersion(object);
     Txn swap = Txn.when(Compare.modRevision(key).equalTo(known)).then(put).orElse(Get.key(key));
     var unused =
         client
@@ -120,6 +160,16 @@ final class ObjectWriter {
             : result.get(0).first().map(KeyValue::modRevision).orElse(0L);
     lost.addAndGet(stored < known ? 1 : 0);
     revisions.accumulateAndGet(object, stored, Math::max);
+  }
+
+  /** Lists the first objects, each once, in pages as the API server does; returns the pages. */
+  int list() {
+    int pages = Math.min(MAX_PAGES, (revisions.length() + PAGE - 1) / PAGE);
+    for (int page = 0; page < pages; page++) {
+      Bytes from = Bytes.of(key(page * PAGE));
+      client.kv().get(Get.range(KeyRange.between(from, Bytes.of(key((page + 1) * PAGE))))).await();
+    }
+    return pages;
   }
 
   /** The latencies of the answered updates since the fill, in microseconds. */

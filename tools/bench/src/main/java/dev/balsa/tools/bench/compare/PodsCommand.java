@@ -10,11 +10,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -46,6 +45,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {"0:No write was lost, and all members have the same hash.", "1:Otherwise."})
 public final class PodsCommand implements Callable<Integer> {
 
+  private static final int MAX_CALM_SECONDS = 60;
   private static final int NODES = 5_000;
   private static final int LEASE_BYTES = 400;
   private static final double MEBIBYTE = 1 << 20;
@@ -127,6 +127,9 @@ public final class PodsCommand implements Callable<Integer> {
         leaseWriter.fill();
         report("%,d pods written in %.0f s", pods, (System.nanoTime() - start) / 1e9);
         run(server, client, podWriter, leaseWriter);
+        if (faults.isEmpty()) {
+          list(server, podWriter);
+        }
         long lost = podWriter.countLost() + leaseWriter.countLost();
         boolean equal = haveEqualHashes(server, client);
         report("lost writes: %d; the hashes %s", lost, equal ? "are equal" : "DIFFER");
@@ -158,7 +161,7 @@ public final class PodsCommand implements Callable<Integer> {
               compactSeconds,
               TimeUnit.SECONDS);
       for (PodFaults.Kind fault : faults) {
-        TimeUnit.SECONDS.sleep(seconds / (faults.size() + 1L) / 2);
+        TimeUnit.SECONDS.sleep(Math.min(MAX_CALM_SECONDS, seconds / (faults.size() + 1L) / 2));
         new PodFaults(server, line -> report("%s", line)).run(fault, awaySeconds);
       }
       TimeUnit.NANOSECONDS.sleep(start + TimeUnit.SECONDS.toNanos(seconds) - System.nanoTime());
@@ -192,12 +195,25 @@ public final class PodsCommand implements Callable<Integer> {
     }
   }
 
+  private void list(ServerGroup server, ObjectWriter pods)
+      throws IOException, InterruptedException {
+    IdleWait.await(server.pids());
+    ProcessUsage before = ProcessUsage.now(server.pids());
+    int pages = pods.list();
+    double cpuSeconds = ProcessUsage.now(server.pids()).since(before).serverCpuSeconds();
+    report(
+        "a first list of %d pods: %.1f ms of CPU time",
+        ObjectWriter.PAGE, 1e3 * cpuSeconds / pages);
+  }
+
   /** Compacts what is one interval old, and reports the sizes. */
   private void compact(ServerGroup server, BalsaClient client, AtomicLong previous) {
     try {
       client.kv().compact(previous.getAndSet(revision(client))).await();
       long stored = client.maintenance().status(server.endpoints().get(0)).await().dbSizeBytes();
-      long memory = ProcessUsage.anonymousBytes(server.pids()) / members;
+      List<Long> running =
+          server.pids().stream().filter(pid -> ProcessHandle.of(pid).isPresent()).toList();
+      long memory = ProcessUsage.anonymousBytes(running) / Math.max(1, running.size());
       report(
           "  store %,.0f MiB, memory of a member %,.0f MiB", stored / MEBIBYTE, memory / MEBIBYTE);
     } catch (BalsaException | IOException e) {
@@ -215,15 +231,19 @@ public final class PodsCommand implements Callable<Integer> {
 
   private boolean haveEqualHashes(ServerGroup server, BalsaClient client) {
     long revision = revision(client);
-    Set<Integer> hashes = new HashSet<>();
+    List<CompletableFuture<Integer>> hashes = new ArrayList<>();
     for (String endpoint : members == 1 ? List.<String>of() : server.endpoints()) {
-      try (BalsaClient one =
-          BalsaClient.builder().endpoints(endpoint).requestTimeout(Duration.ofHours(1)).build()) {
-        revision(one); // waits until this member is current
-        hashes.add(one.maintenance().hash(endpoint, revision).await().hash());
-      }
+      hashes.add(CompletableFuture.supplyAsync(() -> hash(endpoint, revision)));
     }
-    return hashes.size() <= 1;
+    return hashes.stream().map(CompletableFuture::join).distinct().count() <= 1;
+  }
+
+  private static int hash(String endpoint, long revision) {
+    try (BalsaClient one =
+        BalsaClient.builder().endpoints(endpoint).requestTimeout(Duration.ofHours(1)).build()) {
+      revision(one); // waits until this member is current
+      return one.maintenance().hash(endpoint, revision).await().hash();
+    }
   }
 
   private synchronized void report(String format, Object... values) {
