@@ -18,6 +18,13 @@ public interface FileCheck extends AutoCloseable {
    */
   boolean step() throws IOException;
 
+  /** Completes the pass as fast as possible; throws like {@link #step}. */
+  default void finish() throws IOException {
+    while (step()) {
+      // it throws at the first damaged block
+    }
+  }
+
   @Override
   default void close() throws IOException {}
 }

@@ -238,7 +238,7 @@ public final class RocksBackend implements Backend {
     }
     List<ColumnFamilyHandle> families = Collections.nCopies(keys.size(), history);
     List<byte[]> values =
-        new ArrayList<>(guarded("read", () -> db.multiGetAsList(options.read, families, keys)));
+        new ArrayList<>(guarded("read", () -> db.multiGetAsList(options.list, families, keys)));
     for (int i = 0; i < keys.size(); i++) {
       if (values.get(i) == null) { // also stands for an error, which only a single read reports
         values.set(i, get(Space.KEY, keys.get(i)));

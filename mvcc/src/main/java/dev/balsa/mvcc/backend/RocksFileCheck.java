@@ -35,6 +35,8 @@ final class RocksFileCheck implements FileCheck {
   /** The open file, which is the first of the remaining ones; null between files. */
   private Table table;
 
+  private boolean wholeFiles;
+
   /**
    * @param liveFiles throws CLOSED once the database is closed, and its files may be gone
    * @param manifestBytes how much the database has written to its manifest; throws in the same way
@@ -58,6 +60,12 @@ final class RocksFileCheck implements FileCheck {
     return !remaining.isEmpty();
   }
 
+  @Override
+  public void finish() throws IOException {
+    wholeFiles = true;
+    FileCheck.super.finish();
+  }
+
   /** The first attempt may have met the database while it replaced its manifest. */
   private void checkManifest() throws IOException {
     try {
@@ -73,7 +81,7 @@ final class RocksFileCheck implements FileCheck {
     MvccException failure;
     try {
       if (table != null) {
-        return table.advance();
+        return wholeFiles ? table.verifyAll() : table.advance();
       } else if (Files.size(path) == file.size()) {
         table = new Table();
         table.open(path);
@@ -115,6 +123,12 @@ final class RocksFileCheck implements FileCheck {
       }
       records = reader.newIterator(read);
       records.seekToFirst();
+    }
+
+    /** Much faster than reading the records, because nothing is decompressed. Returns false. */
+    boolean verifyAll() throws RocksDBException {
+      reader.verifyChecksum();
+      return false;
     }
 
     boolean advance() throws RocksDBException {

@@ -3,17 +3,16 @@ package dev.balsa.mvcc.backend;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -30,10 +29,16 @@ import org.rocksdb.WriteOptions;
  *       several files, and the first level is small: the files below it contain leases with
  *       ascending ids and move down without being rewritten. Otherwise every compaction would
  *       rewrite all leases.
- *   <li>A file of the history with many deletions is compacted soon, so that the space of compacted
- *       versions is reclaimed without a scan of everything.
- *   <li>No bloom filter: reads only ask for existing keys, and the files' key ranges determine
- *       which file has a key.
+ *   <li>Deletions are scattered over the whole history, and merging a few of them would rewrite all
+ *       of it. So they wait in the upper levels until they have about half of a file to remove.
+ *       RocksDB weighs a deletion like two records, and each level is half as large as the next.
+ *       Files without deletions overlap with nothing, and are moved first.
+ *   <li>Files and merges are small, so that the parts of the history with many deletions are
+ *       rewritten and the others left alone.
+ *   <li>A read has to look into each level's file of deletions; a Bloom filter spares it that.
+ *   <li>Large values of one kind share much of their text, but each has a block of its own. A
+ *       dictionary for each file lets LZ4 use that. Zstandard makes Kubernetes' pods two fifths
+ *       smaller still, but a write of one takes a sixth more CPU time.
  *   <li>Blocks of 4 KiB: reads of single versions were measured a third faster than with 8 KiB.
  *   <li>One thread writes, so the support for concurrent writers is off.
  *   <li>One background thread flushes and one compacts, because machines may have only two cores. A
@@ -65,14 +70,12 @@ final class RocksOptions implements AutoCloseable {
 
   static final int MERGE_THREADS = MAX_BACKGROUND_JOBS - 1;
 
-  /** If this many consecutive records ... */
-  private static final long DELETIONS_WINDOW = 4096;
-
-  /** ... contain this many deletions, the file is compacted ... */
-  private static final long DELETIONS_IN_WINDOW = 2048;
-
-  /** ... and so is a file with this fraction of deletions among all its records. */
-  private static final double DELETIONS_IN_FILE = 0.25;
+  private static final long HISTORY_LEVEL_BYTES = 8L << 20;
+  private static final int HISTORY_LEVEL_FACTOR = 2;
+  private static final long HISTORY_FILE_BYTES = 8L << 20;
+  private static final int FILTER_BITS_PER_KEY = 8;
+  private static final int DICTIONARY_BYTES = 24 << 10;
+  private static final int SAMPLE_BYTES = 1 << 20;
 
   private final Deque<AutoCloseable> owned = new ArrayDeque<>();
 
@@ -81,6 +84,7 @@ final class RocksOptions implements AutoCloseable {
   final ColumnFamilyOptions small;
   final WriteOptions write;
   final ReadOptions read;
+  final ReadOptions list;
   final ReadOptions fullScan;
   final FlushOptions flush;
 
@@ -92,27 +96,18 @@ final class RocksOptions implements AutoCloseable {
 
   RocksOptions(RocksConfig config) {
     LRUCache cache = own(new LRUCache(config.blockCacheBytes()));
-    BlockBasedTableConfig table =
-        new BlockBasedTableConfig()
-            .setBlockCache(cache)
-            .setBlockSize(BLOCK_BYTES)
-            .setChecksumType(ChecksumType.kXXH3);
     database = own(databaseOptions(config));
-    Options deletions = own(new Options());
-    deletions.setTablePropertiesCollectorFactory(
-        List.of(
-            own(
-                TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-                    DELETIONS_WINDOW, DELETIONS_IN_WINDOW, DELETIONS_IN_FILE))));
     history =
-        own(new ColumnFamilyOptions(deletions))
+        own(compression(config))
             .setWriteBufferSize(config.writeBufferBytes())
             .setMaxWriteBufferNumber(config.writeBuffers())
-            .setCompressionType(
-                config.compression()
-                    ? CompressionType.LZ4_COMPRESSION
-                    : CompressionType.NO_COMPRESSION)
-            .setTableFormatConfig(table);
+            .setLevel0FileNumCompactionTrigger(1)
+            .setMaxBytesForLevelBase(HISTORY_LEVEL_BYTES)
+            .setMaxBytesForLevelMultiplier(HISTORY_LEVEL_FACTOR)
+            .setTargetFileSizeBase(HISTORY_FILE_BYTES)
+            .setMaxCompactionBytes(2 * HISTORY_FILE_BYTES)
+            .setTableFormatConfig(
+                table(cache).setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY))));
     small =
         own(new ColumnFamilyOptions())
             .setWriteBufferSize(SMALL_WRITE_BUFFER_BYTES)
@@ -120,7 +115,7 @@ final class RocksOptions implements AutoCloseable {
             .setLevel0FileNumCompactionTrigger(SMALL_FILES_MERGED)
             .setMaxBytesForLevelBase(SMALL_LEVEL_BYTES)
             .setTargetFileSizeBase(SMALL_LEVEL_BYTES / 4)
-            .setTableFormatConfig(table);
+            .setTableFormatConfig(table(cache));
     for (ColumnFamilyOptions family : List.of(history, small)) {
       family
           .setLevel0SlowdownWritesTrigger(FILES_THAT_SLOW_WRITES)
@@ -128,6 +123,7 @@ final class RocksOptions implements AutoCloseable {
     }
     write = own(new WriteOptions()).setDisableWAL(true);
     read = own(new ReadOptions()).setVerifyChecksums(true);
+    list = own(new ReadOptions()).setVerifyChecksums(true).setFillCache(false);
     fullScan =
         own(new ReadOptions())
             .setVerifyChecksums(true)
@@ -137,6 +133,23 @@ final class RocksOptions implements AutoCloseable {
         2L * config.writeBuffers() * (config.writeBufferBytes() + SMALL_WRITE_BUFFER_BYTES);
     // A flush may stall writes: otherwise the log would keep growing.
     flush = own(new FlushOptions()).setWaitForFlush(true).setAllowWriteStall(true);
+  }
+
+  /** Java has no setter for the size of the sample, without which a file is buffered as a whole. */
+  private static ColumnFamilyOptions compression(RocksConfig config) {
+    Properties options = new Properties();
+    options.setProperty("compression", config.compression() ? "kLZ4Compression" : "kNoCompression");
+    options.setProperty(
+        "compression_opts",
+        "{max_dict_bytes=" + DICTIONARY_BYTES + ";max_dict_buffer_bytes=" + SAMPLE_BYTES + "}");
+    return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options);
+  }
+
+  private static BlockBasedTableConfig table(LRUCache cache) {
+    return new BlockBasedTableConfig()
+        .setBlockCache(cache)
+        .setBlockSize(BLOCK_BYTES)
+        .setChecksumType(ChecksumType.kXXH3);
   }
 
   private static DBOptions databaseOptions(RocksConfig config) {

@@ -16,10 +16,10 @@ import org.rocksdb.RocksDBException;
  * are made while holding the backend's {@link NativeMemoryGuard}.
  *
  * <p>A deletion is one more record until a compaction merges it with the record it deletes. Three
- * mechanisms do that: RocksDB itself compacts files with many deletions ({@link RocksOptions});
- * {@link #reclaimSpace} flushes deletions from memory to a file, so that RocksDB can do so, and
- * compacts a small store completely; and {@link #flushAndMerge} compacts everything if that frees
- * enough space.
+ * mechanisms do that: RocksDB itself compacts the files that have many to remove ({@link
+ * RocksOptions}); {@link #reclaimSpace} flushes deletions from memory to a file, so that RocksDB
+ * can do so, and compacts a small store completely; and {@link #flushAndMerge} compacts everything
+ * if that frees enough space.
  */
 final class RocksSizes {
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -85,28 +86,28 @@ class RocksBackendTest {
   @Test
   void theSizeInUseIsKnownAfterARestart() {
     Path directory = filled();
-    long inUse;
-    try (RocksBackend backend = RocksBackend.open(directory)) {
+    Path copy = root.resolve("copy");
+    // The snapshot keeps the engine from removing the deleted records by itself.
+    try (RocksBackend backend = RocksBackend.open(directory);
+        BackendSnapshot before = backend.snapshot()) {
       Batch changes = new Batch();
       for (int i = 0; i < 200; i++) {
         changes.delete(Space.KEY, new byte[] {0, (byte) i});
       }
-      // Enough other records that the engine does not compact a file of deletions immediately.
-      for (int i = 0; i < 1000; i++) {
-        changes.put(Space.KEY, new byte[] {100, (byte) (i >> 8), (byte) i}, new byte[100]);
-      }
       backend.write(changes);
-      backend.flush();
-      assertEquals(3000, backend.storedRecords());
-      inUse = backend.sizeInUseBytes(2800);
-      assertTrue(inUse < backend.sizeBytes(), inUse + " of " + backend.sizeBytes());
+      backend.checkpoint(copy);
+      assertEquals(100, before.get(Space.KEY, new byte[2]).length);
+      assertEquals(2000, backend.storedRecords());
+      assertTrue(backend.sizeInUseBytes(1800) < backend.sizeBytes());
     }
-    try (RocksBackend backend = RocksBackend.open(directory)) {
-      assertEquals(3000, backend.storedRecords());
-      assertEquals(inUse, backend.sizeInUseBytes(2800));
-      backend.defragment(2800);
-      assertEquals(2800, backend.storedRecords());
-      assertEquals(backend.sizeBytes(), backend.sizeInUseBytes(2800));
+    try (RocksBackend backend = RocksBackend.openReadOnly(copy)) {
+      assertEquals(2000, backend.storedRecords());
+      assertEquals(Math.round(0.9 * backend.sizeBytes()), backend.sizeInUseBytes(1800));
+    }
+    try (RocksBackend backend = RocksBackend.open(copy)) {
+      backend.defragment(1800);
+      assertEquals(1800, backend.storedRecords());
+      assertEquals(backend.sizeBytes(), backend.sizeInUseBytes(1800));
     }
   }
 
@@ -121,6 +122,29 @@ class RocksBackendTest {
       Files.write(table, bad);
       MvccException e = assertThrows(MvccException.class, () -> countOf(directory), "byte " + at);
       assertEquals(Kind.CORRUPT, e.kind());
+    }
+  }
+
+  @Test
+  void aCheckThatIsFinishedAtOnceFindsDamageInALaterBlock() throws IOException {
+    Path directory = root.resolve("db");
+    try (RocksBackend backend = RocksBackend.open(directory)) {
+      SplittableRandom random = new SplittableRandom(1);
+      Batch batch = new Batch();
+      byte[] value = new byte[2_000];
+      for (int i = 0; i < 200; i++) {
+        random.nextBytes(value);
+        batch.put(Space.KEY, new byte[] {(byte) i}, value);
+      }
+      backend.write(batch);
+    }
+    Path table = tableFile(directory);
+    byte[] bytes = Files.readAllBytes(table);
+    bytes[bytes.length / 2] ^= 0x10;
+    Files.write(table, bytes);
+    try (RocksBackend backend = RocksBackend.openReadOnly(directory);
+        FileCheck check = backend.checkFiles()) {
+      assertEquals(Kind.CORRUPT, assertThrows(MvccException.class, check::finish).kind());
     }
   }
 

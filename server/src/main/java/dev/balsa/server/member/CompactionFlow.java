@@ -37,6 +37,7 @@ final class CompactionFlow {
   private final Store store;
   private final StoreLocation location;
   private final ArrayDeque<Held> held = new ArrayDeque<>();
+  private final long quotaBytes;
   private final CompactionPace pace;
   private final CompactionMeter meter;
   private final Environment environment;
@@ -62,6 +63,12 @@ final class CompactionFlow {
   /** The number of removed versions when space was last returned. */
   private long versionsBefore;
 
+  /** The number of written versions at that time. */
+  private long writtenBefore;
+
+  /** The number of removed versions at the last defragmentation; another would free nothing. */
+  private volatile long defragmentedAt = -1;
+
   /**
    * Whether a hash is being computed over the state before the removal; its space cannot be
    * returned until then.
@@ -71,12 +78,14 @@ final class CompactionFlow {
   CompactionFlow(
       Store store,
       StoreLocation location,
+      long quotaBytes,
       CompactionPace pace,
       CompactionMeter meter,
       Environment environment,
       Consumer<Throwable> onFailure) {
     this.store = store;
     this.location = location;
+    this.quotaBytes = quotaBytes;
     this.pace = pace;
     this.meter = meter;
     this.environment = environment;
@@ -167,10 +176,32 @@ final class CompactionFlow {
 
   private void giveBack(long nowNanos) {
     long removed = store.compactedVersions();
-    if (removed != versionsBefore
+    boolean hasRemoved = removed != versionsBefore;
+    boolean hasGrown =
+        store.finishedCompactRevision() > 0
+            && versionsWritten != writtenBefore
+            && removed != defragmentedAt;
+    if ((hasRemoved || hasGrown)
         && space.isDue(nowNanos)
-        && space.begin(nowNanos, store::giveBack)) {
+        && space.begin(nowNanos, () -> reclaimSpace(hasRemoved, removed))) {
       versionsBefore = removed;
+      writtenBefore = versionsWritten;
+    }
+  }
+
+  /**
+   * The engine leaves removed versions in its files until rewriting them pays. They count against
+   * the quota, so a store that is running out of room does not wait for that.
+   */
+  private void reclaimSpace(boolean hasRemoved, long removed) {
+    if (hasRemoved) {
+      store.giveBack();
+    }
+    long size = store.sizeBytes();
+    long unused = size - store.sizeInUseBytes();
+    if (quotaBytes > 0 && unused > Math.max(size / 20, (quotaBytes - size) / 2)) {
+      store.defragment();
+      defragmentedAt = removed;
     }
   }
 

@@ -88,6 +88,7 @@ final class KvStateMachine
         new CompactionFlow(
             store,
             state.location(),
+            config.quotaBytes(),
             new CompactionPace(maintenance.compactionBatch(), maintenance.compactionSleepNanos()),
             new CompactionMeter(metrics.mvcc, clock),
             environment,

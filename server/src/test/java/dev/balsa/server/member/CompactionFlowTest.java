@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
+import dev.balsa.mvcc.backend.ForwardingBackend;
+import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.server.platform.env.ManualEnvironment;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -28,6 +31,7 @@ class CompactionFlowTest {
           new CompactionFlow(
               store,
               location,
+              0,
               new CompactionPace(usual.compactionBatch(), usual.compactionSleepNanos()),
               new CompactionMeter(new Metrics().mvcc, environment.clock()),
               environment,
@@ -51,6 +55,57 @@ class CompactionFlowTest {
   }
 
   @Test
+  void removedVersionsThatTheEngineKeepsAreFreedOnceTheStoreNearsItsQuota() throws Exception {
+    ManualEnvironment environment =
+        new ManualEnvironment(new SimulatedDisk(new SplittableRandom(1)), 1);
+    LazyBackend backend = new LazyBackend();
+    try (Store store = Store.open(backend, StoreConfig.DEFAULT)) {
+      CompactionFlow flow =
+          new CompactionFlow(
+              store,
+              new MemoryStoreLocation(),
+              100_000,
+              new CompactionPace(100, 0),
+              new CompactionMeter(new Metrics().mvcc, environment.clock()),
+              environment,
+              Assertions::fail);
+      for (int batch = 1; batch <= 80; batch++) {
+        store.beginBatch();
+        store.apply(Op.Put.of(new byte[] {(byte) Math.max(2, batch)}, new byte[1_000]));
+        if (batch == 2) {
+          store.compact(store.view().revision());
+        }
+        store.commitBatch(batch, 1);
+        environment.advance(10_000_000_000L);
+        flow.step(environment.clock().nanoTime(), true);
+        environment.step();
+        assertTrue(store.sizeBytes() < 100_000, "after batch " + batch);
+        assertTrue(batch > 5 || backend.defragmented == 0, "while there is plenty of room");
+      }
+      assertEquals(1, backend.defragmented);
+    }
+  }
+
+  /** Keeps 30 KB of removed versions until it is defragmented. */
+  private static final class LazyBackend extends ForwardingBackend {
+    int defragmented;
+
+    LazyBackend() {
+      super(new MemoryBackend());
+    }
+
+    @Override
+    public long sizeBytes() {
+      return super.sizeBytes() + (defragmented == 0 ? 30_000 : 0);
+    }
+
+    @Override
+    public void defragment(long historyRecords) {
+      defragmented++;
+    }
+  }
+
+  @Test
   void aCompactionThatWasScheduledBeforeTheStartLogsEtcdsLineOnceItIsFinished() {
     ManualEnvironment environment =
         new ManualEnvironment(new SimulatedDisk(new SplittableRandom(1)), 1);
@@ -69,6 +124,7 @@ class CompactionFlowTest {
           new CompactionFlow(
               store,
               location,
+              0,
               new CompactionPace(4, 0),
               new CompactionMeter(new Metrics().mvcc, environment.clock()),
               environment,

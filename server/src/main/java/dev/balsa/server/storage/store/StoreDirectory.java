@@ -344,9 +344,7 @@ public final class StoreDirectory implements StoreLocation {
   /** With an index, nothing else reads the received files, and the sender's damage would spread. */
   private static void verifyFiles(Backend received) throws IOException {
     try (FileCheck check = received.checkFiles()) {
-      while (check.step()) {
-        // it throws at the first damaged block
-      }
+      check.finish();
     }
   }
 
