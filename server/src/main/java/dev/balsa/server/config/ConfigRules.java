@@ -11,7 +11,7 @@ final class ConfigRules {
 
   private static final long MAX_ELECTION_MILLIS = 50_000;
   private static final int LARGE_REQUEST_BYTES = 10 << 20;
-  private static final long LARGE_QUOTA_BYTES = 8L << 30;
+  private static final long LARGE_QUOTA_BYTES = 16L << 30;
   private static final long MAX_SAMPLING_RATE = 1_000_000;
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,5}\\.[0-9]{1,5}\\.[0-9]{1,5}");
 
@@ -111,7 +111,10 @@ final class ConfigRules {
       warnings.add("--max-request-bytes is above the recommended limit of " + LARGE_REQUEST_BYTES);
     }
     if (config.quotaBytes() != Long.MAX_VALUE && config.quotaBytes() > LARGE_QUOTA_BYTES) {
-      warnings.add("--quota-backend-bytes is above the recommended limit of " + LARGE_QUOTA_BYTES);
+      warnings.add(
+          "--quota-backend-bytes is above the recommended limit of "
+              + LARGE_QUOTA_BYTES
+              + ": larger stores are untested, and replacing a member takes up to a minute for each GiB");
     }
     Duration requested = config.get(HistorySettings.WATCH_PROGRESS_NOTIFY_INTERVAL);
     if (!requested.isZero() && requested.compareTo(config.watchProgressNotifyInterval()) < 0) {

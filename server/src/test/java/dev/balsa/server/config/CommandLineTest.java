@@ -213,6 +213,13 @@ class CommandLineTest {
   }
 
   @Test
+  void onlyAQuotaBeyondTheTestedSizeIsWarnedAbout() {
+    assertEquals(List.of(), parse("--quota-backend-bytes=17179869184").config().notices());
+    List<String> notices = parse("--quota-backend-bytes=17179869185").config().notices();
+    assertTrue(notices.get(0).contains("larger stores are untested"), notices::toString);
+  }
+
+  @Test
   void acceptsFlagsOfEtcdsStorageEngineWithAWarning() {
     CommandLine line =
         parse(
