@@ -6,7 +6,8 @@ package dev.balsa.mvcc.backend;
  * @param writeBufferBytes size of a memtable of the history, which is flushed to its own file
  * @param writeBuffers maximum number of memtables before writes have to wait for flushes
  * @param blockCacheBytes memory for blocks read from files
- * @param maxOpenFiles maximum number of open files
+ * @param maxOpenFiles maximum number of open files; beyond 512, at most a quarter of the process's
+ *     limit
  * @param compression whether the history is compressed
  */
 public record RocksConfig(
@@ -24,6 +25,12 @@ public record RocksConfig(
    */
   private static final long MAX_BUFFER_BYTES = 32L << 20;
 
+  /** A read from a file that is not open takes several reads of the disk instead of one. */
+  private static final int MAX_OPEN_FILES = 4_096;
+
+  /** An open file keeps its index, filter and dictionary in memory, about a quarter of this. */
+  private static final int HEAP_BYTES_PER_FILE = 256 << 10;
+
   private static final long MIN_CACHE_BYTES = 1L << 20;
   private static final long MAX_CACHE_BYTES = 16L << 20;
 
@@ -39,7 +46,7 @@ public record RocksConfig(
    */
   private static final int CACHE_DIVISOR = 64;
 
-  /** 32 MiB write buffers, at most three of them, a 16 MiB cache, 512 files. */
+  /** 32 MiB write buffers, at most three of them, a 16 MiB cache, 4,096 files. */
   public static final RocksConfig DEFAULT = forHeap(CACHE_DIVISOR * MAX_CACHE_BYTES);
 
   /**
@@ -51,7 +58,8 @@ public record RocksConfig(
     long buffer =
         Math.max(MIN_BUFFER_BYTES, Math.min(MAX_BUFFER_BYTES, maxHeapBytes / BUFFER_DIVISOR));
     long cache = Math.max(MIN_CACHE_BYTES, Math.min(MAX_CACHE_BYTES, maxHeapBytes / CACHE_DIVISOR));
-    return new RocksConfig(buffer, 3, cache, 512);
+    long files = Math.min(MAX_OPEN_FILES, maxHeapBytes / HEAP_BYTES_PER_FILE);
+    return new RocksConfig(buffer, 3, cache, (int) Math.max(OpenFileLimit.SAFE, files));
   }
 
   /** With compression. */

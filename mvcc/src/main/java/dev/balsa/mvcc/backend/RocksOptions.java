@@ -159,7 +159,7 @@ final class RocksOptions implements AutoCloseable {
         .setAtomicFlush(true)
         .setParanoidChecks(true)
         .setMaxBackgroundJobs(MAX_BACKGROUND_JOBS)
-        .setMaxOpenFiles(config.maxOpenFiles())
+        .setMaxOpenFiles(OpenFileLimit.allow(config.maxOpenFiles()))
         .setAllowConcurrentMemtableWrite(false)
         .setEnableWriteThreadAdaptiveYield(false)
         .setBytesPerSync(1L << 20)
