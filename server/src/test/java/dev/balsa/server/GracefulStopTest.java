@@ -13,9 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link BalsaServer#close} in a cluster that manages its own membership. */
+@Tag("extended")
 class GracefulStopTest extends ServerCluster {
 
   private static final int WRITERS = 4;
