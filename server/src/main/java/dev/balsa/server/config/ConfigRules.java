@@ -114,7 +114,7 @@ final class ConfigRules {
       warnings.add(
           "--quota-backend-bytes is above the recommended limit of "
               + LARGE_QUOTA_BYTES
-              + ": larger stores are untested, and replacing a member takes up to a minute for each GiB");
+              + ": larger stores are untested, and replacing a member takes a minute or more for each GiB");
     }
     Duration requested = config.get(HistorySettings.WATCH_PROGRESS_NOTIFY_INTERVAL);
     if (!requested.isZero() && requested.compareTo(config.watchProgressNotifyInterval()) < 0) {
