@@ -20,6 +20,7 @@ import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -194,6 +195,23 @@ class SelfHealingTest extends ServerCluster {
     startWithData("--balsa-verify-interval=0");
     String leader = leaderName();
     FLIPPED_BYTE.inflict(files(leader, ".*\\.sst").get(0));
+    long formerId = cluster(leader).memberId();
+    start("d", 3);
+    server("d");
+    restartAfterDamage(leader);
+    assertRebuilt(leader, formerId);
+  }
+
+  @Test
+  @Tag("extended")
+  void aLeaderThatCannotMakeASnapshotFindsItsDamage() throws Exception {
+    startWithData("--balsa-verify-interval=0");
+    String leader = leaderName();
+    for (Path table : files(leader, ".*\\.sst")) {
+      byte[] bytes = Files.readAllBytes(table);
+      bytes[bytes.length - 1] ^= 1; // in the footer, which only a copy reads again
+      Files.write(table, bytes, StandardOpenOption.WRITE);
+    }
     long formerId = cluster(leader).memberId();
     start("d", 3);
     server("d");

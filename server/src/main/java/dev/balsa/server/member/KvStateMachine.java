@@ -55,6 +55,7 @@ final class KvStateMachine
   private final Environment environment;
   private final Clock clock;
   private final Consumer<Throwable> onFailure;
+  private final Runnable onSnapshotFailure;
 
   /** The commands of the open batch. */
   private final List<AppliedEntry> commands = new ArrayList<>();
@@ -67,14 +68,17 @@ final class KvStateMachine
 
   /**
    * @param onFailure receives errors of background work, which must stop the member
+   * @param onSnapshotFailure run if the store cannot be copied, which may be a sign of damage
    */
   KvStateMachine(
       KvState state,
       NodeConfig config,
       Environment environment,
       Metrics metrics,
-      Consumer<Throwable> onFailure) {
+      Consumer<Throwable> onFailure,
+      Runnable onSnapshotFailure) {
     this.state = state;
+    this.onSnapshotFailure = onSnapshotFailure;
     this.environment = environment;
     this.onFailure = onFailure;
     store = state.store();
@@ -220,6 +224,7 @@ final class KvStateMachine
       }
       return asRecords ? state.location().copyRecords() : state.location().copy();
     } catch (MvccException e) {
+      onSnapshotFailure.run();
       throw new IOException(e.getMessage(), e);
     }
   }

@@ -137,7 +137,9 @@ public final class Member implements AutoCloseable {
       Bootstrap.Start start,
       KvState state) {
     this.start = start;
-    machine = new KvStateMachine(state, config.node(), environment, metrics, this::fail);
+    machine =
+        new KvStateMachine(
+            state, config.node(), environment, metrics, this::fail, this::snapshotFailed);
     node = buildNode(config.node(), state.etcdMode(), environment);
     metrics.disk.walWriteBytes.from(node::walBytesWritten);
     cluster =
@@ -162,6 +164,10 @@ public final class Member implements AutoCloseable {
     LocalHost.Services services = buildServices(config, environment, metrics, state);
     host.serve(services);
     api = services.api();
+  }
+
+  private void snapshotFailed() {
+    damage.snapshotFailed();
   }
 
   private LocalHost.Services buildServices(
