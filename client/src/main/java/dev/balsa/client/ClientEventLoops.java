@@ -45,7 +45,7 @@ final class ClientEventLoops implements AutoCloseable {
 
   /** Makes a channel to a Unix domain socket, whose type is set already, use these event loops. */
   NettyChannelBuilder configureDomainSocket(NettyChannelBuilder channel) {
-    return channel.eventLoopGroup(group);
+    return channel.eventLoopGroup(group).intercept(new LateCallGuard());
   }
 
   /** Ends the threads and waits for that, unless a callback on one of them closes the client. */

@@ -47,6 +47,10 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void open(SnapshotRequest request, String token) {
+    if (calls.isClosed()) {
+      done.completeExceptionally(new ClientClosedException("the client is closed", null));
+      return;
+    }
     endpoint = calls.endpoints().pick(null);
     if (endpoint == null) {
       long maxNanos = calls.settings().requestTimeout().toNanos();
@@ -115,6 +119,9 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     }
     if (how != null && how.isOk()) {
       done.complete(bytes);
+    } else if (how != null && calls.isClosed()) {
+      done.completeExceptionally(
+          new ClientClosedException("the client was closed", how.asRuntimeException()));
     } else if (how != null) {
       done.completeExceptionally(RetryDecision.of(how, true).failure());
     }
