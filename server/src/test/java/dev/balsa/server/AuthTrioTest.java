@@ -50,9 +50,10 @@ class AuthTrioTest extends ServerCluster {
     people.add("alice", Permission.Type.READWRITE, "a", ByteString.EMPTY);
     aTokenIsGoodEverywhereAtOnce(people);
     aRevocationAppliesOnEveryMember(people);
-    passwordsAreOnNoDisk(people);
+    aNewUserLogsIn(people);
     membersHoldTheSame();
     restarted(people);
+    passwordsAreOnNoDisk();
   }
 
   private void aTokenIsGoodEverywhereAtOnce(TestUsers people) {
@@ -80,8 +81,7 @@ class AuthTrioTest extends ServerCluster {
     }
   }
 
-  /** CVE-2021-28235 and similar ones: passwords must not be readable in files. */
-  private void passwordsAreOnNoDisk(TestUsers people) throws IOException {
+  private void aNewUserLogsIn(TestUsers people) {
     var unused =
         people
             .admin()
@@ -99,6 +99,11 @@ class AuthTrioTest extends ServerCluster {
                     .build())
             .getToken();
     assertFalse(token.isEmpty());
+  }
+
+  /** CVE-2021-28235 and similar ones: passwords must not be readable in files. */
+  private void passwordsAreOnNoDisk() throws IOException {
+    stopAll(); // running members remove files at any moment
     boolean userFound = false;
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -50,16 +50,17 @@ class DirectoryInUseTest extends OwnDirectory {
   private Map<String, Object> logFiles() throws IOException {
     Map<String, Object> files = new TreeMap<>();
     try (Stream<Path> paths = Files.list(member.resolve("wal"))) {
-      for (Path path : paths.filter(each -> !isTransient(each.getFileName().toString())).toList()) {
+      for (Path path :
+          paths.filter(each -> isSegmentOrKeyRing(each.getFileName().toString())).toList()) {
         files.put(path.getFileName().toString(), Files.getAttribute(path, "unix:ino"));
       }
     }
     return files;
   }
 
-  /** The running member removes such files by itself, at any moment. */
-  private static boolean isTransient(String name) {
-    return name.endsWith(".tmp") || name.startsWith("founding-format-");
+  /** A running member writes and removes its other files at any moment. */
+  private static boolean isSegmentOrKeyRing(String name) {
+    return name.endsWith(".wal") || name.equals("encryption-keys");
   }
 
   /** Whether other processes see this one's lock of a file. */
