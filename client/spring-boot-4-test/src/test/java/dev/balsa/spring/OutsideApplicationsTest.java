@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the commands in {@code client/bin}, which build applications outside the checkout. They need
@@ -18,14 +20,13 @@ import org.junit.jupiter.api.condition.OS;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
 class OutsideApplicationsTest {
 
-  private static final String FIRST_RELEASE = "238e671";
-
   private record Result(int exitCode, String output) {}
 
-  @Test
-  void programsOfTheFirstReleaseStillWork() throws Exception {
-    assumeTrue(run("git", "cat-file", "-e", FIRST_RELEASE).exitCode() == 0, "needs git's history");
-    assertSucceeds("../bin/older-programs", FIRST_RELEASE);
+  @ParameterizedTest
+  @ValueSource(strings = {"238e671", "182f6760"})
+  void programsOfTheFirstAndTheLatestReleaseStillWork(String release) throws Exception {
+    assumeTrue(run("git", "cat-file", "-e", release).exitCode() == 0, "needs git's history");
+    assertSucceeds("../bin/older-programs", release);
   }
 
   @Test
