@@ -42,7 +42,10 @@ import picocli.CommandLine.Spec;
       "  bench pods --members 3 --rate 500 --faults away,replace,backup,kill_leader"
     },
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:No write was lost, and all members have the same hash.", "1:Otherwise."})
+    exitCodeList = {
+      "0:Every fault passed, no write was lost, and the hashes are equal.",
+      "1:Otherwise."
+    })
 public final class PodsCommand implements Callable<Integer> {
 
   private static final int MAX_CALM_SECONDS = 60;
@@ -101,6 +104,7 @@ public final class PodsCommand implements Callable<Integer> {
   @Mixin private DataPlace disk;
 
   private volatile boolean stops;
+  private boolean faultFailed;
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
@@ -133,7 +137,7 @@ public final class PodsCommand implements Callable<Integer> {
         long lost = podWriter.countLost() + leaseWriter.countLost();
         boolean equal = haveEqualHashes(server, client);
         report("lost writes: %d; the hashes %s", lost, equal ? "are equal" : "DIFFER");
-        return lost == 0 && equal ? 0 : 1;
+        return lost == 0 && equal && !faultFailed ? 0 : 1;
       }
     }
   }
@@ -162,7 +166,12 @@ public final class PodsCommand implements Callable<Integer> {
               TimeUnit.SECONDS);
       for (PodFaults.Kind fault : faults) {
         TimeUnit.SECONDS.sleep(Math.min(MAX_CALM_SECONDS, seconds / (faults.size() + 1L) / 2));
-        new PodFaults(server, line -> report("%s", line)).run(fault, awaySeconds);
+        try {
+          new PodFaults(server, line -> report("%s", line)).run(fault, awaySeconds);
+        } catch (BalsaException e) { // the checks at the end are still worth having
+          report("%s FAILED: %s", fault, e.getMessage());
+          faultFailed = true;
+        }
       }
       TimeUnit.NANOSECONDS.sleep(start + TimeUnit.SECONDS.toNanos(seconds) - System.nanoTime());
       stops = true;

@@ -4,6 +4,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Maintenance.MemberStatus;
 import dev.balsa.client.MemberInfo;
 import dev.balsa.client.OutcomeUnknownException;
+import dev.balsa.client.Reply;
 import dev.balsa.client.RetryLaterException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -264,15 +266,20 @@ public final class ServerGroup implements AutoCloseable {
     return endpoints;
   }
 
+  /** Asks all members at once, so that one that is down does not delay the answer. */
   private static int leader(List<String> endpoints) {
     try (BalsaClient client = BalsaClient.connect(endpoints.toArray(String[]::new))) {
-      for (int i = 0; i < endpoints.size(); i++) {
-        MemberStatus status = client.maintenance().status(endpoints.get(i)).await();
-        if (status.leaderId() == status.header().memberId()) {
-          return i;
-        }
+      CompletableFuture<Integer> leader = new CompletableFuture<>();
+      CompletableFuture<?>[] answers = new CompletableFuture<?>[endpoints.size()];
+      for (int i = 0; i < answers.length; i++) {
+        int member = i;
+        Reply<MemberStatus> status = client.maintenance().status(endpoints.get(i));
+        answers[i] =
+            status.thenApply(
+                its -> its.leaderId() == its.header().memberId() && leader.complete(member));
       }
-      return 0;
+      var unused = CompletableFuture.allOf(answers).handle((all, failure) -> leader.complete(0));
+      return leader.join();
     }
   }
 
