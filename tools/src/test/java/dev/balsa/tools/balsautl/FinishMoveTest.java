@@ -11,6 +11,7 @@ import dev.balsa.server.BalsaServer;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.tools.balsactl.OperatedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,7 +38,7 @@ class FinishMoveTest extends OwnDirectory {
   }
 
   /** Writes a key until a new second has begun, and returns that second. */
-  private static Instant writeIntoNextSecond(MovedCluster cluster, String member, String key) {
+  private static Instant writeIntoNextSecond(OperatedCluster cluster, String member, String key) {
     Instant next = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
     while (Instant.now().isBefore(next)) {
       cluster.ok(member, "put", key, "filler");
@@ -46,7 +47,7 @@ class FinishMoveTest extends OwnDirectory {
   }
 
   /** Retries a command through an election. */
-  private static void awaitLeader(MovedCluster cluster, String member) {
+  private static void awaitLeader(OperatedCluster cluster, String member) {
     while (cluster.run(member, "put", "probe", "x").exit() != 0) {
       assertFalse(Thread.interrupted(), "no leader");
     }
@@ -54,7 +55,7 @@ class FinishMoveTest extends OwnDirectory {
 
   @Test
   void aClusterWithTlsAndUsersGetsTimesAndObserversAndKeepsItsIds() throws Exception {
-    try (MovedCluster cluster = new MovedCluster(directory, "a", "b", "c")) {
+    try (OperatedCluster cluster = OperatedCluster.withPeerTls(directory, "a", "b", "c")) {
       cluster.startEtcds("a", "b", "c");
       cluster.ok("a", "put", "key", "from etcd");
       cluster.enableUsers("a");
@@ -107,7 +108,7 @@ class FinishMoveTest extends OwnDirectory {
   }
 
   /** Followers pass renewals on to the leader, which does not switch at the same moment. */
-  private static void finishWhileRenewingALease(MovedCluster cluster) {
+  private static void finishWhileRenewingALease(OperatedCluster cluster) {
     long lease =
         Long.parseUnsignedLong(cluster.ok("a", "lease", "grant", "600").split(" ", -1)[1], 16);
     long term = cluster.balsa("a").memberApi().cluster().status().term();
@@ -156,7 +157,7 @@ class FinishMoveTest extends OwnDirectory {
     return outcome.join();
   }
 
-  private static Optional<Instant> timeOfNewest(MovedCluster cluster, String member) {
+  private static Optional<Instant> timeOfNewest(OperatedCluster cluster, String member) {
     cluster.ok(member, "get", "key");
     MemberApi replica = cluster.balsa(member).memberApi();
     return replica.reads().times().timeOf(replica.reads().view().revision());
@@ -164,7 +165,7 @@ class FinishMoveTest extends OwnDirectory {
 
   @Test
   void aMemberThatMissedTheFinishCatchesUpWithOthersThatHaveRestarted() throws Exception {
-    try (MovedCluster cluster = new MovedCluster(directory, "a")) {
+    try (OperatedCluster cluster = OperatedCluster.withPeerTls(directory, "a")) {
       cluster.startEtcds("a");
       cluster.ok("a", "put", "key", "from etcd");
       cluster.startBalsa("a");
@@ -172,7 +173,7 @@ class FinishMoveTest extends OwnDirectory {
       cluster.stop("late");
       // As if it had stopped right after answering the check.
       Path missed = directory.resolve("missed");
-      MovedCluster.copy(cluster.data("late"), missed);
+      OperatedCluster.copy(cluster.data("late"), missed);
       cluster.startBalsa("late", "--balsa-observer");
       cluster.ok("a", "finish-move", "--yes");
       cluster.stop("late");
@@ -191,7 +192,7 @@ class FinishMoveTest extends OwnDirectory {
   @Test
   void backupsContinueAfterTheFinishAndAreTheOnlyRollback() throws Exception {
     Path backups = directory.resolve("backups");
-    try (MovedCluster cluster = new MovedCluster(directory, "a")) {
+    try (OperatedCluster cluster = OperatedCluster.withPeerTls(directory, "a")) {
       cluster.startEtcds("a");
       cluster.startBalsa("a", "--balsa-backup-dir=" + backups, "--balsa-backup-lag=1s");
       while (UtlRun.of("snapshot verify --backup-dir", backups).exit() != 0) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.OnPath;
+import dev.balsa.tools.balsactl.OperatedCluster;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class MovedClusterManagesItselfTest extends OwnDirectory {
 
-  private static void awaitStatus(MovedCluster cluster, String member, String words) {
+  private static void awaitStatus(OperatedCluster cluster, String member, String words) {
     String status = cluster.ok(member, "cluster", "status");
     for (int i = 0; i < 600 && !status.contains(words); i++) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
@@ -28,7 +29,7 @@ class MovedClusterManagesItselfTest extends OwnDirectory {
   @Test
   void theAutopilotWaitsForTheFinishOfTheMoveAndThenReplacesTheMember() throws Exception {
     OnPath.assume("etcd");
-    try (MovedCluster cluster = new MovedCluster(directory, "a")) {
+    try (OperatedCluster cluster = OperatedCluster.withPeerTls(directory, "a")) {
       cluster.startEtcds("a");
       cluster.ok("a", "put", "key", "from etcd");
       String join = "--balsa-join=" + cluster.peerUrl("a");

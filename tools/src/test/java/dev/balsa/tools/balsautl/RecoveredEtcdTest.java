@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.balsa.programs.Etcdctl;
 import dev.balsa.programs.OnPath;
 import dev.balsa.server.BalsaServer;
+import dev.balsa.tools.balsactl.OperatedCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class RecoveredEtcdTest extends OwnDirectory {
   @Test
   void aLogWhoseUncommittedEndWasReplacedInTheSameTermIsTakenOverAndMigrated() throws Exception {
     OnPath.assume("etcd", "etcdctl");
-    try (MovedCluster cluster = new MovedCluster(directory, "a")) {
+    try (OperatedCluster cluster = OperatedCluster.withPeerTls(directory, "a")) {
       cluster.startEtcds("a");
       cluster.ok("a", "put", "key", "committed");
       // A second voter that never starts: the leader still takes a write, but cannot commit it.

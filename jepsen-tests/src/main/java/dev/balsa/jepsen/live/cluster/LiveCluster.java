@@ -1,12 +1,14 @@
 package dev.balsa.jepsen.live.cluster;
 
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Scratch;
 import dev.balsa.programs.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +17,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * The members of a cluster as processes on loopback, with a proxy in front of each peer port.
- * Members are numbered from 0; an added member gets the next number, and a removed one keeps its
- * own. Only one thread at a time may change the cluster; others may read ports and links.
+ * The members of a cluster as processes on loopback, by default with a proxy in front of each peer
+ * port. Members are numbered from 0; an added member gets the next number, and a removed one keeps
+ * its own. Only one thread at a time may change the cluster; others may read ports and links.
  */
 public final class LiveCluster implements AutoCloseable {
   private final Path directory;
@@ -47,6 +49,11 @@ public final class LiveCluster implements AutoCloseable {
   /** The library that gives each member its own clock; null: they use the system clock. */
   private final Path faketime;
 
+  /** Null if the members are listed in {@code --initial-cluster}. */
+  private final JoinName joinName;
+
+  private final Path program;
+
   /**
    * Describes a new cluster without starting it.
    *
@@ -58,17 +65,37 @@ public final class LiveCluster implements AutoCloseable {
    */
   public LiveCluster(Path program, Path directory, int count, List<String> flags, Path faketime)
       throws IOException {
-    this(program, directory, count, flags, true, faketime);
+    this(program, directory, count, flags, true, faketime, null);
   }
 
   /** A cluster without proxies, whose links cannot be changed. */
   public static LiveCluster direct(Path program, Path directory, int count) throws IOException {
-    return new LiveCluster(program, directory, count, List.of(), false, null);
+    return new LiveCluster(program, directory, count, List.of(), false, null, null);
+  }
+
+  /**
+   * A cluster with {@code --balsa-join} and without proxies. A member can start when {@link
+   * #assignAddresses} has given it an address.
+   *
+   * @param capacity the number of members over the whole run
+   */
+  public static LiveCluster selfManaged(
+      Path program, Path directory, int capacity, List<String> flags) throws IOException {
+    JoinName name = new JoinName(directory.resolve("hosts"), Ports.free(1)[0]);
+    return new LiveCluster(program, directory, capacity, flags, false, null, name);
   }
 
   private LiveCluster(
-      Path program, Path directory, int count, List<String> flags, boolean proxied, Path faketime)
+      Path program,
+      Path directory,
+      int count,
+      List<String> flags,
+      boolean proxied,
+      Path faketime,
+      JoinName joinName)
       throws IOException {
+    this.program = program;
+    this.joinName = joinName;
     this.proxied = proxied;
     this.faketime = faketime;
     this.directory = directory;
@@ -78,7 +105,7 @@ public final class LiveCluster implements AutoCloseable {
     List<String> initial = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       ports.add(ports());
-      initial.add("m" + i + "=" + peerUrl(ports.get(i)));
+      initial.add(name(i) + "=" + peerUrl(ports.get(i)));
     }
     for (int[] own : ports) {
       describe(program, own, String.join(",", initial), List.of());
@@ -103,12 +130,16 @@ public final class LiveCluster implements AutoCloseable {
   private void describe(Path server, int[] ports, String initialCluster, List<String> ownFlags)
       throws IOException {
     int number = members.size();
-    String name = "m" + number;
+    String name = name(number);
     List<String> all = new ArrayList<>(flags);
     all.addAll(ownFlags);
     all.add("--name=" + name);
-    all.add("--initial-advertise-peer-urls=" + peerUrl(ports));
-    all.add("--initial-cluster=" + initialCluster);
+    if (joinName == null) {
+      all.add("--initial-advertise-peer-urls=" + peerUrl(ports));
+      all.add("--initial-cluster=" + initialCluster);
+    } else {
+      all.add("--balsa-join=" + JoinName.NAME);
+    }
 
     Path data = directory.resolve(name + ".etcd");
     FakeClock clock =
@@ -130,10 +161,41 @@ public final class LiveCluster implements AutoCloseable {
             member.ports()[1],
             member.flags().all(),
             directory.resolve(member.name() + ".log"),
-            member.clock() == null ? Map.of() : member.clock().environment());
+            environment(member));
     process.afterKill(() -> kills.add(new Kill(number, System.nanoTime())));
     return new Member(
         member.name(), member.data(), member.ports(), member.flags(), process, member.clock());
+  }
+
+  private Map<String, String> environment(Member member) {
+    if (joinName != null) {
+      return joinName.environment();
+    }
+    return member.clock() == null ? Map.of() : member.clock().environment();
+  }
+
+  /** Gives self-managed members that are down, or new, addresses that were never used before. */
+  public void assignAddresses(Collection<Integer> some) throws IOException {
+    for (int member : some) {
+      joinName.assign(member);
+      reconfigure(member, program, flags(member).with("--listen-peer-urls", peerUrl(member)));
+    }
+    joinName.publish();
+  }
+
+  /** Takes a self-managed member's address out of the name that the others resolve. */
+  public void releaseAddress(int member) throws IOException {
+    joinName.release(member);
+    joinName.publish();
+  }
+
+  /** Deletes the data of a member that is down. */
+  public void wipe(int member) {
+    Scratch.delete(data(member));
+  }
+
+  public String name(int member) {
+    return "m" + member;
   }
 
   /** Gives a member that is down another program and other flags, and a new {@link #process}. */
@@ -155,7 +217,7 @@ public final class LiveCluster implements AutoCloseable {
 
   /** The URL that a member advertises to the others. */
   public String peerUrl(int member) {
-    return peerUrl(members.get(member).ports());
+    return joinName == null ? peerUrl(members.get(member).ports()) : joinName.peerUrl(member);
   }
 
   private String peerUrl(int[] ports) {
@@ -226,9 +288,12 @@ public final class LiveCluster implements AutoCloseable {
 
   /** The client endpoints of some members, in etcdctl's format. */
   public String endpoints(List<Integer> some) {
-    return some.stream()
-        .map(member -> "127.0.0.1:" + clientPort(member))
-        .collect(Collectors.joining(","));
+    return some.stream().map(this::endpoint).collect(Collectors.joining(","));
+  }
+
+  /** A member's address for clients, which never changes. */
+  public String endpoint(int member) {
+    return "127.0.0.1:" + clientPort(member);
   }
 
   public Path data(int member) {

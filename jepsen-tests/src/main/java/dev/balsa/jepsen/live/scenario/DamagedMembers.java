@@ -7,7 +7,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.jepsen.live.client.LiveWorkload;
-import dev.balsa.jepsen.live.cluster.SelfManagedProcesses;
+import dev.balsa.jepsen.live.cluster.LiveCluster;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.RocksBackend;
@@ -47,7 +47,7 @@ final class DamagedMembers {
 
   private final SelfManagement members;
   private final ScenarioRun run;
-  private final SelfManagedProcesses cluster;
+  private final LiveCluster cluster;
 
   DamagedMembers(SelfManagement members) {
     this.members = members;

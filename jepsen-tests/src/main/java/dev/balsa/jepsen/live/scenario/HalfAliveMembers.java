@@ -2,7 +2,7 @@ package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.client.HealthViews;
 import dev.balsa.jepsen.live.client.LiveWorkload;
-import dev.balsa.jepsen.live.cluster.SelfManagedProcesses;
+import dev.balsa.jepsen.live.cluster.LiveCluster;
 import dev.balsa.jepsen.live.cluster.SlowSyncs;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Member;
@@ -45,11 +45,11 @@ final class HalfAliveMembers {
   }
 
   private final ScenarioRun run;
-  private final SelfManagedProcesses cluster;
+  private final LiveCluster cluster;
   private final HealthViews views;
   private long faultNanos;
 
-  private HalfAliveMembers(ScenarioRun run, SelfManagedProcesses cluster) {
+  private HalfAliveMembers(ScenarioRun run, LiveCluster cluster) {
     this.run = run;
     this.cluster = cluster;
     views = new HealthViews(run.administrators);
@@ -58,8 +58,8 @@ final class HalfAliveMembers {
   static ScenarioResult play(String name, Setup setup, Steps steps)
       throws IOException, InterruptedException {
     List<Integer> all = IntStream.range(0, MEMBERS).boxed().toList();
-    try (SelfManagedProcesses cluster =
-            new SelfManagedProcesses(
+    try (LiveCluster cluster =
+            LiveCluster.selfManaged(
                 setup.program(),
                 Files.createTempDirectory(setup.directory(), name + "-"),
                 MEMBERS,

@@ -6,7 +6,7 @@ import dev.balsa.api.MemberListRequest;
 import dev.balsa.jepsen.history.KeyVersion;
 import dev.balsa.jepsen.live.client.FailoverWriter;
 import dev.balsa.jepsen.live.client.LiveWorkload;
-import dev.balsa.jepsen.live.cluster.SelfManagedProcesses;
+import dev.balsa.jepsen.live.cluster.LiveCluster;
 import dev.balsa.programs.ServerProcess;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -35,9 +35,9 @@ final class SelfManagement {
   private static final int POLL_MILLIS = 100;
 
   final ScenarioRun run;
-  final SelfManagedProcesses cluster;
+  final LiveCluster cluster;
 
-  private SelfManagement(ScenarioRun run, SelfManagedProcesses cluster) {
+  private SelfManagement(ScenarioRun run, LiveCluster cluster) {
     this.run = run;
     this.cluster = cluster;
   }
@@ -59,8 +59,8 @@ final class SelfManagement {
   /** Plays other steps; no member runs before the first. */
   static ScenarioResult play(String name, Setup setup, List<String> flags, Script script)
       throws IOException, InterruptedException {
-    try (SelfManagedProcesses cluster =
-            new SelfManagedProcesses(
+    try (LiveCluster cluster =
+            LiveCluster.selfManaged(
                 setup.program(),
                 Files.createTempDirectory(setup.directory(), name + "-"),
                 CAPACITY,

@@ -1,4 +1,4 @@
-package dev.balsa.tools.balsautl;
+package dev.balsa.tools.balsactl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,7 +8,6 @@ import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.CommandLine;
-import dev.balsa.tools.balsactl.BalsaCtlRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,25 +15,40 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Real etcd members with TLS between them, which are replaced by Balsa members in this JVM. */
-final class MovedCluster implements AutoCloseable {
+/**
+ * A cluster that a test operates with balsactl. Its members are Balsa servers in this JVM or etcd
+ * processes, and can change from one to the other.
+ */
+public final class OperatedCluster implements AutoCloseable {
 
-  private static final Path ETCD = Path.of(System.getProperty("swap.etcd", "etcd"));
   private static final Pattern SETTING = Pattern.compile("(?m)^(ETCD_\\w+)=\"(.*)\"$");
 
   private final Path directory;
+  private final Path etcd;
+  private final boolean peerTls;
   private final String founders;
   private final Map<String, int[]> ports = new HashMap<>();
   private final Map<String, ServerProcess> etcds = new HashMap<>();
-  private final Map<String, BalsaServer> balsas = new HashMap<>();
+  private final Map<String, BalsaServer> balsas = new ConcurrentHashMap<>();
   private final List<String> login = new ArrayList<>();
 
-  MovedCluster(Path directory, String... names) {
+  /** A cluster with TLS between its members, which begins as etcd. */
+  public static OperatedCluster withPeerTls(Path directory, String... founders) {
+    Path etcd = Path.of(System.getProperty("swap.etcd", "etcd"));
+    return new OperatedCluster(directory, etcd, true, founders);
+  }
+
+  OperatedCluster(Path directory, Path etcd, boolean peerTls, String... names) {
+    this.etcd = etcd;
+    this.peerTls = peerTls;
     this.directory = directory;
     this.founders =
         List.of(names).stream()
@@ -46,11 +60,15 @@ final class MovedCluster implements AutoCloseable {
     return ports.computeIfAbsent(name, any -> Ports.free(2));
   }
 
-  String peerUrl(String name) {
-    return "https://127.0.0.1:" + ports(name)[1];
+  public String peerUrl(String name) {
+    return (peerTls ? "https" : "http") + "://127.0.0.1:" + ports(name)[1];
   }
 
-  Path data(String name) {
+  String endpoint(String name) {
+    return "127.0.0.1:" + ports(name)[0];
+  }
+
+  public Path data(String name) {
     return directory.resolve(name);
   }
 
@@ -60,12 +78,12 @@ final class MovedCluster implements AutoCloseable {
             "--name=" + name,
             "--listen-peer-urls=" + peerUrl(name),
             "--initial-advertise-peer-urls=" + peerUrl(name),
-            "--peer-auto-tls",
+            "--peer-auto-tls=" + peerTls,
             "--bcrypt-cost=4",
             "--strict-reconfig-check=false")); // spares the seconds until members count as healthy
   }
 
-  void startEtcds(String... names) throws Exception {
+  public void startEtcds(String... names) throws Exception {
     for (String name : names) {
       launchEtcd(name);
     }
@@ -75,7 +93,7 @@ final class MovedCluster implements AutoCloseable {
     }
   }
 
-  void startEtcd(String name, String... more) throws Exception {
+  public void startEtcd(String name, String... more) throws Exception {
     launchEtcd(name, more);
     etcds.get(name).awaitReady();
   }
@@ -84,12 +102,30 @@ final class MovedCluster implements AutoCloseable {
     List<String> flags = flags(name);
     flags.add("--initial-cluster=" + founders);
     int[] own = ports(name);
-    etcds.put(name, new ServerProcess(ETCD, data(name), own[0], own[1], flags, null, Map.of()));
+    etcds.put(name, new ServerProcess(etcd, data(name), own[0], own[1], flags, null, Map.of()));
     etcds.get(name).launch(more);
   }
 
+  /** Starts the founders together, because each waits for a quorum. */
+  void startBalsas(String... names) throws InterruptedException, ExecutionException {
+    List<FutureTask<Void>> starts = new ArrayList<>();
+    for (String name : names) {
+      FutureTask<Void> start =
+          new FutureTask<>(
+              () -> {
+                startBalsa(name);
+                return null;
+              });
+      starts.add(start);
+      new Thread(start, "start-" + name).start();
+    }
+    for (FutureTask<Void> start : starts) {
+      start.get();
+    }
+  }
+
   /** Starts Balsa on a member's data, after stopping what runs there. */
-  void startBalsa(String name, String... more) throws IOException {
+  public void startBalsa(String name, String... more) throws IOException {
     stop(name);
     start(name, Map.of("ETCD_INITIAL_CLUSTER", founders), more);
   }
@@ -97,7 +133,7 @@ final class MovedCluster implements AutoCloseable {
   /**
    * Starts an empty member that finds the cluster by its flags, with the certificate of another.
    */
-  void join(String other, String name, String... flags) throws IOException {
+  public void join(String other, String name, String... flags) throws IOException {
     copy(data(other).resolve("fixtures"), data(name).resolve("fixtures"));
     start(name, Map.of(), flags);
   }
@@ -114,7 +150,7 @@ final class MovedCluster implements AutoCloseable {
   }
 
   /** Adds an observer through a member, and starts it with the printed settings. */
-  void addObserver(String through, String name) throws IOException {
+  public void addObserver(String through, String name) throws IOException {
     String printed =
         ok(through, "member", "add", name, "--observer", "--peer-urls=" + peerUrl(name));
     Map<String, String> variables = new HashMap<>();
@@ -122,11 +158,13 @@ final class MovedCluster implements AutoCloseable {
       variables.put(each.group(1), each.group(2));
     }
     variables.keySet().removeAll(List.of("ETCD_NAME", "ETCD_INITIAL_ADVERTISE_PEER_URLS"));
-    copy(data(through).resolve("fixtures"), data(name).resolve("fixtures")); // etcd's certificate
+    if (peerTls) { // etcd's certificate
+      copy(data(through).resolve("fixtures"), data(name).resolve("fixtures"));
+    }
     start(name, variables);
   }
 
-  static void copy(Path from, Path to) throws IOException {
+  public static void copy(Path from, Path to) throws IOException {
     Files.createDirectories(to.getParent());
     try (Stream<Path> paths = Files.walk(from)) {
       for (Path path : paths.toList()) {
@@ -135,14 +173,14 @@ final class MovedCluster implements AutoCloseable {
     }
   }
 
-  BalsaServer balsa(String name) {
+  public BalsaServer balsa(String name) {
     return balsas.get(name);
   }
 
-  void stop(String name) {
+  public void stop(String name) {
     if (etcds.containsKey(name)) {
-      try (ServerProcess etcd = etcds.remove(name)) {
-        etcd.terminate();
+      try (ServerProcess process = etcds.remove(name)) {
+        process.terminate();
       }
     } else if (balsas.containsKey(name)) {
       balsas.remove(name).close();
@@ -150,7 +188,7 @@ final class MovedCluster implements AutoCloseable {
   }
 
   /** Enables authentication; later commands run as root unless they name a user. */
-  void enableUsers(String through) {
+  public void enableUsers(String through) {
     ok(through, "user", "add", "root:secret");
     ok(through, "user", "grant-role", "root", "root");
     ok(through, "user", "add", "ann:secret");
@@ -159,9 +197,9 @@ final class MovedCluster implements AutoCloseable {
   }
 
   /** Runs balsactl against one member. */
-  Output run(String name, String... command) {
+  public Output run(String name, String... command) {
     List<String> words = new ArrayList<>(List.of(command));
-    words.add("--endpoints=127.0.0.1:" + ports(name)[0]);
+    words.add("--endpoints=" + endpoint(name));
     if (words.stream().noneMatch(word -> word.startsWith("--command-timeout="))) {
       words.add("--command-timeout=30s");
     }
@@ -171,14 +209,14 @@ final class MovedCluster implements AutoCloseable {
     return BalsaCtlRun.run(new byte[0], words.toArray(String[]::new));
   }
 
-  String ok(String name, String... command) {
+  public String ok(String name, String... command) {
     Output output = run(name, command);
     assertEquals(0, output.exit(), () -> List.of(command) + ": " + output);
     return output.out();
   }
 
   /** The error of a command that must fail. */
-  String refused(String name, String... command) {
+  public String refused(String name, String... command) {
     Output output = run(name, command);
     assertNotEquals(0, output.exit(), () -> List.of(command) + ": " + output);
     return output.err();
