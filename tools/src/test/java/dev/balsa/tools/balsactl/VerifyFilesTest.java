@@ -25,7 +25,10 @@ class VerifyFilesTest {
 
   @TempDir Path directory;
 
-  /** Starts members; the first has all keys in a table file. */
+  /**
+   * Starts members; the first has all keys in a table file. The values fill most of it, because its
+   * dictionary is read only when it is opened.
+   */
   private EmbeddedBalsa start(int members) {
     EmbeddedBalsa balsa =
         EmbeddedBalsa.builder()
@@ -35,7 +38,7 @@ class VerifyFilesTest {
             .flag("balsa-verify-interval", "0")
             .start();
     for (int i = 0; i < 20; i++) {
-      balsa.client().kv().put("k" + i, new Random(i).ints(40).boxed().toList().toString()).await();
+      balsa.client().kv().put("k" + i, new Random(i).ints(600).boxed().toList().toString()).await();
     }
     assertEquals(0, new Ctl(balsa.member(0).endpoint()).balsactl("", "get", "k19").exit());
     balsa.member(0).stop();
