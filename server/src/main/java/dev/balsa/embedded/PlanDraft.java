@@ -63,7 +63,8 @@ final class PlanDraft {
         remote
             || !ports.isEmpty()
             || flags.keySet().stream().anyMatch(flag -> flag.startsWith("listen-")),
-        remote || home.isPresent());
+        remote || home.isPresent(),
+        home.orElse(Path.of("")));
     boolean temporary = home.isEmpty() || temporaryDirectory.isPresent();
     System.Logger logger = log.orElseGet(() -> defaultLog(joins));
     if (joins && !temporary && !flags.containsKey(JoinSettings.EPHEMERAL.name())) {

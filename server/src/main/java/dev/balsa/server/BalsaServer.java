@@ -86,7 +86,7 @@ public final class BalsaServer implements AutoCloseable {
    *     or the disk fails; the message is one line for the operator
    */
   public static BalsaServer start(BalsaConfig config) throws IOException {
-    LibraryCheck.require(true, true);
+    LibraryCheck.require(true, true, config.dataDir());
     try {
       return start(config, ServerPlatform.ofTheMachine(config));
     } catch (RestartRequiredException filesExchanged) {

@@ -2,6 +2,8 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.api.GrpcVersions;
 import dev.balsa.mvcc.backend.RocksVersion;
+import dev.balsa.server.platform.env.NetworkLibraries;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -17,9 +19,13 @@ public final class LibraryCheck {
    *
    * @param ports whether it opens a port
    * @param files whether its store is in files
+   * @param own where native libraries may be unpacked if the temporary directory is unusable
    * @throws IllegalStateException with the lines for Maven and Gradle that correct a version
    */
-  public static void require(boolean ports, boolean files) {
+  public static void require(boolean ports, boolean files, Path own) {
+    if (ports) { // the check initializes Netty, which looks for its libraries only once
+      NetworkLibraries.load(own);
+    }
     Optional<String> conflict = ports ? GrpcVersions.conflict() : Optional.empty();
     conflict = conflict.or(() -> files ? RocksVersion.conflict() : Optional.empty());
     if (conflict.isPresent()) {

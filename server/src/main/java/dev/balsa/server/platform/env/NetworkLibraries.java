@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.api.NettyDefaults;
 import dev.balsa.client.tls.TlsLibrary;
 import dev.balsa.mvcc.backend.ExecutableDirectory;
 import dev.balsa.server.platform.logging.Log;
@@ -40,6 +41,7 @@ public final class NetworkLibraries {
     if (System.getProperty(PLACE) != null || areOnLibraryPath()) {
       return;
     }
+    NettyDefaults.apply();
     Path existing = own.toAbsolutePath();
     while (existing.getParent() != null && !Files.isDirectory(existing)) {
       existing = existing.getParent();
