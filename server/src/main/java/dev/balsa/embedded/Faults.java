@@ -105,6 +105,9 @@ public final class Faults {
    * <p>A lease that a client keeps alive survives only if a keep-alive arrives before the leader
    * looks at its clock, which is a matter of chance. To end a lease for certain, use {@link
    * #expireLease}.
+   *
+   * <p>A new lease counts from when the leader applies its grant, which may be after a follower has
+   * answered. Ask for its remaining time first to be sure that it has started.
    */
   public void advanceClock(Duration by) {
     if (by.isNegative()) {

@@ -179,6 +179,8 @@ class FaultsTest {
   void timePassesWhenTheClockIsMoved() {
     long lease = client.leases().grantUnattended(Duration.ofMinutes(10)).await();
     client.kv().put(Put.of("mine", "1").withLease(lease)).await();
+    // The lease counts from when the leader applies its grant, and a follower may answer sooner.
+    assertTrue(client.leases().info(lease).await().remainingSeconds() > 301);
     faults.advanceClock(Duration.ofMinutes(5));
     assertEquals("1", get("mine"));
     assertTrue(client.leases().info(lease).await().remainingSeconds() <= 301);
