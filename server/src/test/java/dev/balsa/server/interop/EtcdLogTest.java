@@ -142,7 +142,8 @@ class EtcdLogTest {
   @Test
   void anAlarmRaisedByTheServerTakesEffectWhenTheLogIsApplied() {
     stop();
-    start("--bcrypt-cost=4", "--quota-backend-bytes=" + QUOTA_BYTES);
+    // etcd counts only what it has committed to its file, by default every 100 ms.
+    start("--bcrypt-cost=4", "--quota-backend-bytes=" + QUOTA_BYTES, "--backend-batch-limit=1");
     try (EtcdUsers users = EtcdUsers.make(etcd)) {
       PutRequest put =
           PutRequest.newBuilder()

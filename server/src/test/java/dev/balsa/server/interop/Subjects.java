@@ -23,12 +23,13 @@ public final class Subjects {
         "--election-timeout=" + ELECTION_TIMEOUT.toMillis());
   }
 
-  /** The same with a limit to the size of its store. */
+  /** The same with a limit to the size of its store, against which every write counts at once. */
   static Subject etcdWithQuota(long bytes) {
     return EtcdProcess.start(
         "--heartbeat-interval=" + HEARTBEAT.toMillis(),
         "--election-timeout=" + ELECTION_TIMEOUT.toMillis(),
-        "--quota-backend-bytes=" + bytes);
+        "--quota-backend-bytes=" + bytes,
+        "--backend-batch-limit=1");
   }
 
   /** Balsa with a limit to the size of its store. */
