@@ -153,7 +153,7 @@
     <interop.seed>20261221</interop.seed>
     <!-- The number of random requests in those tests. -->
     <interop.requests>4000</interop.requests>
-    <!-- The fuzz tests' seed, or "random", and the factor for their number of cases. -->
+    <!-- The seed of tests with random input, or "random", and the factor for the fuzz tests' number of cases. -->
     <fuzz.seed>1</fuzz.seed>
     <fuzz.scale>1</fuzz.scale>
     <!-- Tests that take long have this tag, and only run with -Pextended. -->

@@ -80,7 +80,7 @@ class DeadlineMonitorTest {
 
   @Test
   void eachRequestExpiresOnceAndNotBeforeItsDeadline() throws InterruptedException {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("fuzz.seed", new Random().nextLong());
     Random random = new Random(seed);
     List<Request> requests =
         IntStream.range(0, 500)

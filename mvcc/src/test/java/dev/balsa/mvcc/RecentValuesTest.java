@@ -91,7 +91,7 @@ final class RecentValuesTest {
   @Test
   void theCacheStaysWithinItsByteLimitAndKeepsTheNewestValue() {
     RecentValues recent = new RecentValues(1 << 10, 500, 20_000);
-    long seed = new SplittableRandom(System.nanoTime()).nextLong();
+    long seed = Long.getLong("fuzz.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     for (int revision = 1; revision < 20_000; revision++) {
       recent.put(0, version(random.nextInt(3_000), revision, random.nextInt(400)));

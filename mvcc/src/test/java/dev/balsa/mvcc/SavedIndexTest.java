@@ -163,7 +163,7 @@ class SavedIndexTest {
   }
 
   private void compareLoadedWithRebuilt(int enoughUsed) {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("fuzz.seed", new Random().nextLong());
     Random random = new Random(seed);
     int used = 0;
     for (int run = 0; run < 150 && used < enoughUsed; run++) {

@@ -16,7 +16,7 @@ class LinearizabilityTest {
 
   @Test
   void randomCorrectRunsOfEveryShapeAreAcceptedByEveryChecker() {
-    long first = new Random().nextLong();
+    long first = Long.getLong("fuzz.seed", new Random().nextLong());
     Undecided undecided = new Undecided(RUNS);
     for (long seed = first; seed < first + RUNS; seed++) {
       RandomRun.Shape shape = RandomRun.Shape.random(new Random(seed));

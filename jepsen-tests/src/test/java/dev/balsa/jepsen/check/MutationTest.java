@@ -18,7 +18,7 @@ class MutationTest {
 
   @Test
   void detectsAnImpossibleResponse() {
-    long first = new Random().nextLong();
+    long first = Long.getLong("fuzz.seed", new Random().nextLong());
     Undecided undecided = new Undecided(RUNS);
     for (long seed = first; seed < first + RUNS; seed++) {
       Random random = new Random(seed);
@@ -33,7 +33,7 @@ class MutationTest {
 
   @Test
   void searchAgreesWithBruteForceOnTinyHistories() {
-    long first = new Random().nextLong();
+    long first = Long.getLong("fuzz.seed", new Random().nextLong());
     int rejected = 0;
     for (long seed = first; seed < first + TINY_RUNS; seed++) {
       Random random = new Random(seed);

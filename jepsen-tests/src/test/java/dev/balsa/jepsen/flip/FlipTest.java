@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 class FlipTest {
 
   private static final int BYTES = Integer.getInteger("flip.bytes", 20);
-  private static final long SEED = Long.getLong("flip.seed", new Random().nextLong());
+  private static final long SEED = Long.getLong("fuzz.seed", new Random().nextLong());
 
   @Test
   void aMemberNeverServesCorruptedData() throws IOException, InterruptedException {
-    System.out.println("flip test: -Dflip.seed=" + SEED + " -Dflip.bytes=" + BYTES);
+    System.out.println("flip test: -Dfuzz.seed=" + SEED + " -Dflip.bytes=" + BYTES);
     Path root = Scratch.directory("flip");
     try {
       DataDirectoryFixture image = DataDirectoryFixture.killed(root.resolve("image"));

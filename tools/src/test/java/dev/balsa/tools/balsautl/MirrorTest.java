@@ -42,7 +42,7 @@ class MirrorTest extends OwnDirectory {
   private static final int CHANGES_PER_RUN = 400;
   private static final long TIMEOUT_SECONDS = 120;
 
-  private final long seed = Long.getLong("mirror.seed", System.nanoTime());
+  private final long seed = Long.getLong("fuzz.seed", System.nanoTime());
   private final Random random = new Random(seed);
 
   /** One run of a mirror between two servers. */
@@ -112,7 +112,7 @@ class MirrorTest extends OwnDirectory {
   @Test
   void aRepeatedlyKilledMirrorReplicatesEveryEtcdChangeOnceAndInOrder() throws Exception {
     OnPath.assume("etcd", "etcdctl");
-    System.out.println("mirror: -Dmirror.seed=" + seed);
+    System.out.println("mirror: -Dfuzz.seed=" + seed);
     try (ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd"));
         BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
         HeldState source = new HeldState(etcd.clientPort());
@@ -175,7 +175,7 @@ class MirrorTest extends OwnDirectory {
   @Test
   void copiesAgainIntoEtcdAfterMissedChangesWereCompacted() throws Exception {
     OnPath.assume("etcd", "etcdctl");
-    System.out.println("mirror: -Dmirror.seed=" + seed);
+    System.out.println("mirror: -Dfuzz.seed=" + seed);
     try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
         ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd"));
         HeldState source = new HeldState(balsa.clientPort());

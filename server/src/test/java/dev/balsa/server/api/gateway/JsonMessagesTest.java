@@ -172,7 +172,7 @@ class JsonMessagesTest {
 
   @Test
   void parsesOrRejectsArbitraryInput() {
-    long seed = Long.getLong("balsa.seed", System.nanoTime());
+    long seed = Long.getLong("fuzz.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     String[] parts = {
       "{",

@@ -62,7 +62,7 @@ class FrameGathererTest {
 
   @Test
   void noByteIsLostOrMovedWhateverTheSizes() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("fuzz.seed", new Random().nextLong());
     Random random = new Random(seed);
     ByteBuf expected = Unpooled.buffer();
     List<ChannelFuture> writes = new ArrayList<>();

@@ -79,7 +79,7 @@ class IndexFileTest {
 
   @Test
   void aCrashAtAnyPointLeavesAConsistentIndex() throws IOException {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("fuzz.seed", new Random().nextLong());
     int crashes = 0;
     int fresh = 0;
     for (long operation = 1; operation <= crashes + 1L; operation++) {
