@@ -72,6 +72,8 @@ class UnreadAnswersTest {
     reader = channel();
     sleeper = channel();
     KVGrpc.newBlockingStub(reader).put(put(false));
+    // Calls that are started before a channel has connected can overtake each other.
+    KVGrpc.newBlockingStub(sleeper).range(rangeOf("none").build());
   }
 
   private ManagedChannel channel() {
