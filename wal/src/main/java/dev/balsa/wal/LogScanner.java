@@ -14,6 +14,9 @@ import java.util.List;
  */
 final class LogScanner {
 
+  /** An empty length field after the last record shows that no record was cut off. */
+  static final int ZERO_END_BYTES = FrameHeader.LENGTH_FIELD_BYTES;
+
   private final List<DiskFile> segments;
   private final RollingCrc crc = new RollingCrc();
   private int current = -1;
@@ -115,6 +118,23 @@ final class LogScanner {
             && TornTailDetector.contentEnd(file(), reader.end()) == reader.end();
     if (!clean) {
       throw new WalDamagedException(file().path(), reader.end(), problem);
+    }
+  }
+
+  /**
+   * A segment has its full length before a record is written to it, so no crash leaves records that
+   * reach the end of a shorter file. Call this after the scan.
+   *
+   * @param isNew whether this is a new log without entries, which is the exception
+   */
+  void requirePreallocated(long segmentBytes, boolean isNew) throws IOException {
+    long size = file().sizeBytes();
+    if (size < segmentBytes && !isNew && (torn != null || size - end() < ZERO_END_BYTES)) {
+      throw new WalDamagedException(
+          file().path(),
+          size,
+          "the file was cut below its preallocated %d bytes, so acknowledged writes may be missing"
+              .formatted(segmentBytes));
     }
   }
 

@@ -18,9 +18,6 @@ final class Recovery {
 
   private static final int COPY_BYTES = 1 << 18;
 
-  /** An empty length field after the last record shows that no record was cut off. */
-  private static final int ZERO_END_BYTES = FrameHeader.LENGTH_FIELD_BYTES;
-
   private final Disk disk;
   private final WalConfig config;
   private final List<Segment> segments;
@@ -72,26 +69,10 @@ final class Recovery {
     endsInSyncMark = torn == null && lastType == RecordType.CRC;
     replay.end(scanner);
     if (sameLength && disk.replacesOpenFiles()) {
-      requirePreallocated(scanner.torn() != null);
+      boolean isNew = endsInSyncMark && last().name().sequence() == 0 && replay.entries().isEmpty();
+      scanner.requirePreallocated(config.segmentBytes(), isNew);
     }
     prepareLast(torn);
-  }
-
-  /**
-   * A segment has its full length before a record is written to it, so no crash leaves records that
-   * reach the end of a shorter file. The exception is a new log, which has no entries.
-   */
-  private void requirePreallocated(boolean torn) throws IOException {
-    DiskFile file = last().file();
-    long size = file.sizeBytes();
-    boolean isNew = endsInSyncMark && last().name().sequence() == 0 && replay.entries().isEmpty();
-    if (size < config.segmentBytes() && !isNew && (torn || size - scanner.end() < ZERO_END_BYTES)) {
-      throw new WalDamagedException(
-          file.path(),
-          size,
-          "the file was cut below its preallocated %d bytes, so acknowledged writes may be missing"
-              .formatted(config.segmentBytes()));
-    }
   }
 
   /**
@@ -134,7 +115,7 @@ final class Recovery {
   /** Only the sync mark at the end, and zeros after it, may not have been synced. */
   private void rewriteUnsyncedEnd() throws IOException {
     DiskFile file = last().file();
-    file.resize(endsInSyncMark ? end + ZERO_END_BYTES : end);
+    file.resize(endsInSyncMark ? end + LogScanner.ZERO_END_BYTES : end);
     file.resize(Math.max(end, config.segmentBytes()));
     copy(file, file, syncedEnd, end);
     file.sync();

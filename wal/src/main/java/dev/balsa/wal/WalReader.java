@@ -20,8 +20,15 @@ public final class WalReader implements Closeable {
   private final List<DiskFile> files;
   private final LogScanner scanner;
 
-  private WalReader(List<DiskFile> files) {
+  /** The length below which the last segment counts as cut; 0 if any length is accepted. */
+  private final long preallocatedBytes;
+
+  private RecordType lastType;
+  private boolean hasEntries;
+
+  private WalReader(List<DiskFile> files, long preallocatedBytes) {
     this.files = files;
+    this.preallocatedBytes = preallocatedBytes;
     this.scanner = new LogScanner(files);
   }
 
@@ -33,6 +40,20 @@ public final class WalReader implements Closeable {
    * @throws WalDamagedException if a segment is missing in the middle
    */
   public static WalReader open(Disk disk, Path directory) throws IOException {
+    return open(disk, directory, 0);
+  }
+
+  /**
+   * As {@link #open}, but a last segment that was cut short is damage, as it is for {@link
+   * Wal#openPreallocated}.
+   */
+  public static WalReader openPreallocated(Disk disk, Path directory, WalConfig config)
+      throws IOException {
+    return open(disk, directory, disk.replacesOpenFiles() ? config.segmentBytes() : 0);
+  }
+
+  private static WalReader open(Disk disk, Path directory, long preallocatedBytes)
+      throws IOException {
     List<DiskFile> files = new ArrayList<>();
     try {
       for (SegmentName name : LogDirectory.segments(disk, directory)) {
@@ -42,7 +63,7 @@ public final class WalReader implements Closeable {
       LogDirectory.closeAll(files);
       throw e;
     }
-    return new WalReader(files);
+    return new WalReader(files, preallocatedBytes);
   }
 
   /** The segments, in order. */
@@ -58,8 +79,13 @@ public final class WalReader implements Closeable {
    */
   public WalRecord next() throws IOException {
     if (!scanner.next()) {
+      boolean endsInSyncMark = scanner.torn() == null && lastType == RecordType.CRC;
+      scanner.requirePreallocated(
+          preallocatedBytes, endsInSyncMark && files.size() == 1 && !hasEntries);
       return null;
     }
+    lastType = scanner.type();
+    hasEntries |= lastType == RecordType.ENTRY;
     return new WalRecord(
         scanner.type(),
         scanner.file().path(),

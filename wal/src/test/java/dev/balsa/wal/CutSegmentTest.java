@@ -57,4 +57,32 @@ class CutSegmentTest {
     assertEquals(List.of(0), lossy);
     assertTrue(intact > 1_000, "a cut in the zeros does no harm");
   }
+
+  @Test
+  void aReaderRefusesTheSameCutsAsRecovery() throws IOException {
+    for (int length = 0; length <= CONFIG.segmentBytes(); length++) {
+      Disk disk = logCutTo(length);
+      assertEquals(isReadable(disk), isRecoverable(disk), "cut to " + length);
+    }
+  }
+
+  private static boolean isReadable(Disk disk) throws IOException {
+    try (WalReader reader = WalReader.openPreallocated(disk, DIRECTORY, CONFIG)) {
+      while (reader.next() != null) {
+        // until the end, where a cut shows
+      }
+      return true;
+    } catch (WalDamagedException refused) {
+      return false;
+    }
+  }
+
+  private static boolean isRecoverable(Disk disk) throws IOException {
+    try {
+      Wal.openPreallocated(disk, DIRECTORY, CONFIG).wal().close();
+      return true;
+    } catch (WalDamagedException refused) {
+      return false;
+    }
+  }
 }

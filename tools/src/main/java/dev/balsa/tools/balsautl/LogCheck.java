@@ -1,6 +1,7 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.raft.HardState;
+import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.WalDamagedException;
 import dev.balsa.wal.WalReader;
 import dev.balsa.wal.WalRecord;
@@ -23,7 +24,7 @@ final class LogCheck {
 
   static LogCheck read(Disk disk, Path walDir) throws IOException {
     LogCheck check = new LogCheck();
-    try (WalReader reader = WalReader.open(disk, walDir)) {
+    try (WalReader reader = WalReader.openPreallocated(disk, walDir, WalConfig.DEFAULT)) {
       for (WalRecord record = reader.next(); record != null; record = reader.next()) {
         check.note(record);
       }
