@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.balsa.programs.Etcdctl.Output;
-import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
+import dev.balsa.programs.cluster.LiveCluster;
+import dev.balsa.programs.cluster.MemberFlags;
 import dev.balsa.tools.balsactl.BalsaCtlRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,7 @@ class RollbackTest {
 
   private final List<ServerProcess> members = new ArrayList<>();
   private final Map<String, String> written = new TreeMap<>();
+  @AutoClose private LiveCluster cluster;
   private Path previous;
   private boolean embedded;
   private String lease;
@@ -59,11 +61,6 @@ class RollbackTest {
     String checkout = System.getProperty("balsa.previous", "");
     assumeFalse(checkout.isEmpty(), "set -Dbalsa.previous to a build of the previous release");
     previous = Path.of(checkout).toAbsolutePath();
-  }
-
-  @AfterEach
-  void stopMembers() {
-    members.forEach(ServerProcess::close);
   }
 
   @Test
@@ -200,29 +197,22 @@ class RollbackTest {
   }
 
   /** The logs are short, so that a member that was down needs a snapshot. */
-  private void describe(int size, boolean selfManaging, String... more) {
-    int[] ports = Ports.free(2 * size);
+  private void describe(int size, boolean selfManaging, String... more) throws IOException {
+    cluster = LiveCluster.direct(CURRENT, directory, size);
     String peers =
-        IntStream.range(0, size)
-            .mapToObj(i -> (selfManaging ? "" : "m" + i + "=") + Ports.url(ports[size + i]))
-            .collect(Collectors.joining(","));
+        IntStream.range(0, size).mapToObj(cluster::peerUrl).collect(Collectors.joining(","));
     for (int i = 0; i < size; i++) {
-      List<String> flags = new ArrayList<>(List.of(more));
-      flags.add("--name=m" + i);
-      flags.add("--initial-advertise-peer-urls=" + Ports.url(ports[size + i]));
-      flags.add((selfManaging ? "--balsa-join=" : "--initial-cluster=") + peers);
-      flags.addAll(List.of("--snapshot-count=10", "--snapshot-catchup-entries=2"));
-      flags.addAll(List.of("--balsa-backup-dir=" + backups(i), "--balsa-backup-lag=1s"));
-      Path data = directory.resolve("m" + i);
-      members.add(
-          new ServerProcess(
-              CURRENT,
-              data,
-              ports[i],
-              ports[size + i],
-              flags,
-              directory.resolve("m" + i + ".log"),
-              Map.of("BALSA_JAVA_OPTS", "-XX:TieredStopAtLevel=1")));
+      MemberFlags flags =
+          cluster
+              .flags(i)
+              .plus(List.of(more))
+              .plus(List.of("--snapshot-count=10", "--snapshot-catchup-entries=2"))
+              .plus(List.of("--balsa-backup-dir=" + backups(i), "--balsa-backup-lag=1s"));
+      if (selfManaging) {
+        flags = flags.without("--initial-cluster").with("--balsa-join", peers);
+      }
+      cluster.reconfigure(i, CURRENT, flags);
+      members.add(cluster.process(i));
     }
   }
 
@@ -388,7 +378,7 @@ class RollbackTest {
 
   private String log(int member) {
     try {
-      return Files.readString(directory.resolve("m" + member + ".log"));
+      return cluster.logOf(member);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -4,7 +4,7 @@ import dev.balsa.jepsen.check.AuditTrail;
 import dev.balsa.jepsen.history.Operation;
 import dev.balsa.jepsen.history.RunHistory;
 import dev.balsa.jepsen.live.client.Journal;
-import dev.balsa.jepsen.live.cluster.LiveCluster;
+import dev.balsa.programs.cluster.LiveCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.balsa.jepsen.live.scenario;
 
-import dev.balsa.jepsen.live.cluster.MemberFlags;
+import dev.balsa.programs.cluster.MemberFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.client.HealthViews;
 import dev.balsa.jepsen.live.client.LiveWorkload;
-import dev.balsa.jepsen.live.cluster.LiveCluster;
 import dev.balsa.jepsen.live.cluster.SlowSyncs;
+import dev.balsa.programs.cluster.LiveCluster;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Member;
 import io.grpc.StatusRuntimeException;

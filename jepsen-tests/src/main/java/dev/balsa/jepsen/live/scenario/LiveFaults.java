@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.api.StatusResponse;
-import dev.balsa.jepsen.live.cluster.Links;
 import dev.balsa.programs.ServerProcess;
+import dev.balsa.programs.cluster.Links;
 import java.io.IOException;
 import java.util.List;
 

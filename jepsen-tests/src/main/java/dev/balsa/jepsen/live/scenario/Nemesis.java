@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.live.scenario;
 
-import dev.balsa.jepsen.live.cluster.FakeClock;
 import dev.balsa.jepsen.live.cluster.LoopDisk;
 import dev.balsa.programs.OnPath;
+import dev.balsa.programs.cluster.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.api.StatusResponse;
-import dev.balsa.jepsen.live.cluster.LiveCluster;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.cluster.LiveCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.balsa.jepsen.live.scenario;
 
-import dev.balsa.jepsen.live.cluster.MemberFlags;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
+import dev.balsa.programs.cluster.MemberFlags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

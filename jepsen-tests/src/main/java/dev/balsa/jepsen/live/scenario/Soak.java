@@ -1,7 +1,7 @@
 package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.client.LiveWorkload;
-import dev.balsa.jepsen.live.cluster.FakeClock;
+import dev.balsa.programs.cluster.FakeClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.balsa.jepsen.live.cluster;
+package dev.balsa.programs.cluster;
 
 import java.util.List;
 import java.util.Optional;

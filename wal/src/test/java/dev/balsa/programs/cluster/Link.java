@@ -1,4 +1,4 @@
-package dev.balsa.jepsen.live.cluster;
+package dev.balsa.programs.cluster;
 
 /**
  * The traffic from one member to another, regardless of which one opened the connection.

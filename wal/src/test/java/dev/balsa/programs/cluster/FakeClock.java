@@ -1,4 +1,4 @@
-package dev.balsa.jepsen.live.cluster;
+package dev.balsa.programs.cluster;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

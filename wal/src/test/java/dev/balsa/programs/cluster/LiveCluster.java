@@ -1,4 +1,4 @@
-package dev.balsa.jepsen.live.cluster;
+package dev.balsa.programs.cluster;
 
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
