@@ -31,4 +31,4 @@ jobs:
         run: |
           git worktree add "$RUNNER_TEMP/previous" 182f6760
           mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package
-      - run: mvn -B -ntp verify -Pextended -Dbalsa.previous="$RUNNER_TEMP/previous"
+      - run: mvn -B -ntp verify -Pextended -Dfuzz.seed=random -Dbalsa.previous="$RUNNER_TEMP/previous"

@@ -1,0 +1,2 @@
+/** The seeds of property tests, for every module that has some. */
+package dev.balsa.seeds;
