@@ -494,6 +494,13 @@
       <dependencies>
         <dependency>
           <groupId>dev.balsa</groupId>
+          <artifactId>balsa-raft</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.balsa</groupId>
           <artifactId>balsa-wal</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
@@ -616,6 +623,25 @@
                       <outputDirectory>${project.build.directory}/other-versions/newest</outputDirectory>
                     </artifactItem>
                   </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- For the tests in tools that need a cluster. -->
+                <id>test-jar</id>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/ServerCluster*.class</include>
+                    <include>**/ShiftedClock.class</include>
+                    <include>**/Calls.class</include>
+                  </includes>
                 </configuration>
               </execution>
             </executions>

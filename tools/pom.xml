@@ -172,6 +172,13 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <!-- Validates the manifests in deploy. Only the model classes are needed, and they depend on Gson alone. -->
         <dependency>
           <groupId>io.kubernetes</groupId>

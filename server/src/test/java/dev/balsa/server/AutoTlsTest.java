@@ -34,7 +34,7 @@ class AutoTlsTest extends ServerCluster {
   }
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(
             MemberSettings.LISTEN_CLIENT_URLS,

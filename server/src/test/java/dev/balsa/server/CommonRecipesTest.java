@@ -26,7 +26,7 @@ class CommonRecipesTest extends ServerCluster {
   }
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(
             MemberSettings.LISTEN_CLIENT_URLS,

@@ -39,7 +39,7 @@ class CorruptionTest extends ServerCluster {
   private boolean compactCheck;
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(GuardSettings.CORRUPT_CHECK_TIME, checkTime)
         .set(GuardSettings.COMPACT_HASH_CHECK_TIME, Duration.ofMillis(300))

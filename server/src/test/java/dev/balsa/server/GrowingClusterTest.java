@@ -3,6 +3,7 @@ package dev.balsa.server;
 import static dev.balsa.server.api.services.Calls.fails;
 import static dev.balsa.server.api.services.Calls.putOf;
 import static dev.balsa.server.api.services.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.withRetries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -38,7 +39,7 @@ class GrowingClusterTest extends ServerCluster {
   private String authToken = "simple";
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder.set(AuthSettings.AUTH_TOKEN, authToken);
   }
 

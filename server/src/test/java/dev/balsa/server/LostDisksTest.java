@@ -8,21 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.MemberAddRequest;
 import dev.balsa.api.MemberRemoveRequest;
-import dev.balsa.programs.OnPath;
-import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
-import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.config.PeerTlsSettings;
 import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -31,38 +23,23 @@ class LostDisksTest extends ServerCluster {
 
   private boolean forceNewCluster;
 
-  @Override
-  String peerScheme() {
-    return "https";
+  LostDisksTest() {
+    peerAutoTls = true;
   }
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
-        .set(PeerTlsSettings.PEER_AUTO_TLS, true)
         .set(ClusterSettings.STRICT_RECONFIG_CHECK, false)
         .set(UnsafeSettings.FORCE_NEW_CLUSTER, forceNewCluster);
   }
 
   @Test
   void wipedMembersOfAClusterThatCameFromEtcdAreRefused() throws Exception {
-    OnPath.assume("etcd");
-    List<ServerProcess> etcds = new ArrayList<>();
-    try {
-      for (int i = 0; i < SIZE; i++) {
-        etcds.add(etcd(i));
-        etcds.get(i).launch();
-      }
-      for (ServerProcess etcd : etcds) {
-        etcd.awaitReady();
-        etcd.awaitClusterVersion();
-      }
-      for (int i = 0; i < SIZE; i++) {
-        etcds.get(i).close();
-        start(i);
-      }
-    } finally {
-      etcds.forEach(ServerProcess::close);
+    startEtcds();
+    for (int i = 0; i < SIZE; i++) {
+      killEtcd(i);
+      start(i);
     }
     put(2, "key", "value");
     wipe(0);
@@ -70,18 +47,6 @@ class LostDisksTest extends ServerCluster {
 
     assertRefused(0, "has already been bootstrapped");
     assertRefused(1, "has already been bootstrapped");
-  }
-
-  private ServerProcess etcd(int i) {
-    List<String> flags =
-        List.of(
-            "--name=m" + i,
-            "--peer-auto-tls",
-            "--listen-peer-urls=" + peerUrl(i),
-            "--initial-advertise-peer-urls=" + peerUrl(i),
-            "--initial-cluster=" + config(i).initialCluster());
-    return new ServerProcess(
-        Path.of("etcd"), config(i).dataDir(), Ports.free(), peerPort(i), flags, null, Map.of());
   }
 
   @Test

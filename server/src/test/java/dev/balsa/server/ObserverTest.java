@@ -4,6 +4,7 @@ import static dev.balsa.server.api.services.Calls.bytes;
 import static dev.balsa.server.api.services.Calls.fails;
 import static dev.balsa.server.api.services.Calls.putOf;
 import static dev.balsa.server.api.services.Calls.rangeOf;
+import static dev.balsa.server.api.services.Calls.withRetries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -63,7 +64,7 @@ class ObserverTest extends ServerCluster {
   private static final int SECOND_OBSERVER = 2;
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(ClusterSettings.OBSERVER, true)
         .set(ClientTlsSettings.AUTO_TLS, true)

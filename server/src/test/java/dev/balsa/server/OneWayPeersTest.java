@@ -1,5 +1,6 @@
 package dev.balsa.server;
 
+import static dev.balsa.server.api.services.Calls.withRetries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +44,7 @@ class OneWayPeersTest extends ServerCluster {
   }
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(PeerTlsSettings.PEER_CERT_FILE, keys.certificate().toString())
         .set(PeerTlsSettings.PEER_KEY_FILE, keys.key().toString())
@@ -54,7 +55,7 @@ class OneWayPeersTest extends ServerCluster {
   }
 
   @Override
-  String peerUrl(int i) {
+  public String peerUrl(int i) {
     return i == UNREACHABLE ? peerScheme() + "://127.0.0.1:" + firewall.port() : super.peerUrl(i);
   }
 

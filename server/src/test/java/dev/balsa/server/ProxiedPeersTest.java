@@ -58,7 +58,7 @@ class ProxiedPeersTest extends ServerCluster {
   }
 
   @Override
-  String peerUrl(int i) {
+  public String peerUrl(int i) {
     return Ports.url(proxyPorts[i]);
   }
 
@@ -68,7 +68,7 @@ class ProxiedPeersTest extends ServerCluster {
   }
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(MemberSettings.SNAPSHOT_COUNT, 10L)
         .set(MemberSettings.SNAPSHOT_CATCHUP_ENTRIES, 5L);

@@ -43,7 +43,7 @@ class RegistryClusterTest extends ServerCluster {
   private String elsewhere;
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(ClusterSettings.INITIAL_CLUSTER, "")
         .set(DiscoverySettings.DISCOVERY_ENDPOINTS, DOWN + "," + registryUrl())

@@ -42,7 +42,7 @@ class SecuredClusterTest extends ServerCluster {
   }
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(
             MemberSettings.LISTEN_CLIENT_URLS,

@@ -2,7 +2,7 @@ package dev.balsa.server;
 
 import static dev.balsa.server.api.services.Calls.putOf;
 import static dev.balsa.server.api.services.Calls.rangeOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static dev.balsa.server.api.services.Calls.withRetries;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.common.base.Throwables;
@@ -13,24 +13,18 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.OnPath;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.member.ClusterView;
-import dev.balsa.server.platform.env.Clock;
-import dev.balsa.server.platform.env.SystemEnvironment;
-import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.MemberInfo;
-import dev.balsa.server.storage.encryption.DataEncryption;
-import dev.balsa.server.storage.store.StoreDirectory;
-import dev.balsa.wal.disk.FileDisk;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -55,7 +49,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,32 +58,33 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Servers in this JVM, with real ports, threads and files. A member has a name and runs in a slot.
  * {@link #startThree} starts a cluster that manages its own membership. {@link #form} starts one
- * with fixed members, which tests address by number: member 0 is {@code m0} in slot 0.
+ * with fixed members, which tests address by number: member 0 is {@code m0} in slot 0. Those can
+ * also be processes of a real etcd, and change from one to the other.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-abstract class ServerCluster {
+public abstract class ServerCluster {
 
   static final int SIZE = 3;
 
   private static final int SLOTS = 6;
   private static final long WAIT_SECONDS = 60;
 
-  /**
-   * Errors that clients get while leadership or a connection changes, or while members are not
-   * healthy yet.
-   */
-  private static final Set<String> PASSING =
-      Set.of(
-          EtcdError.UNHEALTHY.text(),
-          EtcdError.LEARNER_NOT_READY.text(),
-          EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
+  /** To use another etcd: {@code -Dswap.etcd=/opt/etcd-3.7.1/etcd}. */
+  private static final Path ETCD = Path.of(System.getProperty("swap.etcd", "etcd"));
 
-  @TempDir Path directory;
+  @TempDir protected Path directory;
+
+  /** The number of fixed members in {@code --initial-cluster}. */
+  protected int founders = SIZE;
+
+  /** Whether fixed members talk over TLS, with certificates that they generate. */
+  protected boolean peerAutoTls;
 
   /** A slot is an address: a peer port and a client port. */
   private final int[] ports = Ports.free(2 * SLOTS);
 
   private final Map<String, Start> starts = new ConcurrentHashMap<>();
+  private final Map<Integer, ServerProcess> etcds = new ConcurrentHashMap<>();
   private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   /** Flags for all members that start by name from now on; a later one replaces an earlier one. */
@@ -107,7 +101,7 @@ abstract class ServerCluster {
   }
 
   /** Returns the peer URL that a member advertises. */
-  String peerUrl(int i) {
+  public String peerUrl(int i) {
     return peerScheme() + "://127.0.0.1:" + peerPort(i);
   }
 
@@ -118,11 +112,16 @@ abstract class ServerCluster {
 
   /** Returns the scheme of the peer URLs. */
   String peerScheme() {
-    return "http";
+    return peerAutoTls ? "https" : "http";
   }
 
-  String clientUrl(int slot) {
+  public String clientUrl(int slot) {
     return Ports.url(ports[SLOTS + slot]);
+  }
+
+  /** Returns the data directory of a fixed member. */
+  public Path data(int i) {
+    return directory.resolve(nameOf(i));
   }
 
   final String joinList(int... slots) {
@@ -137,11 +136,12 @@ abstract class ServerCluster {
   }
 
   /** Changes the settings of all members. */
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     // for subclasses
   }
 
-  private BalsaConfig.Builder settings(String name, int slot, List<String> more) {
+  private BalsaConfig.Builder settings(
+      String name, int slot, List<String> more, Map<String, String> variables) {
     List<String> all =
         new ArrayList<>(
             List.of(
@@ -154,11 +154,11 @@ abstract class ServerCluster {
                 "--bcrypt-cost=4",
                 "--unsafe-no-fsync"));
     all.addAll(more);
-    return CommandLine.parse(all, Map.of()).config().toBuilder();
+    return CommandLine.parse(all, variables).config().toBuilder();
   }
 
   BalsaConfig config(int i) {
-    return config(i, "new", 0, 1, 2);
+    return config(i, "new", IntStream.range(0, founders).toArray());
   }
 
   /**
@@ -168,18 +168,18 @@ abstract class ServerCluster {
    * @param listed the members in its {@code --initial-cluster}
    */
   BalsaConfig config(int i, String state, int... listed) {
-    String members =
-        Arrays.stream(listed)
-            .mapToObj(member -> nameOf(member) + "=" + peerUrl(member))
-            .collect(Collectors.joining(","));
     BalsaConfig.Builder builder =
-        settings(nameOf(i), i, List.of())
+        settings(nameOf(i), i, List.of("--peer-auto-tls=" + peerAutoTls), Map.of())
             .set(MemberSettings.LISTEN_PEER_URLS, List.of(URI.create(listenPeerUrl(i))))
             .set(ClusterSettings.INITIAL_ADVERTISE_PEER_URLS, List.of(URI.create(peerUrl(i))))
-            .set(ClusterSettings.INITIAL_CLUSTER, members)
+            .set(ClusterSettings.INITIAL_CLUSTER, listOf(Arrays.stream(listed)))
             .set(ClusterSettings.INITIAL_CLUSTER_STATE, state);
     adjust(builder);
     return builder.build();
+  }
+
+  private String listOf(IntStream members) {
+    return members.mapToObj(i -> nameOf(i) + "=" + peerUrl(i)).collect(Collectors.joining(","));
   }
 
   private static String nameOf(int i) {
@@ -190,7 +190,7 @@ abstract class ServerCluster {
   void start(String name, int slot, String... more) {
     List<String> all = new ArrayList<>(flags);
     all.addAll(List.of(more));
-    BalsaConfig.Builder builder = settings(name, slot, all);
+    BalsaConfig.Builder builder = settings(name, slot, all, Map.of());
     adjust(builder);
     launch(name, slot, builder.build());
   }
@@ -214,6 +214,50 @@ abstract class ServerCluster {
     }
   }
 
+  /** Starts Balsa with more flags on a fixed member's data, after stopping what runs there. */
+  protected void startBalsa(int i, String... more) throws IOException {
+    startBalsa(i, Map.of("ETCD_INITIAL_CLUSTER", listOf(IntStream.range(0, founders))), more);
+  }
+
+  /** The same for a member that finds its cluster by these variables and flags. */
+  public void startBalsa(int i, Map<String, String> variables, String... more) throws IOException {
+    stop(i);
+    List<String> all = flagsOfBoth(i, more);
+    all.add("--downgrade-check-time=100ms");
+    start(i, settings(nameOf(i), i, all, variables).build());
+  }
+
+  /** Starts the founders as etcd, and waits until they serve; skips the test without etcd. */
+  protected void startEtcds(String... more) throws IOException, InterruptedException {
+    OnPath.assume("etcd");
+    for (int i = 0; i < founders; i++) {
+      List<String> all = flagsOfBoth(i, more);
+      all.add("--initial-cluster=" + listOf(IntStream.range(0, founders)));
+      etcds.put(
+          i, new ServerProcess(ETCD, data(i), ports[SLOTS + i], ports[i], all, null, Map.of()));
+      etcds.get(i).launch();
+    }
+    for (ServerProcess etcd : etcds.values()) {
+      etcd.awaitReady();
+      etcd.awaitClusterVersion();
+    }
+  }
+
+  /** Returns the flags that a fixed member has as Balsa and as etcd. */
+  private List<String> flagsOfBoth(int i, String... more) {
+    List<String> all = new ArrayList<>(List.of(more));
+    all.addAll(List.of("--name=" + nameOf(i), "--bcrypt-cost=4", "--peer-auto-tls=" + peerAutoTls));
+    all.add("--listen-peer-urls=" + peerUrl(i));
+    all.add("--initial-advertise-peer-urls=" + peerUrl(i));
+    all.add("--strict-reconfig-check=false"); // spares the seconds until members count as healthy
+    return all;
+  }
+
+  /** Ends the etcd of a fixed member with {@code kill -9}, if it runs. */
+  void killEtcd(int i) {
+    Optional.ofNullable(etcds.remove(i)).ifPresent(ServerProcess::close);
+  }
+
   private void launch(String name, int slot, BalsaConfig config) {
     Start start = new Start(slot, new CompletableFuture<>(), new CompletableFuture<>());
     starts.put(name, start);
@@ -222,42 +266,13 @@ abstract class ServerCluster {
 
   private void run(BalsaConfig config, Start start) {
     try {
-      start.server().complete(BalsaServer.start(config, platform(config), start.cancel()));
+      ServerPlatform platform = new ShiftedClock(clockShift).platformFor(config);
+      start.server().complete(BalsaServer.start(config, platform, start.cancel()));
     } catch (RestartRequiredException e) {
       run(config, start);
     } catch (IOException | RuntimeException e) {
       start.server().completeExceptionally(e);
     }
-  }
-
-  private ServerPlatform platform(BalsaConfig config) {
-    ServerPlatform real = ServerPlatform.ofTheMachine(config);
-    long shift = clockShift.toMillis();
-    Clock wrong =
-        new Clock() {
-          @Override
-          public long nanoTime() {
-            return SystemEnvironment.SYSTEM_CLOCK.nanoTime();
-          }
-
-          @Override
-          public long wallMillis() {
-            return SystemEnvironment.SYSTEM_CLOCK.wallMillis() + shift;
-          }
-        };
-    if (shift == 0) {
-      return real;
-    }
-    DataEncryption encryption = new DataEncryption(config, new FileDisk());
-    real.environment().close();
-    return new ServerPlatform(
-        new SystemEnvironment(config.name(), wrong, encryption.disk(), Thread::new),
-        new StoreDirectory(config, encryption),
-        real.log(),
-        real.peers(),
-        real.inProcessAddress(),
-        real.listens(),
-        real.calls());
   }
 
   /** Starts a, b and c in the first three slots, and waits until they serve. */
@@ -269,7 +284,7 @@ abstract class ServerCluster {
   }
 
   /** Starts three fixed members, and waits until they serve. */
-  void form() throws Exception {
+  protected void form() throws Exception {
     portsAreChosen();
     restartAll();
   }
@@ -279,7 +294,7 @@ abstract class ServerCluster {
     IntStream.range(0, SIZE).forEach(this::server);
   }
 
-  BalsaServer server(int i) {
+  protected BalsaServer server(int i) {
     return server(nameOf(i));
   }
 
@@ -317,7 +332,9 @@ abstract class ServerCluster {
   }
 
   /** Stops a fixed member gracefully, if it runs. */
-  void stop(int i) {
+  protected void stop(int i) {
+    Optional.ofNullable(etcds.get(i)).ifPresent(ServerProcess::terminate);
+    killEtcd(i);
     Optional.ofNullable(channels.remove(i)).ifPresent(ManagedChannel::shutdownNow);
     running(i).ifPresent(BalsaServer::close);
     kill(nameOf(i));
@@ -349,6 +366,7 @@ abstract class ServerCluster {
 
   @AfterEach
   void killAll() {
+    etcds.keySet().forEach(this::killEtcd);
     channels.values().forEach(ManagedChannel::shutdownNow);
     kill(starts.keySet().toArray(String[]::new));
   }
@@ -375,20 +393,6 @@ abstract class ServerCluster {
 
   StatusResponse status(int i) {
     return MaintenanceGrpc.newBlockingStub(channel(i)).status(StatusRequest.getDefaultInstance());
-  }
-
-  /** Retries a call while it fails with a temporary error. */
-  static <T> T withRetries(Supplier<T> call) {
-    while (true) {
-      try {
-        return call.get();
-      } catch (StatusRuntimeException e) {
-        boolean passes =
-            e.getStatus().getCode() == Status.Code.UNAVAILABLE
-                || PASSING.contains(e.getStatus().getDescription());
-        assertTrue(passes, () -> "refused: " + e.getStatus());
-      }
-    }
   }
 
   private BalsaClient connect(String name) {

@@ -28,12 +28,12 @@ class SocketPeersTest extends ServerCluster {
   }
 
   @Override
-  String peerUrl(int i) {
+  public String peerUrl(int i) {
     return scheme + "://" + socket(i);
   }
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     if (member != null) {
       builder
           .set(PeerTlsSettings.PEER_CERT_FILE, member.certificate().toString())

@@ -23,7 +23,7 @@ class SrvClusterTest extends ServerCluster {
   private DnsServer dns;
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(ClusterSettings.INITIAL_CLUSTER, "")
         .set(DiscoverySettings.DISCOVERY_SRV, "balsa.test")

@@ -22,7 +22,7 @@ class VersionMonitorTest extends ServerCluster {
   private String version = "3.7.0";
 
   @Override
-  void adjust(BalsaConfig.Builder builder) {
+  protected void adjust(BalsaConfig.Builder builder) {
     builder
         .set(UnsafeSettings.API_VERSION, version)
         .set(ClusterSettings.DOWNGRADE_CHECK_TIME, Duration.ofMillis(50));

@@ -5,40 +5,40 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
-import dev.balsa.programs.OnPath;
+import dev.balsa.server.ServerCluster;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.ClusterSettings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An operator runs observers with the commands of the guide, and replaces lost voters by them. */
-class ObserverCommandsTest {
+class ObserverCommandsTest extends ServerCluster {
 
-  /** To use another etcd: {@code -Dobserved.etcd=/opt/etcd-3.7.1/etcd}. */
-  private static final Path ETCD = Path.of(System.getProperty("observed.etcd", "etcd"));
-
-  @TempDir private Path directory;
-  @AutoClose private OperatedCluster cluster;
+  private final Operator operator = new Operator(this);
 
   /** The members that the operator's commands are sent to. */
-  private final Set<String> running = new TreeSet<>();
+  private final Set<Integer> running = new TreeSet<>();
+
+  /** Spares the seconds until members count as healthy. */
+  @Override
+  protected void adjust(BalsaConfig.Builder builder) {
+    builder.set(ClusterSettings.STRICT_RECONFIG_CHECK, false);
+  }
 
   private void startVoters() throws Exception {
-    cluster = new OperatedCluster(directory, ETCD, false, "m0", "m1", "m2");
-    cluster.startBalsas("m0", "m1", "m2");
-    running.addAll(List.of("m0", "m1", "m2"));
+    form();
+    running.addAll(List.of(0, 1, 2));
   }
 
   private Output run(String... command) {
-    String endpoints = running.stream().map(cluster::endpoint).collect(Collectors.joining(","));
+    String endpoints = running.stream().map(this::clientUrl).collect(Collectors.joining(","));
     return new Ctl(endpoints).balsactl("", command);
   }
 
@@ -48,40 +48,35 @@ class ObserverCommandsTest {
     return output.out();
   }
 
-  private String url(String name) {
-    return "http://" + cluster.endpoint(name);
-  }
-
   /** Returns the ID of the new observer. */
-  private String addObserver(String name) throws IOException {
-    cluster.addObserver("m0", name);
-    running.add(name);
-    return idOf(name);
+  private String addObserver(int i) throws IOException {
+    operator.addObserver(0, i);
+    running.add(i);
+    return idOf(i);
   }
 
-  private String idOf(String name) {
+  private String idOf(int i) {
     return ok("member", "list")
         .lines()
-        .filter(line -> line.contains(", " + name + ", "))
+        .filter(line -> line.contains(", m" + i + ", "))
         .map(line -> line.substring(0, line.indexOf(',')))
         .findFirst()
         .orElseThrow();
   }
 
-  private void lose(String name) {
-    running.remove(name);
-    cluster.stop(name);
+  private void lose(int i) {
+    running.remove(i);
+    stop(i);
   }
 
   @Test
   void anObserverServesClientsInFrontOfAnEtcd() throws Exception {
-    OnPath.assume("etcd");
-    cluster = new OperatedCluster(directory, ETCD, false, "etcd");
-    cluster.startEtcd("etcd");
-    Ctl atEtcd = new Ctl(cluster.endpoint("etcd"));
+    founders = 1;
+    startEtcds();
+    Ctl atEtcd = new Ctl(clientUrl(0));
     assertEquals("OK\n", atEtcd.balsactl("", "put", "a", "before").out());
-    cluster.addObserver("etcd", "o1");
-    Ctl atObserver = new Ctl(cluster.endpoint("o1"));
+    operator.addObserver(0, 1);
+    Ctl atObserver = new Ctl(clientUrl(1));
     assertEquals("a\nbefore\n", atObserver.balsactl("", "get", "a").out());
     Ctl.Running watch = atObserver.start(Map.of(), "", "watch", "a", "--rev=2");
     for (int i = 0; i < 10; i++) {
@@ -100,7 +95,7 @@ class ObserverCommandsTest {
             .lines()
             .filter(line -> !line.equals("PUT") && !line.equals("a"))
             .collect(Collectors.joining(" ")));
-    cluster.stop("o1");
+    stop(1);
     assertEquals("OK\n", atEtcd.balsactl("", "put", "a", "alone").out());
   }
 
@@ -108,31 +103,31 @@ class ObserverCommandsTest {
   @Tag("extended")
   void observersDoNotAffectClusterHealthAndCanReplaceLostVoters() throws Exception {
     startVoters();
-    String first = addObserver("o1");
-    String second = addObserver("o2");
+    String first = addObserver(3);
+    String second = addObserver(4);
 
-    lose("o2");
+    lose(4);
     Output health = run("endpoint", "health", "--cluster", "--command-timeout=5s");
     assertEquals(0, health.exit(), health.toString());
     List<String> sick = health.err().lines().filter(line -> line.contains("unhealthy")).toList();
     assertEquals(1, sick.size(), health.toString());
-    assertTrue(sick.get(0).startsWith(url("o2")), health.toString());
+    assertTrue(sick.get(0).startsWith(clientUrl(4)), health.toString());
     assertTrue(sick.get(0).contains("has no vote"), health.toString());
-    cluster.startBalsa("o2", "--balsa-observer");
-    running.add("o2");
+    startBalsa(4, "--balsa-observer");
+    running.add(4);
 
-    String lost = idOf("m2");
-    lose("m2");
+    String lost = idOf(2);
+    lose(2);
     assertNotEquals(0, run("endpoint", "health", "--cluster", "--command-timeout=5s").exit());
     ok("member", "promote", first);
     ok("member", "remove", lost);
 
-    lost = idOf("m1");
-    lose("m1");
+    lost = idOf(1);
+    lose(1);
     ok("member", "remove", lost);
     ok("member", "promote", second);
 
-    lose("m0"); // the two former observers are a majority
+    lose(0); // the two former observers are a majority
     ok("put", "--command-timeout=30s", "a", "1");
     List<String> left = new ArrayList<>(ok("member", "list").lines().toList());
     assertEquals(3, left.size(), left.toString());
@@ -143,12 +138,12 @@ class ObserverCommandsTest {
   @Tag("extended")
   void withoutAQuorumTheRemainingMemberStillListsTheOthers() throws Exception {
     startVoters();
-    lose("m0");
-    lose("m1");
+    lose(0);
+    lose(1);
     Output status = run("endpoint", "status", "--cluster", "--command-timeout=5s");
-    assertTrue(status.out().contains(url("m2") + ", "), status.toString());
-    for (String lost : List.of("m0", "m1")) {
-      String failure = "Failed to get the status of endpoint " + url(lost);
+    assertTrue(status.out().contains(clientUrl(2) + ", "), status.toString());
+    for (int lost : List.of(0, 1)) {
+      String failure = "Failed to get the status of endpoint " + clientUrl(lost);
       assertTrue(status.err().contains(failure), status.toString());
     }
     assertEquals(3, ok("member", "list", "--consistency=s").lines().count());

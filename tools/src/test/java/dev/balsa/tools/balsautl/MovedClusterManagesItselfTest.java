@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.programs.OnPath;
-import dev.balsa.tools.balsactl.OperatedCluster;
+import dev.balsa.server.ServerCluster;
+import dev.balsa.tools.balsactl.Operator;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -15,34 +16,36 @@ import org.junit.jupiter.api.Timeout;
 /** {@code --balsa-join} in a cluster that came from a real etcd, with TLS between the members. */
 @Tag("extended")
 @Timeout(300)
-class MovedClusterManagesItselfTest extends OwnDirectory {
+class MovedClusterManagesItselfTest extends ServerCluster {
 
-  private static void awaitStatus(OperatedCluster cluster, String member, String words) {
-    String status = cluster.ok(member, "cluster", "status");
+  private final Operator operator = new Operator(this);
+
+  private void awaitStatus(int member, String words) {
+    String status = operator.ok(member, "cluster", "status");
     for (int i = 0; i < 600 && !status.contains(words); i++) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-      status = cluster.ok(member, "cluster", "status");
+      status = operator.ok(member, "cluster", "status");
     }
     assertTrue(status.contains(words), status);
   }
 
   @Test
   void theAutopilotWaitsForTheFinishOfTheMoveAndThenReplacesTheMember() throws Exception {
-    OnPath.assume("etcd");
-    try (OperatedCluster cluster = OperatedCluster.withPeerTls(directory, "a")) {
-      cluster.startEtcds("a");
-      cluster.ok("a", "put", "key", "from etcd");
-      String join = "--balsa-join=" + cluster.peerUrl("a");
-      cluster.startBalsa("a", join, "--balsa-voters=1");
-      awaitStatus(cluster, "a", "Waiting for: an operator to run balsactl finish-move");
-      assertFalse(cluster.balsa("a").memberApi().cluster().autopilot().enabled());
+    founders = 1;
+    peerAutoTls = true;
+    startEtcds();
+    operator.ok(0, "put", "key", "from etcd");
+    String join = "--balsa-join=" + peerUrl(0);
+    startBalsa(0, join, "--balsa-voters=1");
+    awaitStatus(0, "Waiting for: an operator to run balsactl finish-move");
+    assertFalse(server(0).memberApi().cluster().autopilot().enabled());
 
-      cluster.ok("a", "finish-move", "--yes");
-      awaitStatus(cluster, "a", "Automation:  on");
-      cluster.join("a", "b", join, "--balsa-voters=1");
-      cluster.stop("a");
-      awaitStatus(cluster, "b", "Leader:      b");
-      assertEquals("key\nfrom etcd\n", cluster.ok("b", "get", "key"));
-    }
+    operator.ok(0, "finish-move", "--yes");
+    awaitStatus(0, "Automation:  on");
+    operator.copyCertificate(0, 1);
+    startBalsa(1, Map.of(), join, "--balsa-voters=1");
+    stop(0);
+    awaitStatus(1, "Leader:      m1");
+    assertEquals("key\nfrom etcd\n", operator.ok(1, "get", "key"));
   }
 }

@@ -6,35 +6,38 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.balsa.programs.Etcdctl;
 import dev.balsa.programs.OnPath;
 import dev.balsa.server.BalsaServer;
-import dev.balsa.tools.balsactl.OperatedCluster;
+import dev.balsa.server.ServerCluster;
+import dev.balsa.tools.balsactl.Operator;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** An etcd that was once started with {@code --force-new-cluster} can move to Balsa. */
-class RecoveredEtcdTest extends OwnDirectory {
+class RecoveredEtcdTest extends ServerCluster {
+
+  private final Operator operator = new Operator(this);
 
   @Test
   void aLogWhoseUncommittedEndWasReplacedInTheSameTermIsTakenOverAndMigrated() throws Exception {
     OnPath.assume("etcd", "etcdctl");
-    try (OperatedCluster cluster = OperatedCluster.withPeerTls(directory, "a")) {
-      cluster.startEtcds("a");
-      cluster.ok("a", "put", "key", "committed");
-      // A second voter that never starts: the leader still takes a write, but cannot commit it.
-      cluster.ok("a", "member", "add", "b", "--peer-urls=" + cluster.peerUrl("b"));
-      assertNotEquals(0, cluster.run("a", "put", "key", "lost", "--command-timeout=500ms").exit());
-      cluster.stop("a");
-      cluster.startEtcd("a", "--force-new-cluster");
-      cluster.ok("a", "put", "other", "afterwards");
-      cluster.stop("a");
+    founders = 1;
+    peerAutoTls = true;
+    startEtcds();
+    operator.ok(0, "put", "key", "committed");
+    // A second voter that never starts: the leader still takes a write, but cannot commit it.
+    operator.ok(0, "member", "add", "m1", "--peer-urls=" + peerUrl(1));
+    assertNotEquals(0, operator.run(0, "put", "key", "lost", "--command-timeout=500ms").exit());
+    stop(0);
+    startEtcds("--force-new-cluster");
+    operator.ok(0, "put", "other", "afterwards");
+    stop(0);
 
-      Path migrated = cluster.data("migrated");
-      UtlRun.ok("migrate --from-data-dir", cluster.data("a"), "--data-dir", migrated);
-      try (BalsaServer balsa = Balsa.start(migrated)) {
-        assertEquals("key\ncommitted", Etcdctl.output(balsa.clientPort(), "get", "key").strip());
-      }
-      cluster.startBalsa("a");
-      assertEquals("key\ncommitted\nother\nafterwards\n", cluster.ok("a", "get", "a", "z"));
-      assertEquals(1, cluster.ok("a", "member", "list").lines().count());
+    Path migrated = directory.resolve("migrated");
+    UtlRun.ok("migrate --from-data-dir", data(0), "--data-dir", migrated);
+    try (BalsaServer balsa = Balsa.start(migrated)) {
+      assertEquals("key\ncommitted", Etcdctl.output(balsa.clientPort(), "get", "key").strip());
     }
+    startBalsa(0);
+    assertEquals("key\ncommitted\nother\nafterwards\n", operator.ok(0, "get", "a", "z"));
+    assertEquals(1, operator.ok(0, "member", "list").lines().count());
   }
 }

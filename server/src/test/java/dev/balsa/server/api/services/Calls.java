@@ -2,6 +2,7 @@ package dev.balsa.server.api.services;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.PutRequest;
@@ -10,12 +11,38 @@ import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.function.Executable;
 
 /** Helpers for tests of calls. */
 public final class Calls {
 
+  /**
+   * Errors that clients get while leadership or a connection changes, or while members are not
+   * healthy yet.
+   */
+  private static final Set<String> PASSING =
+      Set.of(
+          EtcdError.UNHEALTHY.text(),
+          EtcdError.LEARNER_NOT_READY.text(),
+          EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
+
   private Calls() {}
+
+  /** Retries a call while it fails with a temporary error. */
+  public static <T> T withRetries(Supplier<T> call) {
+    while (true) {
+      try {
+        return call.get();
+      } catch (StatusRuntimeException e) {
+        boolean passes =
+            e.getStatus().getCode() == Status.Code.UNAVAILABLE
+                || PASSING.contains(e.getStatus().getDescription());
+        assertTrue(passes, () -> "refused: " + e.getStatus());
+      }
+    }
+  }
 
   public static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
