@@ -34,6 +34,8 @@ final class HeapExhauster {
     long end = System.nanoTime() + PATIENCE_NANOS;
     while (!instances.stream().allMatch(HeapExhauster::write)) {
       if (System.nanoTime() - end > 0) {
+        Thread.getAllStackTraces()
+            .forEach((thread, stack) -> System.out.println(thread + " " + List.of(stack)));
         throw new AssertionError(instances.stream().map(EmbeddedBalsa::state).toList());
       }
     }

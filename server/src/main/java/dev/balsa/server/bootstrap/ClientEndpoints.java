@@ -109,7 +109,7 @@ public final class ClientEndpoints implements AutoCloseable {
 
   /** Whether an event loop of the client port has ended. */
   boolean hasDeadThread() {
-    return port != null && port.hasDeadThread();
+    return (port != null && port.hasDeadThread()) || (http != null && http.hasDeadThread());
   }
 
   /** Closes all connections without sending a response. Idempotent. */

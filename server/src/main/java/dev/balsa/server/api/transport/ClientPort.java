@@ -5,6 +5,7 @@ import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
+import io.grpc.Server;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The open sockets for clients, which serve gRPC and HTTP. Thread-safe. */
 public final class ClientPort implements AutoCloseable {
@@ -168,17 +170,21 @@ public final class ClientPort implements AutoCloseable {
    *     before {@link #close}, which would cut them off without one of etcd's errors
    */
   public boolean drain() {
+    stopListening(Server::shutdown);
     ticks.cancel(false);
-    openListeners.forEach(listening -> listening.server().shutdown());
     api.stop();
     return awaitCalls(GRACE_MILLIS);
   }
 
   /** Closes all connections immediately, without answering calls. Idempotent. */
   public void closeNow() {
+    stopListening(Server::shutdownNow);
     ticks.cancel(false);
-    openListeners.forEach(listening -> listening.server().shutdownNow());
     api.stop();
+  }
+
+  private void stopListening(Consumer<Server> how) {
+    loops.sockets().close(() -> openListeners.stream().map(OpenListeners::server).forEach(how));
   }
 
   private boolean awaitCalls(long millis) {
@@ -201,7 +207,7 @@ public final class ClientPort implements AutoCloseable {
   public void close() {
     try {
       if (!drain()) {
-        openListeners.forEach(listening -> listening.server().shutdownNow());
+        stopListening(Server::shutdownNow);
         awaitCalls(FORCE_MILLIS);
       }
       for (OpenListeners listening : openListeners) {

@@ -95,7 +95,8 @@ final class GrpcServerFactory {
   Server create(List<Listener> listeners) {
     Listener first = listeners.get(0);
     NettyServerBuilder builder =
-        GrpcPorts.listen(listeners.stream().map(Listener::address).toList(), loops.group())
+        GrpcPorts.listen(
+                listeners.stream().map(Listener::address).toList(), loops.group(), loops.sockets())
             .protocolNegotiator(new PortNegotiator(rules(first)));
     calls.ifPresentOrElse(builder::executor, builder::directExecutor);
     return limited(builder)

@@ -3,6 +3,7 @@ package dev.balsa.server.api.transport;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.env.ChannelTypes;
+import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.tls.TlsServer;
 import io.grpc.Attributes;
@@ -76,7 +77,7 @@ public final class HttpPort implements AutoCloseable {
       ChannelFuture bound =
           new ServerBootstrap()
               .group(port.loops.group())
-              .channel(ChannelTypes.listening(listener.address()))
+              .channelFactory(port.loops.sockets().listening(listener.address()))
               .childHandler(port.connection(rules))
               .bind(ChannelTypes.forChannel(listener.address()))
               .awaitUninterruptibly();
@@ -113,14 +114,23 @@ public final class HttpPort implements AutoCloseable {
         .toList();
   }
 
+  /** Whether the event loop has ended, as it does after an error. */
+  public boolean hasDeadThread() {
+    return NettyEventLoops.hasEnded(loops.group());
+  }
+
   /**
    * Closes the sockets and all connections, and returns when the threads have ended. Idempotent.
    */
   @Override
   public void close() {
-    sockets.forEach(socket -> socket.close().awaitUninterruptibly());
-    connections.close().awaitUninterruptibly();
+    loops.sockets().close(this::closeSockets);
     loops.close();
     SocketFiles.remove(Listener.addresses(listeners));
+  }
+
+  private void closeSockets() {
+    sockets.forEach(socket -> socket.close().awaitUninterruptibly());
+    connections.close().awaitUninterruptibly();
   }
 }

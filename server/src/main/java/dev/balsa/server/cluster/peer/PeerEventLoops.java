@@ -196,6 +196,9 @@ public final class PeerEventLoops implements AutoCloseable {
    */
   static final class LoopAgent implements AgentHandle {
 
+    /** How often {@link #close} looks whether the event loop has died. */
+    private static final long DEATH_CHECK_MILLIS = 100;
+
     private final Agent agent;
     private final Clock clock;
     private final EventLoop loop;
@@ -203,6 +206,9 @@ public final class PeerEventLoops implements AutoCloseable {
 
     /** Whether a run is already scheduled. */
     private final AtomicBoolean due = new AtomicBoolean();
+
+    /** The event loop's thread; null before the first run. */
+    private volatile Thread thread;
 
     // The fields below are used on the event loop only.
 
@@ -232,6 +238,9 @@ public final class PeerEventLoops implements AutoCloseable {
     }
 
     private void turn() {
+      if (thread == null) {
+        thread = Thread.currentThread();
+      }
       due.set(false);
       if (done) {
         return;
@@ -243,8 +252,11 @@ public final class PeerEventLoops implements AutoCloseable {
           setAlarm();
         }
       } catch (Throwable e) { // an Error must stop the member as surely as an exception
-        agent.onFailure(e);
-        end();
+        try {
+          agent.onFailure(e);
+        } finally {
+          end();
+        }
       }
     }
 
@@ -267,13 +279,13 @@ public final class PeerEventLoops implements AutoCloseable {
 
     private void end() {
       done = true;
-      if (alarm != null) {
-        alarm.cancel(false);
-      }
       try {
         agent.onClose();
       } finally {
         ended.countDown();
+      }
+      if (alarm != null) { // last, because it needs memory
+        alarm.cancel(false);
       }
     }
 
@@ -299,15 +311,16 @@ public final class PeerEventLoops implements AutoCloseable {
       try {
         loop.execute(this::lastTurn);
       } catch (RejectedExecutionException e) {
-        // The event loop has shut down, so no other thread calls the agent any more.
-        Future<?> unused = loop.terminationFuture().awaitUninterruptibly();
-        lastTurn();
-        return;
+        // The event loop is ending; the last turn follows below.
       }
       boolean interrupted = false;
       while (ended.getCount() > 0) {
+        if (isLoopGone()) {
+          lastTurn(); // no other thread calls the agent any more
+          break;
+        }
         try {
-          ended.await();
+          var unused = ended.await(DEATH_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
           interrupted = true;
         }
@@ -315,6 +328,12 @@ public final class PeerEventLoops implements AutoCloseable {
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+
+    /** A loop that dies for lack of memory drops its tasks, and may never report its end. */
+    private boolean isLoopGone() {
+      Thread known = thread;
+      return loop.isTerminated() || (known != null && !known.isAlive());
     }
   }
 }

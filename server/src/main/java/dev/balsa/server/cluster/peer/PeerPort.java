@@ -2,6 +2,7 @@ package dev.balsa.server.cluster.peer;
 
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.GrpcPorts;
+import dev.balsa.server.platform.env.PortSockets;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.tls.HandshakeHandler;
 import dev.balsa.server.platform.tls.TlsServer;
@@ -39,6 +40,7 @@ public final class PeerPort implements AutoCloseable {
   private final List<Server> servers;
 
   private final List<SocketAddress> requested;
+  private final PortSockets sockets = new PortSockets();
 
   private PeerPort(List<Server> servers, List<SocketAddress> requested) {
     this.servers = servers;
@@ -83,11 +85,11 @@ public final class PeerPort implements AutoCloseable {
     }
   }
 
-  private static NettyServerBuilder builder(
+  private NettyServerBuilder builder(
       List<? extends SocketAddress> addresses, PeerTransport transport, TlsServer tls) {
     PeerEventLoops loops = transport.loops();
     boolean inProcess = addresses.get(0) instanceof LocalAddress;
-    return GrpcPorts.listen(addresses, inProcess ? loops.inProcess() : loops.messages())
+    return GrpcPorts.listen(addresses, inProcess ? loops.inProcess() : loops.messages(), sockets)
         .protocolNegotiator(new Negotiator(transport, tls))
         .directExecutor()
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -113,7 +115,7 @@ public final class PeerPort implements AutoCloseable {
   /** Ends all streams of other members at once; they keep trying to reconnect. */
   @Override
   public void close() {
-    servers.forEach(Server::shutdownNow);
+    sockets.close(() -> servers.forEach(Server::shutdownNow));
     try {
       for (Server server : servers) {
         server.awaitTermination(FORCE_MILLIS, TimeUnit.MILLISECONDS);

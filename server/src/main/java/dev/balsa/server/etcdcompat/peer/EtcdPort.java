@@ -1,6 +1,7 @@
 package dev.balsa.server.etcdcompat.peer;
 
 import dev.balsa.server.platform.env.ChannelTypes;
+import dev.balsa.server.platform.env.PortSockets;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.tls.HandshakeHandler;
 import dev.balsa.server.platform.tls.TlsServer;
@@ -29,6 +30,7 @@ public final class EtcdPort implements AutoCloseable {
   private static final int MAX_WAITING_BYTES = 64 << 20;
 
   private final List<Channel> sockets = new ArrayList<>();
+  private final PortSockets all = new PortSockets();
   private final List<SocketAddress> requested = new ArrayList<>();
   private final AtomicInteger open = new AtomicInteger();
   private final EtcdLink link;
@@ -67,7 +69,7 @@ public final class EtcdPort implements AutoCloseable {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(link.loop())
-            .channel(ChannelTypes.listening(address))
+            .channelFactory(all.listening(address))
             .childOption(
                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                 new WriteBufferWaterMark(MAX_WAITING_BYTES / 2, MAX_WAITING_BYTES))
@@ -135,9 +137,13 @@ public final class EtcdPort implements AutoCloseable {
   /** Stops listening; open connections end when the link is closed. */
   @Override
   public void close() {
+    all.close(this::closeSockets);
+    SocketFiles.remove(requested);
+  }
+
+  private void closeSockets() {
     for (Channel socket : sockets) {
       ChannelFuture unused = socket.close().awaitUninterruptibly();
     }
-    SocketFiles.remove(requested);
   }
 }

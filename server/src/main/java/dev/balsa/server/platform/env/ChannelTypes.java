@@ -38,7 +38,7 @@ public final class ChannelTypes {
   }
 
   /** Returns the channel class for listening. */
-  public static Class<? extends ServerChannel> listening(SocketAddress address) {
+  static Class<? extends ServerChannel> listening(SocketAddress address) {
     boolean epoll = Epoll.isAvailable();
     if (address instanceof LocalAddress) {
       return LocalServerChannel.class;

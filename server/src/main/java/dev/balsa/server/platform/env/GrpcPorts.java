@@ -17,13 +17,14 @@ public final class GrpcPorts {
    *
    * @param addresses all of one kind: ports, Unix sockets, or in-process addresses
    * @param loops the event loops that serve them
+   * @param sockets receives the sockets; the server must be shut down through it
    */
   public static NettyServerBuilder listen(
-      List<? extends SocketAddress> addresses, EventLoopGroup loops) {
+      List<? extends SocketAddress> addresses, EventLoopGroup loops, PortSockets sockets) {
     SocketAddress first = addresses.get(0);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(ChannelTypes.forChannel(first))
-            .channelType(ChannelTypes.listening(first))
+            .channelFactory(sockets.listening(first))
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops);
     addresses.stream().skip(1).map(ChannelTypes::forChannel).forEach(builder::addListenAddress);

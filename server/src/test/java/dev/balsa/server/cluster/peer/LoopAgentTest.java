@@ -9,7 +9,10 @@ import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.SystemEnvironment;
+import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -165,5 +168,26 @@ final class LoopAgentTest {
     handle.close();
     assertEquals(1, agent.closed.get());
     assertFalse(agent.calledElsewhere);
+  }
+
+  @Test
+  void itIsClosedEvenIfTheLoopDiedWithoutReportingItsEnd() throws Exception {
+    EventLoop dying =
+        new DefaultEventLoop() {
+          @Override
+          protected void run() {
+            takeTask().run();
+          }
+
+          @Override
+          public Future<?> terminationFuture() {
+            return GlobalEventExecutor.INSTANCE.newPromise(); // completing it needs memory
+          }
+        };
+    AgentHandle handle = new PeerEventLoops.LoopAgent(agent, clock, dying);
+    handle.wake();
+    assertTrue(dying.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    CompletableFuture.runAsync(handle::close).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertEquals(1, agent.closed.get());
   }
 }

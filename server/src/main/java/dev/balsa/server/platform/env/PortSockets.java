@@ -1,0 +1,84 @@
+package dev.balsa.server.platform.env;
+
+import dev.balsa.server.platform.logging.Log;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.AbstractNioChannel;
+import io.grpc.netty.shaded.io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The listening sockets of a port and their connections. An event loop that dies for lack of memory
+ * leaves its sockets open, and whoever waits for it to close them waits for ever. Thread-safe.
+ */
+public final class PortSockets {
+
+  private static final Log LOG = Log.of(PortSockets.class);
+
+  private final Set<Channel> open = ConcurrentHashMap.newKeySet();
+
+  /** Returns a factory of listening sockets for this kind of address. */
+  public ChannelFactory<ServerChannel> listening(SocketAddress address) {
+    ChannelFactory<ServerChannel> factory =
+        new ReflectiveChannelFactory<>(ChannelTypes.listening(address));
+    return () -> {
+      ServerChannel listener = factory.newChannel();
+      listener.pipeline().addFirst(new AcceptedConnections());
+      add(listener);
+      return listener;
+    };
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // returns the same future
+  private void add(Channel channel) {
+    open.add(channel);
+    channel.closeFuture().addListener(closed -> open.remove(channel));
+  }
+
+  /**
+   * Closes the sockets of dead event loops, and then the port. If a listening socket was among
+   * them, the other sockets stay open until their event loops are shut down.
+   *
+   * @param orderly closes the port, and may wait for the event loops of the listening sockets
+   */
+  public void close(Runnable orderly) {
+    boolean listenerIsDead = false;
+    for (Channel channel : open) {
+      if (channel.isRegistered() && channel.eventLoop().isShuttingDown()) {
+        listenerIsDead |= channel instanceof ServerChannel;
+        closeDirectly(channel);
+      }
+    }
+    if (!listenerIsDead) {
+      orderly.run();
+    }
+  }
+
+  private static void closeDirectly(Channel channel) {
+    try {
+      if (channel instanceof UnixChannel epoll) {
+        epoll.fd().close();
+      } else if (channel instanceof AbstractNioChannel nio) {
+        nio.unsafe().ch().close();
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot close a socket", e);
+    }
+  }
+
+  private final class AcceptedConnections extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      Channel connection = (Channel) accepted;
+      add(connection);
+      context.fireChannelRead(connection);
+    }
+  }
+}
