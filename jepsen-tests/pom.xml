@@ -49,4 +49,25 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <profile>
+      <id>extended</id>
+      <dependencies>
+        <!-- Only for the order of the build: some live scenarios run tools/bin/balsautl. -->
+        <dependency>
+          <groupId>dev.balsa</groupId>
+          <artifactId>balsa-tools</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
 </project>
