@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * all published jars, which this module is the first to have.
  */
 @Tag("extended")
+@Timeout(value = 40, unit = TimeUnit.MINUTES) // several Maven builds, beside other modules' tests
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
 class OutsideApplicationsTest {
 
