@@ -341,27 +341,6 @@
         that would otherwise be unpacked at every start) and archives/ (the class archive). Only lib/ is required.
       -->
       <plugin>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>launch-version</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/launch</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>src/launch</directory>
-                  <filtering>true</filtering>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -375,7 +354,6 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <exportAntProperties>true</exportAntProperties>
               <target>
                 <loadfile property="commit.archived" srcFile="${project.basedir}/src/build/commit.txt"/>
                 <exec executable="git" outputproperty="commit.checked.out" errorproperty="commit.error" failifexecutionfails="false">
@@ -405,6 +383,12 @@
                 <property name="balsa.commit.date" value="unknown"/>
                 <echo file="${project.build.outputDirectory}/dev/balsa/server/version.properties" append="true"
                     message="commit=${balsa.commit}&#10;commit.date=${balsa.commit.date}&#10;"/>
+                <copy todir="${project.build.directory}/launch" overwrite="true">
+                  <fileset dir="${project.basedir}/src/launch"/>
+                  <filterchain>
+                    <expandproperties/>
+                  </filterchain>
+                </copy>
               </target>
             </configuration>
           </execution>
