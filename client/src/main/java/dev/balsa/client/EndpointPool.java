@@ -219,9 +219,16 @@ final class EndpointPool {
     }
   }
 
-  /** Lets the requests that wait for a connection try again. */
+  /**
+   * Lets the requests that wait for a connection try again. Each gets one attempt: repeating one
+   * that has to wait again would keep this thread from making the connection.
+   */
   void wakeAll() {
+    List<Waiter> woken = new ArrayList<>();
     for (Waiter each = waiters.poll(); each != null; each = waiters.poll()) {
+      woken.add(each);
+    }
+    for (Waiter each : woken) {
       if (each.leave()) {
         each.go.run();
       }

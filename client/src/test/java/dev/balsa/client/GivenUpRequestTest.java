@@ -19,6 +19,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -142,8 +144,12 @@ class GivenUpRequestTest {
   }
 
   private ClientSettings settings(Executor executor) {
+    return settings(server.endpoint(), executor);
+  }
+
+  private static ClientSettings settings(String endpoint, Executor executor) {
     return new ClientSettings(
-        List.of(server.endpoint()),
+        List.of(endpoint),
         Tls.system(),
         Optional.empty(),
         Optional.empty(),
@@ -319,5 +325,31 @@ class GivenUpRequestTest {
     } finally {
       calls.close();
     }
+  }
+
+  @Test
+  void aRequestThatStillFindsNoConnectionIsNotRepeatedUntilItsDeadline() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      ClientRuntime calls =
+          new ClientRuntime(settings("127.0.0.1:" + silent.getLocalPort(), Runnable::run));
+      AtomicInteger attempts = new AtomicInteger();
+      try {
+        waitAgainAndAgain(calls.endpoints(), attempts);
+        calls.endpoints().wakeAll();
+        assertEquals(1, attempts.get());
+      } finally {
+        calls.close();
+      }
+    }
+  }
+
+  private static void waitAgainAndAgain(EndpointPool pool, AtomicInteger attempts) {
+    Runnable attempt =
+        () -> {
+          if (attempts.incrementAndGet() < 10) {
+            waitAgainAndAgain(pool, attempts);
+          }
+        };
+    assertTrue(pool.whenReady(LONG.toNanos(), attempt, () -> {}));
   }
 }
