@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The listening sockets of a port and their connections. An event loop that dies for lack of memory
- * leaves its sockets open, and whoever waits for it to close them waits for ever. Thread-safe.
+ * leaves its sockets open, and a thread that waits for it to close them hangs. Thread-safe.
  */
 public final class PortSockets {
 
