@@ -11,6 +11,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -51,6 +53,10 @@ final class Endpoint {
 
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicInteger streams = new AtomicInteger();
+
+  /** Replaced channels that are not closed yet. */
+  private final Set<ManagedChannel> replaced = ConcurrentHashMap.newKeySet();
+
   private volatile ManagedChannel channel;
   private volatile ConnectivityState state = ConnectivityState.IDLE;
   private volatile ConnectionError connectionError = ConnectionError.NONE;
@@ -247,7 +253,7 @@ final class Endpoint {
         return;
       }
     }
-    replaceConnection(suspect);
+    replaceConnection(suspect, false);
   }
 
   /**
@@ -301,11 +307,11 @@ final class Endpoint {
           (status, response) -> {
             if (!isReady()) {
               connectionError = ConnectionError.of(status, connectionError);
-              replaceConnection(failed);
+              replaceConnection(failed, true);
             }
           });
     } catch (RuntimeException | Error notSent) { // thrown by one of the application's interceptors
-      replaceConnection(failed);
+      replaceConnection(failed, true);
       throw notSent;
     }
   }
@@ -345,7 +351,7 @@ final class Endpoint {
     }
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       if (silent || isSilent(System.nanoTime()) || isUnused()) {
-        replaceConnection(suspect);
+        replaceConnection(suspect, false);
       }
       return;
     }
@@ -357,14 +363,20 @@ final class Endpoint {
     }
   }
 
-  /** Replaces the connection. Calls on the old one fail and can be retried on other servers. */
-  private void replaceConnection(ManagedChannel suspect) {
+  /**
+   * Replaces the connection. Calls on the old one fail and can be retried on other servers.
+   *
+   * @param drain whether they first get the silence limit to finish: a server that shuts down
+   *     refuses new connections, but still answers on the old one
+   */
+  private void replaceConnection(ManagedChannel suspect, boolean drain) {
     ManagedChannel fresh = channels.open(name);
     synchronized (this) {
       if (closed || suspect != channel) {
         fresh.shutdownNow();
         return;
       }
+      replaced.add(suspect);
       channel = fresh;
       state = ConnectivityState.IDLE;
       stateSinceNanos = System.nanoTime();
@@ -372,9 +384,15 @@ final class Endpoint {
     onChange.run();
     timer.execute(
         () -> {
-          suspect.shutdownNow();
+          suspect.shutdown();
+          timer.after(drain ? silenceLimitNanos : 0, () -> closeReplaced(suspect));
           monitor(fresh);
         });
+  }
+
+  private void closeReplaced(ManagedChannel old) {
+    old.shutdownNow();
+    replaced.remove(old);
   }
 
   void close() {
@@ -382,6 +400,7 @@ final class Endpoint {
       closed = true;
       state = ConnectivityState.SHUTDOWN;
     }
+    replaced.forEach(this::closeReplaced);
     channel.shutdownNow();
   }
 

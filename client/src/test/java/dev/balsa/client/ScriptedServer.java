@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ScriptedServer {
 
   final BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
+  final BlockingQueue<StreamObserver<PutResponse>> unansweredPuts = new LinkedBlockingQueue<>();
   private final long ttlSeconds;
   private final AtomicLong leases = new AtomicLong();
   private final Server server;
@@ -55,12 +56,12 @@ final class ScriptedServer {
     return "http://127.0.0.1:" + server.getPort();
   }
 
-  private static <A> void response(StreamObserver<A> caller, A response) {
+  static <A> void response(StreamObserver<A> caller, A response) {
     caller.onNext(response);
     caller.onCompleted();
   }
 
-  private static final class Keys extends KVGrpc.KVImplBase {
+  private final class Keys extends KVGrpc.KVImplBase {
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
       response(caller, RangeResponse.getDefaultInstance());
@@ -68,7 +69,7 @@ final class ScriptedServer {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-      // never answered
+      unansweredPuts.add(caller);
     }
   }
 
@@ -116,6 +117,16 @@ final class ScriptedServer {
         }
       };
     }
+  }
+
+  /** Stops listening and refuses new calls, but lets the running ones finish. */
+  void drain() {
+    server.shutdown();
+  }
+
+  /** Waits until a draining server has no connection left. */
+  void awaitEnd() throws InterruptedException {
+    server.awaitTermination();
   }
 
   void close() throws InterruptedException {
