@@ -165,8 +165,9 @@ class PeerHashCheckTest {
 
     @Override
     public void hashKv(long revision, HashReply reply) {
+      HashKv answer = hash; // first, because a test changes it as soon as it was asked for
       asked.add(revision);
-      reply.hash(hash);
+      reply.hash(answer);
     }
 
     @Override
