@@ -11,6 +11,7 @@ import dev.balsa.programs.ServerProcess;
 import dev.balsa.programs.cluster.LiveCluster;
 import dev.balsa.programs.cluster.MemberFlags;
 import dev.balsa.tools.balsactl.BalsaCtlRun;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -312,6 +313,8 @@ class RollbackTest {
     Path snapshot = directory.resolve("snapshot.db");
     ok(0, "snapshot", "save", snapshot.toString());
     assertEquals(expectedKeys(), restoredKeys(snapshot.toString()));
+    File backups = backups(0).toFile();
+    await(() -> backups.list((any, name) -> name.endsWith(".db")).length > 0, () -> log(0));
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     String keys = restoredKeys("--backup-dir=" + backups(0));
     while (!keys.equals(expectedKeys()) && System.nanoTime() - end < 0) { // the archive lags
