@@ -117,6 +117,10 @@ public final class LoopDisk implements AutoCloseable {
   /** Repairs it as an operator does after a failure; no file may be open. */
   public void repair() throws IOException {
     must("umount", directory.toString());
+    // A mount namespace created in the meantime has a copy of the mount, which keeps the failed
+    // file system in use. Deleting the mount point detaches all copies.
+    Files.delete(directory);
+    Files.createDirectory(directory);
     Said fsck = run("fsck.ext4", "-f", "-p", image.toString());
     if (fsck.exitCode() > 1) { // exit code 1: errors were corrected
       throw new IOException("fsck.ext4: exit code " + fsck.exitCode() + " " + fsck.output());
