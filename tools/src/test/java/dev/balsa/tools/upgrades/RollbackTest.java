@@ -182,7 +182,7 @@ class RollbackTest {
     launch(2, previous);
     String status = awaitStatus("m2 is too-old");
     assertTrue(status.contains("Survives:    no failure"), status);
-    assertTrue(log(0).contains("its release is too old"));
+    await(() -> (log(0) + log(1)).contains("its release is too old"), () -> "the leader to log it");
     assertFalse(members.get(2).wasReady());
     put(0);
     members.get(2).kill();
