@@ -85,6 +85,15 @@ class SelfHealingTest extends ServerCluster {
         .toList();
   }
 
+  /** Defragments first, because a table that is still being written is not verified. */
+  private Path largestFinishedTable(String name) {
+    await("every write", () -> server(name).memberApi().reads().view().keyCount() == writes);
+    CompletableFuture<Throwable> outcome = new CompletableFuture<>();
+    server(name).memberApi().maintenance().defragmentFully(outcome::complete);
+    assertNull(outcome.join());
+    return files(name, ".*\\.sst").get(0);
+  }
+
   private void startAgain(String name) {
     start(name, ALL.indexOf(name));
   }
@@ -182,7 +191,7 @@ class SelfHealingTest extends ServerCluster {
     startWithData();
     long formerId = cluster("a").memberId();
     kill("b");
-    FLIPPED_BYTE.inflict(files("a", ".*\\.sst").get(0));
+    FLIPPED_BYTE.inflict(largestFinishedTable("a"));
     assertTrue(verify("a") instanceof DataDamagedException);
     await("the reason", () -> status("c").contains("the other voters have no undamaged quorum"));
     put("c", "while b is away");
@@ -197,7 +206,7 @@ class SelfHealingTest extends ServerCluster {
   void aLeaderWhoseSnapshotIsRefusedFindsItsDamage() throws Exception {
     startWithData("--balsa-verify-interval=0");
     String leader = leaderName();
-    FLIPPED_BYTE.inflict(files(leader, ".*\\.sst").get(0));
+    FLIPPED_BYTE.inflict(largestFinishedTable(leader));
     long formerId = cluster(leader).memberId();
     start("d", 3);
     server("d");
