@@ -81,7 +81,11 @@ final class RocksFileCheck implements FileCheck {
     MvccException failure;
     try {
       if (table != null) {
-        return wholeFiles ? table.verifyAll() : table.advance();
+        if (!wholeFiles && table.advance()) {
+          return true;
+        }
+        table.verifyAll();
+        return false;
       } else if (Files.size(path) == file.size()) {
         table = new Table();
         table.open(path);
@@ -125,10 +129,12 @@ final class RocksFileCheck implements FileCheck {
       records.seekToFirst();
     }
 
-    /** Much faster than reading the records, because nothing is decompressed. Returns false. */
-    boolean verifyAll() throws RocksDBException {
+    /**
+     * Verifies every block, also the Bloom filter, which reading the records leaves out. It cannot
+     * be paced, but it decompresses nothing, and after the records the file is in the page cache.
+     */
+    void verifyAll() throws RocksDBException {
       reader.verifyChecksum();
-      return false;
     }
 
     boolean advance() throws RocksDBException {
