@@ -42,9 +42,6 @@ class SelfHealingTest extends ServerCluster {
   /** The largest table has keys; the smallest has the store's other records. */
   private static final String SMALL_TABLE = "the smallest store/N.sst";
 
-  /** A compaction does not read a table's Bloom filter, so it removes damage there unnoticed. */
-  private static final String COMPACTED = "replaced by a compaction";
-
   private int writes;
 
   /** Starts three members whose stores have table files, and whose logs have entries after them. */
@@ -316,18 +313,18 @@ class SelfHealingTest extends ServerCluster {
     List<String> kinds =
         new ArrayList<>(files("a", ".*").stream().map(SelfHealingTest::kindOf).distinct().toList());
     kinds.add(SMALL_TABLE);
-    List<String> repaired = new ArrayList<>();
+    List<String> rebuilt = new ArrayList<>();
     for (String kind : kinds) {
       for (FileDamage damage : FileDamage.values()) {
         String outcome = damageAndRecover(kind, damage, running);
         System.out.println(kind + " " + damage + ": " + outcome);
-        if (outcome.startsWith("rebuilt") || outcome.equals(COMPACTED)) {
-          repaired.add(kind);
+        if (outcome.startsWith("rebuilt")) {
+          rebuilt.add(kind);
         }
       }
     }
-    assertEquals(6, repaired.stream().filter(kind -> kind.endsWith(".sst")).count());
-    assertEquals(3, repaired.stream().filter("wal/N-N.wal"::equals).count());
+    assertEquals(6, rebuilt.stream().filter(kind -> kind.endsWith(".sst")).count());
+    assertEquals(3, rebuilt.stream().filter("wal/N-N.wal"::equals).count());
   }
 
   private static String kindOf(Path file) {
@@ -350,12 +347,8 @@ class SelfHealingTest extends ServerCluster {
     }
     List<Path> matching =
         files("a", ".*").stream().filter(each -> kind.endsWith(kindOf(each))).toList();
-    Path file =
-        matching.isEmpty()
-            ? null
-            : matching.get(kind.equals(SMALL_TABLE) ? matching.size() - 1 : 0);
-    if (file != null) {
-      damage.inflict(file);
+    if (!matching.isEmpty()) {
+      damage.inflict(matching.get(kind.equals(SMALL_TABLE) ? matching.size() - 1 : 0));
     }
     boolean found = running && verify("a") != null;
     if (found) {
@@ -368,12 +361,9 @@ class SelfHealingTest extends ServerCluster {
       restartAfterDamage("a");
     }
     awaitFullStrength();
-    if (cluster("a").memberId() != formerId) {
-      return found ? "rebuilt while it ran" : "rebuilt at the start";
-    } else if (file == null) {
-      return "no such file any more";
+    if (cluster("a").memberId() == formerId) {
+      return matching.isEmpty() ? "no such file any more" : "harmless";
     }
-    boolean compacted = kind.endsWith(".sst") && damage == FLIPPED_BYTE && Files.notExists(file);
-    return compacted ? COMPACTED : "harmless";
+    return found ? "rebuilt while it ran" : "rebuilt at the start";
   }
 }
