@@ -8,7 +8,8 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -25,13 +26,22 @@ final class ClientEventLoops implements AutoCloseable {
   private static final long SHUTDOWN_MILLIS = 200;
   private static final long WAIT_MILLIS = 800;
 
-  private final EventLoopGroup group = group();
+  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private final EventLoopGroup group = group(factory(threads));
+
+  private static ThreadFactory factory(List<Thread> created) {
+    ThreadFactory named = new DefaultThreadFactory("balsa-client-io", true);
+    return task -> {
+      Thread thread = named.newThread(task);
+      created.add(thread);
+      return thread;
+    };
+  }
 
   /** Netty 4.2 has newer names for these classes; an older gRPC contains only these. */
   @SuppressWarnings("deprecation")
-  private static EventLoopGroup group() {
+  private static EventLoopGroup group(ThreadFactory threads) {
     int loops = Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
-    ThreadFactory threads = new DefaultThreadFactory("balsa-client-io", true);
     return Epoll.isAvailable()
         ? new EpollEventLoopGroup(loops, threads)
         : new NioEventLoopGroup(loops, threads);
@@ -52,11 +62,19 @@ final class ClientEventLoops implements AutoCloseable {
   @Override
   public void close() {
     var ended = group.shutdownGracefully(0, SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
-    for (EventExecutor loop : group) {
-      if (loop.inEventLoop()) {
-        return;
-      }
+    if (!threads.contains(Thread.currentThread()) && ended.awaitUninterruptibly(WAIT_MILLIS)) {
+      joinThreads();
     }
-    ended.awaitUninterruptibly(WAIT_MILLIS);
+  }
+
+  /** Netty reports the end of a loop while its thread still runs, and may still load classes. */
+  private void joinThreads() {
+    try {
+      for (Thread thread : threads) {
+        thread.join(WAIT_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
