@@ -33,8 +33,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -211,7 +210,8 @@ class ClientPortTest {
   }
 
   @Test
-  void reportsAPortThatIsInUse() throws IOException {
+  void reportsAPortThatIsInUse() throws Exception {
+    Set<Thread> before = portThreads();
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         DirectReplica replica = new DirectReplica()) {
       InetSocketAddress address = (InetSocketAddress) taken.getLocalSocketAddress();
@@ -220,11 +220,12 @@ class ClientPortTest {
           () ->
               ClientPort.open(ListenSettings.on(ANY_PORT, address), api(replica), pages(replica)));
     }
-    assertEquals(List.of(), threadsBesides(server));
+    assertThreadsEndExcept(before);
   }
 
   @Test
-  void closesWithinASecondAndLeavesNoThread() throws IOException {
+  void closesWithinASecondAndLeavesNoThread() throws Exception {
+    Set<Thread> before = portThreads();
     DirectReplica replica = new DirectReplica();
     ClientPort port = ClientPort.open(ListenSettings.on(ANY_PORT), api(replica), pages(replica));
     InetSocketAddress address = port.addresses().get(0);
@@ -239,26 +240,26 @@ class ClientPortTest {
       assertEnds(silent.getInputStream());
     }
     assertThrows(IOException.class, () -> new Socket(address.getAddress(), address.getPort()));
-    assertEquals(List.of(), threadsBesides(server));
+    assertThreadsEndExcept(before);
     channel.shutdownNow();
     replica.close();
   }
 
-  /** Threads of client ports other than the fixture's. */
-  private static List<String> threadsBesides(ServerFixture fixture) throws IOException {
-    assertEquals(200, HttpClientProbe.get(fixture.address(), "/livez").status());
-    List<String> names = new ArrayList<>(portThreads());
-    int fixtures = Runtime.getRuntime().availableProcessors();
-    assertFalse(names.isEmpty());
-    return names.size() <= fixtures ? List.of() : names;
+  /** Netty reports the end of an event loop shortly before its thread exits. */
+  private static void assertThreadsEndExcept(Set<Thread> before) throws InterruptedException {
+    assertFalse(before.isEmpty(), "the fixture's port has threads");
+    for (Thread thread : portThreads()) {
+      if (!before.contains(thread)) {
+        thread.join(Duration.ofSeconds(20).toMillis());
+        assertFalse(thread.isAlive(), thread.getName());
+      }
+    }
   }
 
-  private static List<String> portThreads() {
+  private static Set<Thread> portThreads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(Thread::isAlive)
-        .map(Thread::getName)
-        .filter(name -> name.startsWith("balsa-client-port"))
-        .collect(Collectors.toList());
+        .filter(thread -> thread.getName().startsWith("balsa-client-port"))
+        .collect(Collectors.toSet());
   }
 
   private static ApiServices api(DirectReplica replica) {
