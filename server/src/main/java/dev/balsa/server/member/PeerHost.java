@@ -63,15 +63,13 @@ public interface PeerHost extends PeerQueryService {
   void removed();
 
   /** Notes that a member refuses this one as removed, which may be true only in its own history. */
-  default void reportedRemoved(long peerId) {
-    removed();
-  }
+  void reportedRemoved(long peerId);
 
   /** Notes that a member refuses this one, because another live process has this one's ID. */
-  default void refusedAsDuplicate(long peerId, String reason) {}
+  void refusedAsDuplicate(long peerId, String reason);
 
   /** Notes that two live processes have that member's ID, and that the second one was refused. */
-  default void foundDuplicate(long memberId, String address) {}
+  void foundDuplicate(long memberId, String address);
 
   /** Whether the cluster may have etcd members, and what follows from that. */
   EtcdMode etcdMode();
@@ -87,9 +85,7 @@ public interface PeerHost extends PeerQueryService {
   String version();
 
   /** See {@link ClusterView#health}. */
-  default HealthBoard health() {
-    return new HealthBoard();
-  }
+  HealthBoard health();
 
   /** This member's status. */
   StatusResponse status();

@@ -9,6 +9,7 @@ import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.HistoryId;
 import dev.balsa.server.member.PeerHost;
+import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 public class StubHost implements PeerHost {
   private final long id;
   private final long cluster;
+  private final HealthBoard health = new HealthBoard();
   public final BlockingQueue<Message> received = new LinkedBlockingQueue<>();
   public final BlockingQueue<Long> unreachable = new LinkedBlockingQueue<>();
   public final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
@@ -127,6 +129,22 @@ public class StubHost implements PeerHost {
   @Override
   public void removed() {
     removed = true;
+  }
+
+  @Override
+  public void reportedRemoved(long peerId) {
+    removed();
+  }
+
+  @Override
+  public void refusedAsDuplicate(long peerId, String reason) {}
+
+  @Override
+  public void foundDuplicate(long memberId, String address) {}
+
+  @Override
+  public HealthBoard health() {
+    return health;
   }
 
   @Override
