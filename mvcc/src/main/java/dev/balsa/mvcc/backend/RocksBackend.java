@@ -42,9 +42,9 @@ public final class RocksBackend implements Backend {
   private final List<RocksSnapshot> pinned = new ArrayList<>();
 
   private final Path directory;
-  private final EnginePath path;
+  final EnginePath path;
   private final RocksOptions options;
-  private final RocksDB db;
+  final RocksDB db;
   private final ColumnFamilyHandle small;
   private final ColumnFamilyHandle history;
 
