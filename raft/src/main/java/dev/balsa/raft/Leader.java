@@ -22,6 +22,9 @@ final class Leader implements MemberRole {
    */
   private long pendingConfIndex;
 
+  /** The entry that this leader must not commit, see {@link RemovalHandover}; 0 for none. */
+  private long ownRemoval;
+
   /**
    * Whether an entry of this term is committed. Before that the leader does not know what is
    * committed (Raft paper, section 8), and so answers no read and changes no configuration.
@@ -69,6 +72,8 @@ final class Leader implements MemberRole {
     reads = new ReadRounds(member, peers);
     pendingConfIndex = log.lastIndex();
     uncommittedBytes = log.bytesBetween(log.commit(), log.lastIndex());
+    long change = log.firstConfChangeBetween(log.commit(), log.lastIndex());
+    ownRemoval = change != 0 && RemovalHandover.appliesTo(log.at(change), member) ? change : 0;
     append(EntryType.NORMAL, NOTHING);
   }
 
@@ -98,6 +103,7 @@ final class Leader implements MemberRole {
     uncommittedBytes += entry.sizeBytes();
     if (type != EntryType.NORMAL) {
       pendingConfIndex = entry.index();
+      ownRemoval = RemovalHandover.appliesTo(entry, member) ? entry.index() : 0;
     }
     sendDue = true;
   }
@@ -134,6 +140,7 @@ final class Leader implements MemberRole {
   public RoleTransition tick() {
     if (successor != 0 && ++transferTicks >= config.electionTicks()) {
       successor = 0;
+      maybeCommit(); // repeats the transfer if its own removal waits
     }
     if (++quorumTicks >= config.electionTicks()) {
       quorumTicks = 0;
@@ -270,6 +277,10 @@ final class Leader implements MemberRole {
    */
   private void maybeCommit() {
     long reached = member.membership.quorum().reached(peers::matchOf);
+    if (ownRemoval != 0 && reached >= ownRemoval) {
+      member.membership.otherVoters().forEach(this::transferLeadership);
+      reached = ownRemoval - 1;
+    }
     long before = log.commit();
     if (reached > before && log.termAt(reached) == member.term()) {
       log.commitTo(reached);

@@ -2,6 +2,7 @@ package dev.balsa.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The state that a member keeps in every role. */
 final class MemberState {
@@ -18,6 +19,9 @@ final class MemberState {
 
   /** The newest snapshot that is durable here. */
   SnapshotMetadata snapshot;
+
+  /** See {@link RemovalHandover}. */
+  Predicate<Entry> removesSelf = change -> false;
 
   private List<ReadState> readStates = new ArrayList<>();
 

@@ -21,7 +21,7 @@ public final class RaftCore {
 
   private final RaftConfig config;
   private final ElectionTimeouts timeouts;
-  private final MemberState member;
+  final MemberState member;
   private MemberRole role;
   private SoftState reportedSoft;
 

@@ -106,6 +106,7 @@
  *       messages may be sent before they are persisted
  *   <li>{@link dev.balsa.raft.Membership}, {@link dev.balsa.raft.MembershipChange}: the
  *       configuration and its changes
+ *   <li>{@link dev.balsa.raft.RemovalHandover}: which of two voters commits the removal of one
  *   <li>{@link dev.balsa.raft.quorum}: majority arithmetic
  * </ul>
  *

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,5 +125,39 @@ class ForgottenCommitTest {
     group.member(1).start();
     group.tickAll(40);
     assertTrue(group.core(1).isLeader());
+  }
+
+  private static void enableHandover(Group group) {
+    RemovalHandover.enable(
+        group.core(2), change -> ConfCodec.decode(change.data()).equals(REMOVE_2));
+  }
+
+  @ParameterizedTest(name = "it was elected with the entry in its log: {0}")
+  @CsvSource({"false", "true"})
+  void aLeaderLeavesTheCommitOfItsRemovalToTheLastVoter(boolean inherited) {
+    HardState uncommitted = new HardState(2, 1, 1);
+    Group group = inherited ? restarted(TWO, REMOVE_2, uncommitted, uncommitted) : Group.of(2);
+    enableHandover(group);
+    AtomicBoolean losesTransfers = new AtomicBoolean(true);
+    group.lose(message -> losesTransfers.get() && message.type() == MessageType.TIMEOUT_NOW);
+    group.elect(2);
+    if (!inherited) {
+      group.change(2, REMOVE_2);
+    }
+    group.tickAll(40);
+    assertEquals(TWO, group.core(2).members());
+    losesTransfers.set(false);
+    group.tickAll(40);
+    assertTrue(group.core(1).isLeader());
+    assertEquals(List.of(1L), group.core(2).members().voters());
+  }
+
+  @Test
+  void aLeaderOfThreeVotersCommitsItsRemovalItself() {
+    Group group = Group.of(3);
+    enableHandover(group);
+    group.lose(message -> message.type() == MessageType.TIMEOUT_NOW);
+    group.elect(2).change(2, REMOVE_2);
+    assertEquals(List.of(1L, 3L), group.core(2).members().voters());
   }
 }

@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
+import dev.balsa.raft.ConfChangeType;
 import dev.balsa.raft.Entry;
+import dev.balsa.raft.EntryType;
 import dev.balsa.raft.node.EntryCodec;
 import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.CommandCodec;
@@ -19,6 +21,15 @@ record KvEntryCodec(EntryClock clock) implements EntryCodec {
       case CONF_CHANGE_V2 ->
           entry.sizeBytes() == 0 ? 0 : AutopilotCodec.decodeChange(entry.data()).getRequestId();
     };
+  }
+
+  @Override
+  public boolean removes(Entry change, long memberId) throws IOException {
+    if (change.type() == EntryType.CONF_CHANGE) {
+      ConfChangeCodec.Decoded manual = ConfChangeCodec.decode(change.data());
+      return manual.type() == ConfChangeType.REMOVE_NODE && manual.memberId() == memberId;
+    }
+    return false; // the autopilot takes a member's vote before it removes the member
   }
 
   @Override

@@ -170,8 +170,9 @@ final class LocalMembership implements MembershipApi {
   }
 
   /**
-   * Of two voters, the one that stays has to commit the removal of the other. Otherwise it could
-   * miss the commit, and wait for ever for the vote of a member that has stopped.
+   * Of two voters, the one that stays has to commit the removal of the other. A leader of this
+   * release ensures that itself ({@link dev.balsa.raft.RemovalHandover}), but etcd and older
+   * releases do not.
    */
   private void remove(MemberChange.Remove change, CommandReply reply) {
     long staying = policy.lastVoterAfter(change);

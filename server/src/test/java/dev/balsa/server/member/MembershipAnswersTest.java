@@ -94,7 +94,7 @@ class MembershipAnswersTest {
   }
 
   @Test
-  void aLeaderThatHasCommittedItsOwnRemovalWaitsForTheLastVoterToLearnOfIt() throws Exception {
+  void theLastVoterLeadsAlthoughTheRemovalReachedTheLogOfTheOtherAsLeader() throws Exception {
     form(2);
     int removed = cluster.leader();
     int last = 1 - removed;
@@ -102,7 +102,7 @@ class MembershipAnswersTest {
     cluster.proposeDirectly(removed, new MemberChange.Remove(cluster.ids.get(removed)));
     cluster.turnUntil(() -> status(removed).committedIndex() > before, "the commit");
     cluster.crash(last);
-    cluster.pass(3_000_000_000L);
+    cluster.crash(removed);
     cluster.boot(last);
     cluster.turnUntil(() -> cluster.leader() == last, "the last voter leads");
   }

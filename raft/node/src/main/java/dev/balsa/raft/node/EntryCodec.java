@@ -17,6 +17,16 @@ public interface EntryCodec {
   long requestIdOf(Entry entry) throws IOException;
 
   /**
+   * Whether a membership change asks to remove a member. Without this answer, the removal of one of
+   * two voters can leave the other without a leader; see {@link dev.balsa.raft.RemovalHandover}.
+   *
+   * @throws IOException if the entry has another format
+   */
+  default boolean removes(Entry change, long memberId) throws IOException {
+    return false;
+  }
+
+  /**
    * Lets the leader add to a command before it is appended, for example the time. Called by the
    * thread that runs consensus.
    *

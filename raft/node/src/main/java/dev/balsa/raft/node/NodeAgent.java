@@ -1,11 +1,15 @@
 package dev.balsa.raft.node;
 
+import dev.balsa.raft.Entry;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.RaftCore;
 import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.Ready;
+import dev.balsa.raft.RemovalHandover;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -87,6 +91,7 @@ final class NodeAgent<V> implements Agent {
     long nowNanos = node.environment().nanoTime();
     int electionTicks = settings.raft().electionTicks();
     long timeoutNanos = settings.requestTimeoutNanos();
+    RemovalHandover.enable(core, this::removesSelf);
     singleVoterReads = new SingleVoterReads(core);
     schedule = new LeaderSchedule(core, nowNanos);
     fence = new ProposalFence(core, guard);
@@ -106,6 +111,15 @@ final class NodeAgent<V> implements Agent {
     acks = new AckThrottle(apply::unappliedBytes, LogRetention.MARK_BYTES);
     sender = messages -> peers.send(acks.filter(guard.stamp(messages)));
     updatePeers(core.members());
+  }
+
+  private boolean removesSelf(Entry change) {
+    try {
+      return settings.codec().removes(change, core.memberId());
+    } catch (IOException e) {
+      listener.log(Level.WARNING, "cannot decode a membership change", e, "index", change.index());
+      return false; // the state machine decides what it means
+    }
   }
 
   private void updatePeers(Members members) {
@@ -234,7 +248,7 @@ final class NodeAgent<V> implements Agent {
   private void confApplied(NodeInbox.Event.ConfApplied conf) {
     if (!snapshots.covers(conf.index())) {
       follow(conf);
-      removedMemberExit.changed(conf.result().change(), core);
+      removedMemberExit.changed(conf.result().change());
       publishStatus(); // on a follower, Raft has nothing to say until the next message
     }
     apply.post(now -> conf.reply().run());

@@ -49,8 +49,7 @@ public interface NodeListener {
 
   /**
    * Called a second after this member was removed from its cluster; the others know of the removal
-   * by then, and the node may be stopped. It is a minute if one voter is left and no leader is
-   * known.
+   * by then, and the node may be stopped.
    */
   default void onRemoved() {}
 

@@ -2,7 +2,6 @@ package dev.balsa.raft.node;
 
 import dev.balsa.raft.ConfChange;
 import dev.balsa.raft.ConfChangeType;
-import dev.balsa.raft.RaftCore;
 
 /**
  * Stops a removed member after a short delay, so that the others still learn from it that the
@@ -12,12 +11,6 @@ final class RemovedMemberExit {
 
   /** How long a removed member keeps running; etcd's number. */
   private static final long DELAY_NANOS = 1_000_000_000L;
-
-  /**
-   * The factor for a member that leaves a single voter behind and knows no leader. If that voter
-   * has missed the commit, no other member can tell it, and it cannot be elected without this one.
-   */
-  private static final int WITNESS_FACTOR = 60;
 
   private final long memberId;
   private final long delayTicks;
@@ -36,11 +29,10 @@ final class RemovedMemberExit {
   }
 
   /** Called when a membership change is in force. */
-  void changed(ConfChange change, RaftCore core) {
-    boolean isWitness = core.members().voters().size() == 1 && core.leaderId() == 0;
+  void changed(ConfChange change) {
     for (ConfChange.MemberChange each : change.changes()) {
       if (each.type() == ConfChangeType.REMOVE_NODE && each.memberId() == memberId) {
-        ticksLeft = isWitness ? WITNESS_FACTOR * delayTicks : delayTicks;
+        ticksLeft = delayTicks;
       }
     }
   }

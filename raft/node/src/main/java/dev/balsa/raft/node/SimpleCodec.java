@@ -22,6 +22,8 @@ import java.util.TreeSet;
  */
 public final class SimpleCodec implements EntryCodec {
 
+  private static final int CHANGE_BYTES = 2 * Long.BYTES + Integer.BYTES;
+
   SimpleCodec() {}
 
   static Proposal encode(long requestId, byte[] command) {
@@ -31,7 +33,7 @@ public final class SimpleCodec implements EntryCodec {
   }
 
   static Proposal encode(long requestId, ConfChangeType type, long memberId) {
-    ByteBuffer data = ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES);
+    ByteBuffer data = ByteBuffer.allocate(CHANGE_BYTES);
     data.putLong(requestId).putInt(type.number()).putLong(memberId);
     return new Proposal(requestId, EntryType.CONF_CHANGE, data.array());
   }
@@ -42,6 +44,14 @@ public final class SimpleCodec implements EntryCodec {
       throw new IOException("entry has no request ID: " + entry);
     }
     return ByteBuffer.wrap(entry.data()).getLong();
+  }
+
+  @Override
+  public boolean removes(Entry change, long memberId) {
+    ByteBuffer data = ByteBuffer.wrap(change.data());
+    return data.remaining() == CHANGE_BYTES
+        && data.position(Long.BYTES).getInt() == ConfChangeType.REMOVE_NODE.number()
+        && data.getLong() == memberId;
   }
 
   /** The command in an entry. */
