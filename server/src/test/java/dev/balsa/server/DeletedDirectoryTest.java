@@ -7,19 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
+import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
+import dev.balsa.client.Get;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.programs.Scratch;
-import io.grpc.StatusRuntimeException;
+import dev.balsa.server.member.damage.Remedy;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +36,7 @@ class DeletedDirectoryTest extends ServerCluster {
 
   @Test
   void aMemberAcknowledgesNoWriteAfterItsDataDirectoryWasDeleted() throws Exception {
-    assertStops("m0", false, "");
+    assertRefusesWrites("m0", false, "");
   }
 
   @ParameterizedTest
@@ -47,10 +52,25 @@ class DeletedDirectoryTest extends ServerCluster {
   @Tag("extended")
   void norAfterItOrTheLogWasReplacedByACopy(String name, boolean replaced, String setting)
       throws Exception {
-    assertStops(name, replaced, setting);
+    assertRefusesWrites(name, replaced, setting);
   }
 
-  private void assertStops(String name, boolean replaced, String setting) throws Exception {
+  /** The process has the last copy, so it stays until the operator has done what it says. */
+  private void writeInVainAndSave() {
+    var write = KVGrpc.newFutureStub(channel(0)).put(putOf("other", "after").build());
+    await("the record of the loss", () -> Files.exists(data(0).resolve("member/damaged")));
+    awaitReason("m0", Remedy.SAVE.words());
+    assertEquals("before", get("m0"));
+    ByteArrayOutputStream saved = new ByteArrayOutputStream();
+    try (BalsaClient client = BalsaClient.connect(server(0).endpoint())) {
+      client.maintenance().snapshot(saved).await();
+    }
+    assertTrue(saved.toString(StandardCharsets.ISO_8859_1).contains("before"));
+    kill("m0");
+    assertThrows(ExecutionException.class, write::get);
+  }
+
+  private void assertRefusesWrites(String name, boolean replaced, String setting) throws Exception {
     List<String> settings = new ArrayList<>();
     if (setting.equals("key")) {
       Path key = Files.writeString(directory.resolve("key"), "ab".repeat(32));
@@ -62,7 +82,7 @@ class DeletedDirectoryTest extends ServerCluster {
     founders = 1;
     startBalsa(0, more);
     put("m0", "before");
-    var kv = KVGrpc.newBlockingStub(channel(0));
+
     Path copy = directory.resolve("copy");
     if (replaced) {
       LostFilesTest.copy(directory.resolve(name), copy);
@@ -73,8 +93,7 @@ class DeletedDirectoryTest extends ServerCluster {
     }
     Scratch.delete(gone);
 
-    assertThrows(StatusRuntimeException.class, () -> kv.put(putOf("key", "after").build()));
-    await("the member to stop", server(0)::hasEnded);
+    writeInVainAndSave();
     String refusal = assertThrows(IOException.class, () -> startBalsa(0, more)).getMessage();
     assertTrue(refusal.matches("this member has stopped because .* member rebuild.*"), refusal);
   }
@@ -87,10 +106,9 @@ class DeletedDirectoryTest extends ServerCluster {
     founders = 1;
     startBalsa(0, log);
     put("m0", "before");
-    var kv = KVGrpc.newBlockingStub(channel(0));
+
     Path moved = Files.move(directory.resolve(name), directory.resolve("moved"));
-    assertThrows(StatusRuntimeException.class, () -> kv.put(putOf("other", "after").build()));
-    await("the member to stop", server(0)::hasEnded);
+    writeInVainAndSave();
     String refusal = assertThrows(IOException.class, () -> startBalsa(0, log)).getMessage();
     assertTrue(refusal.contains("was deleted, moved or replaced"), refusal);
 
@@ -116,9 +134,9 @@ class DeletedDirectoryTest extends ServerCluster {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
   @Tag("extended")
-  void anIdleVoterNoticesItAndIsRebuilt(boolean leads) throws Exception {
+  void aVoterNoticesItAndIsRebuilt(boolean leads, boolean writes) throws Exception {
     startThree();
     awaitVoters("a", "b", "c");
     put("a", "value");
@@ -127,6 +145,9 @@ class DeletedDirectoryTest extends ServerCluster {
         all.stream().filter(name -> cluster(name).status().leader() == leads).findAny().get();
     long formerId = cluster(victim).memberId();
     Scratch.delete(Files.move(directory.resolve(victim), directory.resolve("gone")));
+    if (writes) {
+      put(all.get((all.indexOf(victim) + 1) % all.size()), "value");
+    }
     await("the member to stop", server(victim)::hasEnded);
     start(victim, all.indexOf(victim));
     awaitVoters("a", "b", "c");
@@ -154,7 +175,7 @@ class DeletedDirectoryTest extends ServerCluster {
 
   @Test
   @Tag("extended")
-  void anEmbeddedMemberFailsAndDoesNotStartEmpty() throws Exception {
+  void anEmbeddedMemberServesItsLastCopyAndDoesNotStartEmpty() throws Exception {
     Path data = directory.resolve("embedded");
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().directory(data).start()) {
       balsa.client().kv().put("key", "before").await();
@@ -163,7 +184,9 @@ class DeletedDirectoryTest extends ServerCluster {
           BalsaException.class,
           () -> balsa.client().kv().put("key", "after").await(Duration.ofSeconds(10)));
       EmbeddedMember member = balsa.member(0);
-      await("the member to stop", () -> !member.isRunning());
+      assertEquals(
+          "before",
+          balsa.client().kv().get(Get.key("key")).await().kvs().get(0).value().toString());
       member.stop();
       String refusal = assertThrows(UncheckedIOException.class, member::start).getMessage();
       assertTrue(refusal.contains("this member has stopped because"), refusal);

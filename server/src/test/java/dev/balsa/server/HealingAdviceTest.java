@@ -1,8 +1,11 @@
 package dev.balsa.server;
 
 import static dev.balsa.programs.FileDamage.DELETION;
+import static dev.balsa.server.api.services.Calls.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.AlarmRequest.AlarmAction;
@@ -11,14 +14,18 @@ import dev.balsa.client.Get;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
+import dev.balsa.server.state.apply.CommandOutcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * States that need an operator. Each test reaches one, does what the status says, and ends with a
@@ -29,7 +36,14 @@ class HealingAdviceTest extends HealingCluster {
   private static final String TIE = "choose the data to keep";
 
   private void change(Alarm alarm, AlarmAction action) {
-    server("c").memberApi().writes().propose(CommandKind.ALARM, alarm.request(action), done -> {});
+    change("c", alarm, action);
+  }
+
+  private void change(String through, Alarm alarm, AlarmAction action) {
+    server(through)
+        .memberApi()
+        .writes()
+        .propose(CommandKind.ALARM, alarm.request(action), done -> {});
   }
 
   private void disarm() {
@@ -114,8 +128,61 @@ class HealingAdviceTest extends HealingCluster {
     }
     kill("c");
     startAgain("b");
-    assertEquals("falsified", firstValue("b"));
-    awaitStatus("b", TIE);
+    awaitStatus("a", TIE);
+  }
+
+  /** c has the only right value, and misses more refused writes than a keeps in memory. */
+  private void fallBehindDuringATie() {
+    spreadAWrongValue();
+    awaitStatus("c", TIE);
+    kill("c");
+    for (int i = 0; i < 100; i++) {
+      CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
+      server("a")
+          .memberApi()
+          .writes()
+          .propose(CommandKind.PUT, putOf("refused", "v").build().toByteArray(), outcome::complete);
+      assertInstanceOf(CommandOutcome.Failed.class, outcome.join());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aMemberThatFallsBehindDuringATieCatchesUpFromTheLog() {
+    fallBehindDuringATie();
+    startAgain("c");
+    assertNotEquals("falsified", firstValue("c"));
+  }
+
+  @ParameterizedTest(name = "its data differ: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void aMemberKeepsOtherDataFromTheSnapshotOfADisputedLeader(boolean differs) {
+    startWithData("--balsa-leader-priority=a=2");
+    await("every write", () -> server("c").memberApi().reads().view().keyCount() == writes);
+    server("c").close();
+    if (differs) {
+      CorruptionTest.falsify(data("c"), "k1");
+    }
+    for (int i = 0; i < 60; i++) {
+      put("a", "missed");
+    }
+    writes++;
+    for (String name : List.of("a", "b")) {
+      change("a", new Alarm(cluster(name).memberId(), Alarm.CORRUPT), AlarmAction.ACTIVATE);
+    }
+    await(
+        "the alarms", () -> cluster("a").alarms().size() == 2 && cluster("b").alarms().size() == 2);
+    startAgain("c");
+    if (differs) {
+      awaitReason("c", "refuses the leader's snapshot");
+      awaitStatus("a", "may be the last right copy");
+    } else {
+      assertEquals(firstValue("a"), firstValue("c"));
+    }
+    cluster("a").alarms().forEach(alarm -> change("a", alarm, AlarmAction.DEACTIVATE));
+    awaitHealthy("a", "b", "c");
+    assertEquals(firstValue("a"), firstValue("c"));
   }
 
   @Test

@@ -7,6 +7,8 @@ import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.backend.BackendSnapshot;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.member.SnapshotGate;
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.auth.Caller;
@@ -37,6 +39,9 @@ final class WrongValue {
 
   /** The key of the record with the wrong value. */
   private byte[] record;
+
+  /** Whether all members have known of a tie while one of them had the right value. */
+  private boolean tied;
 
   WrongValue(Episode episode) {
     this.episode = episode;
@@ -164,18 +169,26 @@ final class WrongValue {
   private void awaitVerdict() {
     for (long waited = 0; waited < 3 * VERDICT_NANOS; waited += checkNanos) {
       episode.pass(checkNanos);
-      if (!machines().stream().allMatch(Machine::serves)) {
+      if (!machines().stream().allMatch(each -> each.serves() || refusesSnapshot(each))) {
         continue;
       }
       List<ManagedMachine> wrong = machines().stream().filter(this::isWrong).toList();
-      if (wrong.size() == machines().size()) {
+      if (wrong.size() == machines().size() && tied) {
+        throw BrokenPromiseException.safety(CHECKER, "the right value was given up during a tie");
+      } else if (wrong.size() == machines().size()) {
         world.count("wrong values that snapshots gave to all members");
         return;
       } else if (wrong.isEmpty() && !hasAlarm()) {
         world.count("wrong values repaired");
         requireHealth();
         return;
+      } else if (!tied && machines().stream().allMatch(WrongValue::knowsOfTie)) {
+        tied = true;
+        leaveBehind(episode.allBut(wrong), wrong);
       } else if (hasAlarm() && waited >= VERDICT_NANOS / 3) {
+        if (machines().stream().anyMatch(WrongValue::refusesSnapshot)) {
+          world.count("snapshots refused during a tie");
+        }
         world.count("ties of hashes decided by an operator");
         decide(wrong);
         requireHealth();
@@ -184,6 +197,35 @@ final class WrongValue {
     }
     throw BrokenPromiseException.safety(
         CHECKER, "the wrong value is neither repaired nor reported: " + world.statuses());
+  }
+
+  /** Only a leader keeps its log for absent members, so restarts make them need a snapshot. */
+  private void leaveBehind(List<ManagedMachine> sound, List<ManagedMachine> wrong) {
+    List<ManagedMachine> voters = episode.voters();
+    if (wrong.stream().filter(voters::contains).count() <= voters.size() / 2
+        || sound.stream().anyMatch(each -> each.ephemeral)) {
+      return;
+    }
+
+    sound.forEach(Machine::kill);
+    episode.pass(3 * world.settings.electionNanos());
+    outrunTheLog(wrong.get(0));
+    episode.pass(world.settings.electionNanos());
+    wrong.forEach(Machine::kill);
+    wrong.forEach(Machine::boot);
+    episode.pass(3 * world.settings.electionNanos());
+    sound.forEach(Machine::boot);
+    episode.pass(VERDICT_NANOS / 3);
+  }
+
+  private static boolean knowsOfTie(Machine machine) {
+    return machine.api().cluster().alarms().contains(DamagePolicy.TIE);
+  }
+
+  private static boolean refusesSnapshot(Machine machine) {
+    return machine.hasMember()
+        && machine.api().cluster().health().toReport(id -> false).getNoticesList().stream()
+            .anyMatch(notice -> notice.getKind().equals(SnapshotGate.ALARM));
   }
 
   private boolean hasAlarm() {

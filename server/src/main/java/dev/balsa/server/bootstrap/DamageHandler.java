@@ -4,6 +4,7 @@ import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.GuardSettings;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
@@ -81,9 +82,11 @@ final class DamageHandler {
     }
   }
 
-  /** Begins the background verification of a member that serves. */
+  /** Begins the background verification of a member that serves, and records a failed write. */
   void watch(Member member) {
-    member.api().maintenance().damage().verifyEvery(config.get(GuardSettings.VERIFY_INTERVAL));
+    DamageMonitor monitor = member.api().maintenance().damage();
+    monitor.verifyEvery(config.get(GuardSettings.VERIFY_INTERVAL));
+    var unused = monitor.unwritable().thenAccept(found -> record(lossOfDirectory().orElse(found)));
   }
 
   /** Any use of a deleted directory may be the first to fail. The next start must not be empty. */
@@ -103,16 +106,21 @@ final class DamageHandler {
     Optional<DataDamagedException> damage =
         Optional.ofNullable(member.failure().getNow(null))
             .flatMap(failure -> lossOfDirectory().or(() -> DataDamagedException.in(failure)));
-    if (damage.isEmpty() || !(platform.store() instanceof StoreDirectory directory)) {
-      return;
-    }
-    try {
-      new DamageMarker(directory.encryption().plainDisk(), config.memberDir()).put(damage.get());
-    } catch (IOException e) {
-      LOG.error("cannot record the damage; the next start has to find it again", e);
-    }
-    if (!JoinSettings.isOn(config)) {
+    damage.ifPresent(this::record);
+    if (damage.isPresent()
+        && platform.store() instanceof StoreDirectory
+        && !JoinSettings.isOn(config)) {
       LOG.error("this member has stopped because " + damage.get().getMessage() + ": " + REMEDY);
+    }
+  }
+
+  private void record(DataDamagedException damage) {
+    if (platform.store() instanceof StoreDirectory directory) {
+      try {
+        new DamageMarker(directory.encryption().plainDisk(), config.memberDir()).put(damage);
+      } catch (IOException e) {
+        LOG.error("cannot record the damage; the next start has to find it again", e);
+      }
     }
   }
 }

@@ -3,9 +3,9 @@ package dev.balsa.server.bootstrap;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Notice;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryIdentity;
 import dev.balsa.server.storage.store.StoreDirectory;
@@ -27,7 +27,7 @@ final class DirectoryMonitor implements PeriodicTask {
   private static final Log LOG = Log.of(DirectoryMonitor.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final String NO_ROOM = "no-room";
+  static final String NO_ROOM = "no-room";
   private static final String EXPOSED_COPY = "exposed-copy";
 
   private final BalsaConfig config;
@@ -87,7 +87,7 @@ final class DirectoryMonitor implements PeriodicTask {
       show(EXPOSED_COPY, store.encryption().checkCopies(), member.cluster().health()::notice);
       failing = false;
     } catch (DataDamagedException loss) {
-      member.maintenance().damage().report(loss);
+      member.maintenance().damage().report(loss, Effect.LOST_FILES);
     } catch (IOException e) {
       if (!failing) {
         LOG.warn("cannot check the data directory; will retry", e);
@@ -118,14 +118,6 @@ final class DirectoryMonitor implements PeriodicTask {
     } else if (shown.remove(kind)) {
       member.cluster().health().clear(kind);
     }
-  }
-
-  /** Why a member cannot catch up, if it lacks room. Any thread. */
-  static Optional<String> lackOfRoom(MemberApi member) {
-    return member.cluster().health().toReport(id -> false).getNoticesList().stream()
-        .filter(notice -> notice.getKind().equals(NO_ROOM))
-        .map(Notice::getText)
-        .findAny();
   }
 
   /** Each write checks the directories, too; but an idle member must not pass for healthy. */

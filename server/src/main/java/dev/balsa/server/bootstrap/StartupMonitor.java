@@ -4,10 +4,12 @@ import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberRemovedException;
+import dev.balsa.server.member.SnapshotGate;
 import dev.balsa.server.member.maintenance.StartupHashCheck;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Notice;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +29,10 @@ final class StartupMonitor {
 
   private static final Log LOG = Log.of(StartupMonitor.class);
   private static final long LOG_INTERVAL_SECONDS = 5;
+
+  /** The alarms that say why this member cannot catch up. */
+  private static final List<String> OBSTACLES =
+      List.of(DirectoryMonitor.NO_ROOM, SnapshotGate.ALARM);
 
   private final Member member;
   private final AddressCheck addresses;
@@ -133,7 +139,10 @@ final class StartupMonitor {
 
   /** Returns the reason why this member is not ready. Any thread. */
   String reason() {
-    return DirectoryMonitor.lackOfRoom(member.api())
+    return member.api().cluster().health().toReport(id -> false).getNoticesList().stream()
+        .filter(notice -> OBSTACLES.contains(notice.getKind()))
+        .map(Notice::getText)
+        .findFirst()
         .orElseGet(
             () ->
                 reason(

@@ -4,7 +4,9 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.mvcc.StoreIntegrity;
 import dev.balsa.mvcc.backend.FileCheck;
 import dev.balsa.server.member.damage.DamagePolicy;
+import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.damage.LogFileCheck;
+import dev.balsa.server.member.damage.Remedy;
 import dev.balsa.server.member.damage.Remedy.Advice;
 import dev.balsa.server.member.damage.Situation;
 import dev.balsa.server.member.damage.Situation.Seen;
@@ -20,15 +22,20 @@ import dev.balsa.server.platform.metrics.DiskMetrics;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.HealthProto.HealthReport;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
@@ -56,6 +63,8 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
   private final DiskMetrics metrics;
   private final StoreIntegrity integrity;
   private final Verifier verifier;
+  private final SnapshotGate snapshots;
+  private final CompletableFuture<DataDamagedException> unwritable = new CompletableFuture<>();
   private final AtomicReference<DataDamagedException> damage = new AtomicReference<>();
   private final AtomicBoolean comparisonRequested = new AtomicBoolean();
 
@@ -63,7 +72,7 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
   private final Map<Long, StatusResponse> answers = new ConcurrentSkipListMap<>();
 
   private volatile long nextSnapshotCheckNanos;
-  private volatile boolean answersWrongly;
+  private final AtomicReference<Effect> effect = new AtomicReference<>(Effect.FAILED_READS);
 
   // Node agent only.
   private String obstacle = "";
@@ -84,6 +93,7 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     this.environment = environment;
     integrity = new StoreIntegrity(cluster.state().store());
     this.metrics = metrics;
+    snapshots = new SnapshotGate(cluster);
     Verifier.Listener listener =
         new Verifier.Listener() {
           @Override
@@ -152,6 +162,11 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     return cluster.state().provenance();
   }
 
+  /** Decides on the snapshots of a leader whose data may be wrong. */
+  public SnapshotGate snapshots() {
+    return snapshots;
+  }
+
   /** Takes a detector's finding. Only the first one counts. */
   public void report(DataDamagedException found) {
     if (damage.compareAndSet(null, found)) {
@@ -160,15 +175,32 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     }
   }
 
-  /** As {@link #report}, for damage from which no checksum protects the member's clients. */
-  public void reportWrongData(DataDamagedException found) {
-    answersWrongly = true;
+  /** As {@link #report(DataDamagedException)}, for damage that does more than fail reads. */
+  public void report(DataDamagedException found, Effect its) {
+    effect.accumulateAndGet(its, BinaryOperator.maxBy(Comparator.naturalOrder()));
     report(found);
+  }
+
+  /** Takes the failure of a write to the log, and returns whether lost files have caused it. */
+  boolean reportFailedWrite(IOException failure) {
+    Optional<DataDamagedException> loss = DataDamagedException.in(failure);
+    loss.ifPresent(
+        found -> {
+          unwritable.complete(found);
+          report(found, Effect.LOST_FILES);
+        });
+    return loss.isPresent();
+  }
+
+  /** Completes on the log's thread when a write has met lost files. The log takes no more. */
+  public CompletionStage<DataDamagedException> unwritable() {
+    return unwritable;
   }
 
   @Override
   public void tick(long nowNanos, boolean leads) {
     verifier.tick(nowNanos);
+    snapshots.tick(nowNanos, leads);
     if (damage.get() == null) {
       integrity.damage().flatMap(DataDamagedException::in).ifPresent(this::report);
     } else if (!leaving && nowNanos - nextSurveyNanos >= 0) {
@@ -208,7 +240,7 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
             cluster.alarms(),
             Situation.Mode.of(autopilot),
             autopilot.isSwapping());
-    DamagePolicy.obstacleToStop(seen, cluster.memberId(), answersWrongly)
+    DamagePolicy.obstacleToStop(seen, cluster.memberId(), effect.get())
         .ifPresentOrElse(reason -> stay(reason, seen), this::leave);
   }
 
@@ -244,9 +276,9 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
 
   /** The alarms for a tie and for a lost quorum do not depend on a damaged member that runs. */
   private void stay(String reason, Situation seen) {
-    Optional<String> remedy =
-        DamagePolicy.advice(seen).filter(advice -> !advice.isRecovery()).map(Advice::text);
-    String words = reason + remedy.map(text -> "; " + text).orElse("");
+    Optional<Advice> remedy =
+        DamagePolicy.advice(seen, effect.get()).filter(advice -> !advice.isRecovery());
+    String words = reason + remedy.map(advice -> "; " + advice.text()).orElse("");
     if (words.equals(obstacle)) {
       return;
     }
@@ -254,8 +286,8 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     LOG.warn("this member keeps running despite its damage", "reason", words);
     String detail = damage.get().getMessage() + ", but it keeps running: " + words;
     cluster.health().report(cluster.memberId(), Condition.DAMAGED, detail);
-    if (remedy.isPresent() && !seen.alarms().contains(DamagePolicy.TIE)) {
-      cluster.health().alarm(ALARM, "a damaged member cannot be rebuilt: " + remedy.get());
+    if (remedy.isPresent() && remedy.get().remedy() != Remedy.DECIDE_TIE) {
+      cluster.health().alarm(ALARM, "a damaged member cannot be rebuilt: " + remedy.get().text());
     } else {
       cluster.health().clear(ALARM);
     }

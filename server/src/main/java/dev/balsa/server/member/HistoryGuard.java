@@ -8,6 +8,7 @@ import dev.balsa.raft.RaftCore;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.raft.node.MessageGuard;
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import java.io.UncheckedIOException;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,6 +32,8 @@ import java.util.stream.Stream;
  *   the leader's log contradicts committed entries    this member stops; this needs no IDs
  *   the leader counts on entries that the log lacks   this member stops as damaged
  * </pre>
+ *
+ * <p>{@link DamagePolicy#isExcluded} decides each of these stops.
  *
  * <p>The ID travels in {@code rejectHint}, which only APPEND_REPLY uses. So every transport carries
  * it, and older releases and etcd ignore it. A notification is a rejecting HEARTBEAT_REPLY without
@@ -47,6 +51,7 @@ final class HistoryGuard implements MessageGuard {
   private final RaftCore core;
   private final LongSupplier random;
   private final PeerLink peers;
+  private final SnapshotGate snapshots;
 
   /** The members whose last known ID was another one, with that ID. */
   private final TreeMap<Long, Long> foreign = new TreeMap<>();
@@ -64,7 +69,13 @@ final class HistoryGuard implements MessageGuard {
   private long committedTerm;
 
   HistoryGuard(
-      HistoryId id, RaftCore core, RestoredState log, PeerLink peers, LongSupplier random) {
+      HistoryId id,
+      RaftCore core,
+      RestoredState log,
+      PeerLink peers,
+      SnapshotGate snapshots,
+      LongSupplier random) {
+    this.snapshots = snapshots;
     this.id = id;
     this.core = core;
     this.peers = peers;
@@ -88,7 +99,7 @@ final class HistoryGuard implements MessageGuard {
     return idIn(fromLeader) != HistoryId.UNKNOWN;
   }
 
-  /** Returns outgoing messages with this member's ID. */
+  /** Returns outgoing messages with this member's ID, and the mark for {@link SnapshotGate}. */
   @Override
   public List<Message> stamp(List<Message> messages) {
     if (messages.isEmpty()) {
@@ -116,7 +127,7 @@ final class HistoryGuard implements MessageGuard {
         message.index(),
         message.entries(),
         reportsCommit ? core.commitIndex() : message.commit(),
-        message.reject(),
+        message.type() == MessageType.SNAPSHOT ? snapshots.isDisputed() : message.reject(),
         id.value(),
         message.context(),
         message.snapshot());
@@ -140,7 +151,7 @@ final class HistoryGuard implements MessageGuard {
     }
     if (notification) {
       if (message.index() != 0 && message.index() < core.commitIndex()) {
-        throw mismatch(theirs, "the log of its leader ends at index " + message.index());
+        conflict(true, mismatch(theirs, "the log of its leader ends at index " + message.index()));
       }
       return false;
     }
@@ -168,10 +179,13 @@ final class HistoryGuard implements MessageGuard {
   private void checkLeader(Message message, long theirs) {
     if (message.type() == MessageType.HEARTBEAT && message.commit() > core.lastIndex()) {
       // A heartbeat's commit index is never beyond what its receiver has acknowledged.
-      throw new UncheckedIOException(
-          new DataDamagedException(
-              "its log ends at index %d, although it has acknowledged index %d: an older copy of its data was put back, or its disk has lost writes"
-                  .formatted(core.lastIndex(), message.commit())));
+      conflict(
+          true,
+          () ->
+              new UncheckedIOException(
+                  new DataDamagedException(
+                      "its log ends at index %d, although it has acknowledged index %d: an older copy of its data was put back, or its disk has lost writes"
+                          .formatted(core.lastIndex(), message.commit()))));
     }
     checkPosition(message.index(), message.logTerm(), theirs);
     List<Entry> entries = message.entries();
@@ -197,10 +211,12 @@ final class HistoryGuard implements MessageGuard {
     if (term != 0
         && ((index <= committedIndex && term > committedTerm)
             || (index >= committedIndex && term < committedTerm))) {
-      throw mismatch(
-          theirs,
-          "its leader has term %d at index %d, this member term %d at index %d"
-              .formatted(term, index, committedTerm, committedIndex));
+      conflict(
+          true,
+          mismatch(
+              theirs,
+              "its leader has term %d at index %d, this member term %d at index %d"
+                  .formatted(term, index, committedTerm, committedIndex)));
     }
   }
 
@@ -262,13 +278,12 @@ final class HistoryGuard implements MessageGuard {
     if (core.appliedIndex() < core.commitIndex()) {
       return; // after a restart, the member list may be incomplete yet
     }
-    List<Long> voters = core.members().voters();
-    List<Long> lost = voters.stream().filter(foreign::containsKey).toList();
-    if (!lost.isEmpty() && voters.size() - lost.size() <= voters.size() / 2) {
-      throw mismatch(
-          theirs,
-          lost.stream().map(Long::toHexString).collect(Collectors.joining(", ", "members ", "")));
-    }
+    String voters =
+        core.members().voters().stream()
+            .filter(foreign::containsKey)
+            .map(Long::toHexString)
+            .collect(Collectors.joining(", ", "members ", ""));
+    conflict(false, mismatch(theirs, voters));
   }
 
   /**
@@ -282,7 +297,8 @@ final class HistoryGuard implements MessageGuard {
     if (first != null) {
       id.set(HistoryId.of(first));
       if (HistoryId.differ(id.value(), leadersId)) {
-        throw mismatch(leadersId, "its leader has another entry at index " + first.index());
+        conflict(
+            true, mismatch(leadersId, "its leader has another entry at index " + first.index()));
       }
     }
     Entry last = entries.get(entries.size() - 1);
@@ -323,7 +339,14 @@ final class HistoryGuard implements MessageGuard {
     }
   }
 
-  private HistoryMismatchException mismatch(long theirs, String evidence) {
-    return new HistoryMismatchException(id.value(), core.commitIndex(), theirs, evidence);
+  /** Stops this member before Raft takes another step, if the policy says so. */
+  private void conflict(boolean withLeader, Supplier<RuntimeException> failure) {
+    if (DamagePolicy.isExcluded(core.members().voters(), foreign.keySet(), withLeader)) {
+      throw failure.get();
+    }
+  }
+
+  private Supplier<RuntimeException> mismatch(long theirs, String evidence) {
+    return () -> new HistoryMismatchException(id.value(), core.commitIndex(), theirs, evidence);
   }
 }

@@ -13,6 +13,7 @@ import dev.balsa.raft.node.Reconfiguration;
 import dev.balsa.raft.node.Snapshot;
 import dev.balsa.raft.node.SnapshotHooks;
 import dev.balsa.raft.node.StateMachine;
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.member.leases.LeaseTimekeeper;
 import dev.balsa.server.platform.env.BackgroundTask;
@@ -45,6 +46,10 @@ final class KvStateMachine
     implements StateMachine<CommandOutcome, View>, ApplyHooks, SnapshotHooks {
 
   private static final Log LOG = Log.of(KvStateMachine.class);
+
+  /** How much log is preferred to a snapshot during a tie. Refused writes fill it, too. */
+  private static final long TIE_LOG_BYTES = 1L << 30;
+
   private static final long MAX_TICK_NANOS = 100_000_000L;
 
   /** A progress notification waits for the next tick, so that a short interval needs more ticks. */
@@ -279,9 +284,13 @@ final class KvStateMachine
     return state.etcdMode().beganWithEtcd() && !state.etcdMode().isOn();
   }
 
+  /** During a tie, a member that catches up from the log keeps its data, and may end the tie. */
   @Override
   public long snapshotBytes() {
-    return snapshotBytes;
+    boolean tied = state.cluster().snapshot().alarms().contains(DamagePolicy.TIE);
+    return tied && state.location().hasRoomForLog()
+        ? Math.max(snapshotBytes, TIE_LOG_BYTES)
+        : snapshotBytes;
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.node.Inbound;
+import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.member.leases.LeaseReply;
@@ -150,6 +151,9 @@ final class LocalHost implements PeerHost {
     if (message.snapshot().index() <= applied) {
       throw new IOException("this member has applied the log up to " + applied + " already");
     }
+    if (!services.api().maintenance().damage().snapshots().admits(message)) {
+      throw new IOException("the leader's data are disputed, so this member keeps its own for now");
+    }
     return snapshots.receive(message, sizeBytes);
   }
 
@@ -197,9 +201,10 @@ final class LocalHost implements PeerHost {
         .api()
         .maintenance()
         .damage()
-        .reportWrongData(
+        .report(
             new DataDamagedException(
-                "its data differ from the other members'", new IOException(how)));
+                "its data differ from the other members'", new IOException(how)),
+            Effect.WRONG_ANSWERS);
   }
 
   @Override

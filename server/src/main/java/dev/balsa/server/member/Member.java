@@ -284,8 +284,11 @@ public final class Member implements AutoCloseable {
             founding,
             tasks,
             this::fail,
-            damage::verifyAsSuspect),
-        core -> new HistoryGuard(start.history(), core, start.restored(), peers, random));
+            damage,
+            ready::isDone),
+        core ->
+            new HistoryGuard(
+                start.history(), core, start.restored(), peers, damage.snapshots(), random));
   }
 
   /** The reminder waits until now, because the log that was replayed may have finished the move. */

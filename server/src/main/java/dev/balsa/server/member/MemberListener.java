@@ -7,9 +7,11 @@ import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +29,8 @@ final class MemberListener implements NodeListener {
   private final FoundingFormat founding;
   private final List<PeriodicTask> tasks;
   private final Consumer<Throwable> stop;
-  private final Runnable verifyFiles;
+  private final DamageMonitor damage;
+  private final BooleanSupplier isReady;
   private long lastLeaderId;
 
   /**
@@ -42,8 +45,10 @@ final class MemberListener implements NodeListener {
       FoundingFormat founding,
       List<PeriodicTask> tasks,
       Consumer<Throwable> stop,
-      Runnable verifyFiles) {
-    this.verifyFiles = verifyFiles;
+      DamageMonitor damage,
+      BooleanSupplier isReady) {
+    this.damage = damage;
+    this.isReady = isReady;
     this.memberId = memberId;
     this.metrics = metrics;
     this.health = health;
@@ -96,7 +101,13 @@ final class MemberListener implements NodeListener {
 
   @Override
   public void onLogUnreadable() {
-    verifyFiles.run();
+    damage.verifyAsSuspect();
+  }
+
+  /** A member that does not serve yet needs a write to get there. */
+  @Override
+  public boolean survivesLogFailure(IOException failure) {
+    return isReady.getAsBoolean() && damage.reportFailedWrite(failure);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
@@ -56,9 +57,9 @@ final class RemovalClaims implements PeriodicTask {
     if (members.stream().noneMatch(each -> each.id() == cluster.memberId())) {
       return true; // its log ends before its own admission, so it has never counted
     }
-    List<MemberInfo> voters = members.stream().filter(each -> !each.learner()).toList();
-    return voters.stream().filter(each -> !claimants.contains(each.id())).count()
-        <= voters.size() / 2;
+    List<Long> voters =
+        members.stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
+    return DamagePolicy.isExcluded(voters, claimants, false);
   }
 
   private void dispute(long nowNanos) {

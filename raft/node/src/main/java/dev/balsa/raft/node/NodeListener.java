@@ -1,6 +1,7 @@
 package dev.balsa.raft.node;
 
 import dev.balsa.raft.SoftState;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 
@@ -23,6 +24,16 @@ public interface NodeListener {
 
   /** Called on a background thread when this leader has failed to read its log for a member. */
   default void onLogUnreadable() {}
+
+  /**
+   * Called on the log's thread when a write has failed.
+   *
+   * @return false to stop the node; true to let it run on as with a stalled disk, so that it serves
+   *     reads but writes and acknowledges nothing more
+   */
+  default boolean survivesLogFailure(IOException failure) {
+    return false;
+  }
 
   /** Called when the leader or this member's role has changed. */
   default void onRoleChange(SoftState state, long term) {}

@@ -95,6 +95,7 @@ public final class RaftNode<R, V> implements AutoCloseable {
     inbound.started(
         new SnapshotProvider(
             this, new SnapshotMaker(context.machine(), listener), environment, transport));
+    wal.surviveIf(listener::survivesLogFailure);
     NodePorts ports = new NodePorts(transport, guard.apply(context.core()), listener);
     NodeAgent<V> node = new NodeAgent<>(context, new LogWriter(wal, wakers.wal()), apply, ports);
     agents = new NodeThreads(environment, transport, node, wal, apply, wakers);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Writes the log. One batch is in flight at a time. While the disk syncs, the node agent gathers
@@ -96,6 +97,12 @@ final class WalAgent implements Agent {
   /** Set by the node agent, so that those segments go even if nothing is written. */
   private volatile boolean trimDue;
 
+  /** See {@link NodeListener#survivesLogFailure}. Set before the agent starts. */
+  private Predicate<IOException> survives = failure -> false;
+
+  /** Whether a write has failed; its batch stays in flight for good. */
+  private boolean halted;
+
   private final NodeEnvironment environment;
   private final Runnable wakeNode;
 
@@ -107,6 +114,10 @@ final class WalAgent implements Agent {
     this.wakeNode = wakeNode;
     this.wal = wal;
     this.onFailure = onFailure;
+  }
+
+  void surviveIf(Predicate<IOException> test) {
+    survives = test;
   }
 
   /**
@@ -162,9 +173,21 @@ final class WalAgent implements Agent {
   /** Writes the waiting batch, if any. Returns the number of batches. */
   int write() throws IOException {
     Batch batch = next.get();
-    if (batch == null) {
+    if (batch == null || halted) {
       return 0;
     }
+    try {
+      persist(batch);
+    } catch (IOException e) {
+      if (!survives.test(e)) {
+        throw e;
+      }
+      halted = true;
+    }
+    return 1;
+  }
+
+  private void persist(Batch batch) throws IOException {
     if (batch.replacement() != null) {
       wal.saveSnapshot(batch.replacement());
     }
@@ -191,7 +214,6 @@ final class WalAgent implements Agent {
     if (isAwaited) {
       wakeNode.run();
     }
-    return 1;
   }
 
   /**
@@ -250,6 +272,9 @@ final class WalAgent implements Agent {
 
   /** Prepares space for later entries, between batches. Returns how much was done. */
   int prepare() throws IOException {
+    if (halted) {
+      return 0;
+    }
     if (trimDue) {
       trimDue = false;
       deleteOldest();

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Decides whose data are wrong, when a damaged member stops, when it gives up its data, when a
- * CORRUPT alarm is disarmed, and what is left for an operator. Pure functions.
+ * Decides whose data are wrong, when a member stops, when it gives up its data for a rebuild or a
+ * snapshot, when a CORRUPT alarm is disarmed, and what is left for an operator. Pure functions.
  *
  * <p>[INVARIANT] A member that can run stops only if undamaged voters are a majority without it,
  * and gives up its data only if they also have a leader. Such a majority has every acknowledged
@@ -154,14 +154,58 @@ public final class DamagePolicy {
     return alarms.stream().anyMatch(alarm -> alarm.type() == Alarm.CORRUPT);
   }
 
+  // ---- Snapshots.
+
+  /**
+   * Whether a leader's data may be wrong, so that its snapshot must not replace the last others.
+   */
+  public static boolean isDisputed(long leaderId, List<Alarm> alarms) {
+    return alarms.contains(TIE) || isNamed(leaderId, alarms);
+  }
+
+  /**
+   * Whether a member gives up its data for the snapshot of a disputed leader. It does if they live
+   * on in that leader, or in a member that is further ahead. One that is equally far could be
+   * giving up its own at the same time.
+   *
+   * @param tally at this member's revision
+   * @param ahead the members with a higher revision
+   */
+  public static boolean takesDisputedSnapshot(
+      HashTally tally, long self, long leaderId, Collection<Long> ahead) {
+    return tally.groups().stream()
+        .filter(group -> group.contains(self))
+        .flatMap(Collection::stream)
+        .anyMatch(id -> id == leaderId || ahead.contains(id));
+  }
+
   // ---- Stops and rebuilds.
 
   /**
-   * Why a damaged member keeps running; empty if it stops now.
+   * Whether a member stops because others contradict its log or its membership. It does if no
+   * quorum is left that it could serve, and keeps its data. A leader stands for the majority that
+   * has elected it; and the member's vote must not help to elect another.
    *
-   * @param answersWrongly whether checksums do not protect its clients from the damage
+   * @param opponents the members with which it cannot work
+   * @param byLeader whether the leader of its own cluster is one of them
    */
-  public static Optional<String> obstacleToStop(Situation seen, long self, boolean answersWrongly) {
+  public static boolean isExcluded(
+      List<Long> voters, Collection<Long> opponents, boolean byLeader) {
+    long rest = voters.stream().filter(id -> !opponents.contains(id)).count();
+    return byLeader || (rest < voters.size() && rest <= voters.size() / 2);
+  }
+
+  /** What damage means for a member that keeps running, from the mildest to the worst. */
+  public enum Effect {
+    /** Checksums protect its clients. */
+    FAILED_READS,
+    WRONG_ANSWERS,
+    /** Its files are gone: it can acknowledge no write, and its data end with its process. */
+    LOST_FILES
+  }
+
+  /** Why a damaged member keeps running; empty if it stops now. */
+  public static Optional<String> obstacleToStop(Situation seen, long self, Effect effect) {
     List<Long> voters = seen.where(Seen::voter).stream().map(Seen::id).toList();
     if (seen.alarms().contains(TIE)) {
       return Optional.of(TIED);
@@ -173,7 +217,9 @@ public final class DamagePolicy {
       return Optional.of("the other voters have no undamaged quorum");
     } else if (lacksConfirmation(seen)) {
       return Optional.of(OLDER);
-    } else if (seen.mode() == Mode.PAUSED && voters.contains(self) && !answersWrongly) {
+    } else if (seen.mode() == Mode.PAUSED
+        && voters.contains(self)
+        && effect == Effect.FAILED_READS) {
       return Optional.of("membership changes are paused");
     }
     return Optional.empty();
@@ -236,6 +282,12 @@ public final class DamagePolicy {
   }
 
   // ---- Remedies.
+
+  /** What an operator has to do for a damaged member that keeps running. */
+  public static Optional<Advice> advice(Situation seen, Effect effect) {
+    // Every other remedy stops the member, or needs it to acknowledge a change.
+    return effect == Effect.LOST_FILES ? Optional.of(Remedy.SAVE.advice()) : advice(seen);
+  }
 
   /** What an operator has to do for the damaged members; empty if the cluster has a next step. */
   public static Optional<Advice> advice(Situation seen) {

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The members of one comparison, grouped by their hash.
@@ -34,6 +35,20 @@ public record HashTally(
           }
         });
     return List.copyOf(byHash.values());
+  }
+
+  /** This tally with members that agree with no other, whatever their hash. */
+  public HashTally isolating(Collection<Long> ids) {
+    Stream<List<Long>> rest =
+        groups.stream()
+            .map(group -> group.stream().filter(id -> !ids.contains(id)).toList())
+            .filter(group -> !group.isEmpty());
+    return new HashTally(
+        Stream.concat(rest, ids.stream().map(List::of)).toList(),
+        members,
+        voters,
+        witnesses,
+        copies);
   }
 
   /** The members that have given a comparable hash. */

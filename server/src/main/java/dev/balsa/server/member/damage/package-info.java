@@ -6,6 +6,8 @@
  *   found by                                  then
  *   a read, or the Verifier                   the member runs on until the policy lets it stop
  *   a comparison of hashes (SelfHashCheck)    the same, if the policy finds its data wrong
+ *   a write into a deleted directory          the same, but it acknowledges nothing more
+ *   a leader that counts on lost entries      the policy stops it at once
  *   applying an entry, or a start             it cannot run
  * </pre>
  *

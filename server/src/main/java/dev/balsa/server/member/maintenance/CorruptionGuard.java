@@ -7,7 +7,6 @@ import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.state.apply.Alarm;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -89,10 +88,8 @@ final class CorruptionGuard extends LeaderCheckTask {
 
   private void conclude(HashKv mine, HashKv later, PeerHashRound.Result result) {
     Map<Long, HashKv> others = result.others();
-    for (long id : corrupt(memberApi.cluster().memberId(), mine, later, others)) {
-      CorruptAlarms.raise(memberApi, new Alarm(id, Alarm.CORRUPT));
-    }
-    response.actOn(result.tally());
+    response.actOn(
+        result.tally().isolating(impossible(memberApi.cluster().memberId(), mine, later, others)));
     LOG.info(
         "finished corruption check",
         "number-of-peers-checked",
@@ -102,31 +99,29 @@ final class CorruptionGuard extends LeaderCheckTask {
     ended();
   }
 
-  /**
-   * The members whose answers are impossible. A hash that differs does not tell which side is
-   * wrong.
-   */
-  static SortedSet<Long> corrupt(long self, HashKv mine, HashKv later, Map<Long, HashKv> others) {
-    TreeSet<Long> corrupt = new TreeSet<>(Long::compareUnsigned);
+  /** The members whose answers are impossible if the leader's data are right. */
+  private static SortedSet<Long> impossible(
+      long self, HashKv mine, HashKv later, Map<Long, HashKv> others) {
+    TreeSet<Long> found = new TreeSet<>(Long::compareUnsigned);
     if (later.hashRevision() == mine.hashRevision()
         && later.compactRevision() == mine.compactRevision()
         && later.hash() != mine.hash()) {
       LOG.warn("found hash mismatch", "revision", mine.hashRevision());
-      corrupt.add(self);
+      found.add(self);
     }
     others.forEach(
         (id, hash) -> {
           if (hash.currentRevision() > later.currentRevision()) {
             warn("revision from follower must be less than or equal to leader's", id, mine, hash);
-            corrupt.add(id);
+            found.add(id);
           } else if (hash.compactRevision() > later.compactRevision()) {
             warn("compact revision must be less than or equal to leader's", id, mine, hash);
-            corrupt.add(id);
+            found.add(id);
           } else if (differ(mine, hash)) {
             warn("same compact revision then hashes must match", id, mine, hash);
           }
         });
-    return corrupt;
+    return found;
   }
 
   /** Whether two hashes are comparable and differ. */

@@ -26,7 +26,15 @@ final class PeerHashRound {
    *
    * @param others the answers by member id, also those that are not comparable
    */
-  record Result(Map<Long, HashKv> others, HashTally tally) {}
+  record Result(Map<Long, HashKv> others, HashTally tally) {
+
+    /** The members whose newest revision is higher than that of this hash's member. */
+    List<Long> aheadOf(HashKv hash) {
+      return others.keySet().stream()
+          .filter(id -> others.get(id).currentRevision() > hash.currentRevision())
+          .toList();
+    }
+  }
 
   private static final Log LOG = Log.of(PeerHashRound.class);
 

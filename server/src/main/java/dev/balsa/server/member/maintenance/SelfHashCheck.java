@@ -6,7 +6,9 @@ import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.SnapshotGate;
 import dev.balsa.server.member.damage.DamagePolicy;
+import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.damage.DamagePolicy.Verdict;
 import dev.balsa.server.member.damage.HashTally;
 import dev.balsa.server.member.damage.Situation.Mode;
@@ -14,13 +16,14 @@ import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Compares this member's data with the others', and carries out what {@link DamagePolicy}
- * concludes. It runs when the leader asks for it, while a CORRUPT alarm names this member, and on
- * the leader during a tie. No member is judged on the leader's word, because the leader may be the
- * one that differs.
+ * concludes. It runs when the leader asks for it, while a CORRUPT alarm names this member or its
+ * {@link SnapshotGate} holds a snapshot back, and on the leader during a tie. No member is judged
+ * on the leader's word, because the leader may be the one that differs.
  */
 final class SelfHashCheck implements PeriodicTask {
   private static final Log LOG = Log.of(SelfHashCheck.class);
@@ -30,8 +33,11 @@ final class SelfHashCheck implements PeriodicTask {
   /** A member hashes for one other at a time, so a comparison may lack answers by chance. */
   private static final int ATTEMPTS = 4;
 
-  /** This member's hash, and the generation of the data that it covers. */
-  private record Own(HashKv hash, long generation) {}
+  /**
+   * This member's hash, the generation of the data that it covers, and the snapshot that would
+   * replace them.
+   */
+  private record Own(HashKv hash, long generation, Optional<SnapshotGate.Offer> offer) {}
 
   private final MemberApi memberApi;
   private final PeerLink peers;
@@ -63,7 +69,7 @@ final class SelfHashCheck implements PeriodicTask {
     Own own = mine;
     if (own != null) {
       mine = null;
-      PeerHashRound.ask(peers, memberApi, own.hash(), result -> conclude(own, result.tally()));
+      PeerHashRound.ask(peers, memberApi, own.hash(), result -> conclude(own, result));
     }
     if (inProgress) {
       return;
@@ -83,7 +89,9 @@ final class SelfHashCheck implements PeriodicTask {
     boolean suspected =
         attemptsLeft > 0 || DamagePolicy.isNamed(memberApi.cluster().memberId(), alarms);
     boolean needed =
-        (suspected && damage().found().isEmpty()) || (leads && alarms.contains(DamagePolicy.TIE));
+        (suspected && damage().found().isEmpty())
+            || (leads && alarms.contains(DamagePolicy.TIE))
+            || damage().snapshots().waiting().isPresent();
     if (needed && nowNanos - nextNanos >= 0) {
       attemptsLeft = Math.max(0, attemptsLeft - 1);
       nextNanos = nowNanos + pauseNanos;
@@ -99,7 +107,8 @@ final class SelfHashCheck implements PeriodicTask {
     Own own = null;
     try {
       long generation = damage().provenance().generation();
-      own = new Own(memberApi.reads().view().hashKv(0), generation);
+      Optional<SnapshotGate.Offer> offer = damage().snapshots().waiting();
+      own = new Own(memberApi.reads().view().hashKv(0), generation, offer);
     } catch (MvccException e) {
       LOG.warn("failed to hash this member's data; will retry", "error", e.getMessage());
     } finally {
@@ -109,12 +118,17 @@ final class SelfHashCheck implements PeriodicTask {
   }
 
   /** In the background, because a confirmation is written to the disk. */
-  private void conclude(Own own, HashTally tally) {
+  private void conclude(Own own, PeerHashRound.Result result) {
     Runnable conclusion =
         () -> {
           try {
-            if (own.generation() == damage().provenance().generation()) {
-              actOn(own, tally);
+            if (own.offer()
+                .isPresent()) { // its alarms and members are too old for other conclusions
+              damage()
+                  .snapshots()
+                  .compared(own.offer().get(), result.tally(), result.aheadOf(own.hash()));
+            } else if (own.generation() == damage().provenance().generation()) {
+              actOn(own, result);
             }
           } finally {
             inProgress = false;
@@ -125,12 +139,14 @@ final class SelfHashCheck implements PeriodicTask {
     }
   }
 
-  private void actOn(Own own, HashTally tally) {
+  private void actOn(Own own, PeerHashRound.Result result) {
+    HashTally tally = result.tally();
     List<Alarm> alarms = memberApi.cluster().alarms();
     Mode mode = Mode.of(memberApi.cluster().autopilot());
     DamagePolicy.toRaise(tally, alarms, List.of())
         .forEach(alarm -> CorruptAlarms.raise(memberApi, alarm));
-    if (DamagePolicy.endsTie(tally, alarms, mode)) {
+    // A tie stops writes, so a member with more revisions does not agree, whatever its hash.
+    if (DamagePolicy.endsTie(tally.isolating(result.aheadOf(own.hash())), alarms, mode)) {
       CorruptAlarms.endTie(memberApi);
     }
     Verdict verdict = DamagePolicy.verdict(tally, memberApi.cluster().memberId(), alarms, mode);
@@ -140,7 +156,10 @@ final class SelfHashCheck implements PeriodicTask {
         damage().provenance().confirm(own.generation());
       }
       case WRONG ->
-          damage().reportWrongData(new DataDamagedException("its data differ from the majority's"));
+          damage()
+              .report(
+                  new DataDamagedException("its data differ from the majority's"),
+                  Effect.WRONG_ANSWERS);
       case NAMED -> damage().report(new DataDamagedException("a CORRUPT alarm names it"));
       case UNDECIDED -> LOG.warn("comparing hashes has decided nothing, so the data are kept");
     }

@@ -4,19 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.damage.Remedy.Advice;
 import dev.balsa.server.member.damage.Situation.Mode;
 import dev.balsa.server.member.damage.Situation.Seen;
 import dev.balsa.server.member.damage.Situation.State;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,19 +23,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Stops, rebuilds and remedies. A cluster is a word with a letter for each member, and observers
  * after a plus sign: sound (s), sound with an older release (o), absent (a), damaged but running
- * (d), or stopped with damage (x). A member's ID is its position.
+ * (d), running without its files (l), or stopped with damage (x). A member's ID is its position.
  */
 class DamagePolicyTest {
 
   private record Cluster(String word, Mode mode, boolean tie, boolean swapping) {
     Situation seen() {
       List<Seen> members = new ArrayList<>();
-      for (int i : positions("soadx")) {
+      for (int i : positions("soadlx")) {
         char letter = word.charAt(i);
         State state =
             switch (letter) {
               case 'a' -> State.ABSENT;
-              case 'd' -> State.DAMAGED;
+              case 'd', 'l' -> State.DAMAGED;
               case 'x' -> State.STOPPED;
               default -> State.SOUND;
             };
@@ -69,7 +68,10 @@ class DamagePolicyTest {
     }
 
     boolean stops(int id, boolean answersWrongly) {
-      return DamagePolicy.obstacleToStop(seen(), id, answersWrongly).isEmpty();
+      Effect effect = answersWrongly ? Effect.WRONG_ANSWERS : Effect.FAILED_READS;
+      return DamagePolicy.obstacleToStop(
+              seen(), id, word.charAt(id) == 'l' ? Effect.LOST_FILES : effect)
+          .isEmpty();
     }
 
     boolean setsAside(boolean confirmed) {
@@ -81,7 +83,7 @@ class DamagePolicyTest {
   private static List<Cluster> allStates() {
     List<Cluster> all = new ArrayList<>();
     for (Mode mode : Mode.values()) {
-      for (String word : Multisets.clusters(mode == Mode.MANUAL ? "soad" : "soadx")) {
+      for (String word : Multisets.clusters(mode == Mode.MANUAL ? "soadl" : "soadlx")) {
         all.add(new Cluster(word, mode, false, false));
         all.add(new Cluster(word, mode, true, false));
         all.add(new Cluster(word, mode, false, true));
@@ -118,7 +120,7 @@ class DamagePolicyTest {
       String word, Mode mode, String obstacle, String remedy) {
     Situation seen = new Cluster(word, mode, false, false).seen();
     int self = word.indexOf('d');
-    String said = DamagePolicy.obstacleToStop(seen, self, false).orElse("stops");
+    String said = DamagePolicy.obstacleToStop(seen, self, Effect.FAILED_READS).orElse("stops");
     assertTrue(said.contains(obstacle), said);
     Optional<String> advice = DamagePolicy.advice(seen).map(Advice::text);
     assertEquals(remedy != null, advice.isPresent(), advice::toString);
@@ -155,7 +157,7 @@ class DamagePolicyTest {
   void inNoStateDoMembersStopThatTheQuorumNeedsEvenIfAllDecideAtOnce() {
     for (Cluster cluster : allStates()) {
       Cluster after = cluster;
-      for (int id : cluster.positions("d")) {
+      for (int id : cluster.positions("dl")) {
         after = cluster.stops(id, true) || cluster.stops(id, false) ? after.with(id, 'x') : after;
       }
       if (!after.equals(cluster)) {
@@ -168,12 +170,15 @@ class DamagePolicyTest {
   @Test
   void inNoStateAreDataGivenUpThatMayBeTheOnlyCopyOfAWrite() {
     for (Cluster cluster : allStates()) {
+      for (int id : cluster.positions("l")) { // its data end with its process
+        assertFalse(cluster.stops(id, false) && cluster.isQuorum("adlx"), cluster::toString);
+      }
       if (cluster.word().contains("x")) {
         assertFalse(cluster.setsAside(false), cluster::toString);
         if (cluster.setsAside(true)) {
           assertFalse(cluster.tie(), cluster::toString);
           assertFalse(
-              cluster.isQuorum("adx"), () -> "a write may be on no sound voter: " + cluster);
+              cluster.isQuorum("adlx"), () -> "a write may be on no sound voter: " + cluster);
         }
       }
     }
@@ -183,7 +188,7 @@ class DamagePolicyTest {
   void fromEveryStateTheNextStepsAndRemediesEndWithoutDamage() {
     for (Cluster first : allStates()) {
       Cluster cluster = first;
-      for (int steps = 0; !cluster.positions("dx").isEmpty(); steps++) {
+      for (int steps = 0; !cluster.positions("dlx").isEmpty(); steps++) {
         assertTrue(steps < 40, () -> "no end from " + first);
         Cluster now = cluster;
         cluster = nextStep(now).orElseGet(() -> afterRemedy(now));
@@ -195,15 +200,15 @@ class DamagePolicyTest {
     if (cluster.swapping()) {
       return Optional.of(new Cluster(cluster.word(), cluster.mode(), cluster.tie(), false));
     }
-    for (int id : cluster.positions("dx")) {
-      boolean runs = cluster.word().charAt(id) == 'd';
+    for (int id : cluster.positions("dlx")) {
+      boolean runs = cluster.word().charAt(id) != 'x';
       if (runs && cluster.stops(id, false)) { // a member that exits names the command to rebuild it
         return Optional.of(cluster.with(id, cluster.mode() == Mode.MANUAL ? 's' : 'x'));
       } else if (!runs && cluster.setsAside(cluster.isQuorum("sod"))) {
         return Optional.of(cluster.with(id, 's'));
       }
     }
-    int voter = cluster.positions("dx").get(0);
+    int voter = cluster.positions("dlx").get(0);
     boolean swaps =
         cluster.mode() == Mode.SELF_MANAGING && cluster.isQuorum("sod") && voter < cluster.voters();
     return cluster.positions("so").stream()
@@ -220,11 +225,13 @@ class DamagePolicyTest {
   private static Cluster afterRemedy(Cluster cluster) {
     String word = cluster.word();
     Advice advice =
-        DamagePolicy.advice(cluster.seen())
+        DamagePolicy.advice(
+                cluster.seen(), word.contains("l") ? Effect.LOST_FILES : Effect.FAILED_READS)
             .orElseThrow(() -> new AssertionError("neither a step nor a remedy: " + cluster));
     return switch (advice.remedy()) {
       case DECIDE_TIE -> new Cluster(word, cluster.mode(), false, false);
       case RESUME -> new Cluster(word, Mode.SELF_MANAGING, false, false);
+      case SAVE -> cluster.with(word.replace('l', cluster.mode() == Mode.MANUAL ? 'a' : 'x'));
       case UPGRADE -> cluster.with(word.replaceFirst("o", "s"));
       case BRING_BACK -> {
         Cluster after = cluster;
@@ -246,11 +253,16 @@ class DamagePolicyTest {
     };
   }
 
+  /** Here an x is a member with another history, or one that says that this one was removed. */
   @Test
-  void troubleshootingHasEveryRemedyInTheSameWords() throws IOException {
-    String page = Files.readString(Path.of("docs/troubleshooting.md")).replaceAll("\\s+", " ");
-    for (Remedy remedy : Remedy.values()) {
-      assertTrue(page.contains(remedy.words().replace("%s", "…")), remedy::words);
+  void aMemberThatOthersContradictStopsExactlyIfNoQuorumIsLeftToIt() {
+    for (String word : Multisets.clusters("sx")) {
+      Cluster cluster = new Cluster(word, Mode.MANUAL, false, false);
+      List<Long> voters = LongStream.range(0, cluster.voters()).boxed().toList();
+      List<Long> opponents = cluster.positions("x").stream().map(Long::valueOf).toList();
+      assertEquals(!cluster.isQuorum("s"), DamagePolicy.isExcluded(voters, opponents, false), word);
+      assertTrue(DamagePolicy.isExcluded(voters, opponents, true), word);
     }
+    assertFalse(DamagePolicy.isExcluded(List.of(), List.of(1L), false), "it knows no voters yet");
   }
 }

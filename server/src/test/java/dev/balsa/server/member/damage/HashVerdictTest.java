@@ -185,6 +185,56 @@ class HashVerdictTest {
     }
   }
 
+  /** If the leader has lost a revision, it is the others whose answers seem impossible. */
+  @Test
+  void inNoStateDoesALeadersWordAloneRaiseAnAlarmForAnotherMember() {
+    for (String cluster : Multisets.clusters("RrWw-")) {
+      List<Long> right = ids(cluster, "Rr");
+      if (ids(cluster, "W").size() == 1 && !right.isEmpty()) {
+        HashTally accusing = tally(cluster).isolating(right);
+        assertEquals(
+            List.of(TIE), DamagePolicy.toRaise(accusing, List.of(), accusing.outsiders()), cluster);
+        for (String named : ALARMS) {
+          check(cluster, accusing, alarms(named), Mode.SELF_MANAGING);
+          check(
+              cluster,
+              tally(cluster).isolating(ids(cluster, "Ww")),
+              alarms(named),
+              Mode.SELF_MANAGING);
+        }
+      }
+    }
+  }
+
+  /** Here a small letter is a member with a lower revision. */
+  @Test
+  void inNoStateDoSnapshotsEraseAVersionEvenIfAllFollowersAreOfferedOneAtOnce() {
+    for (String cluster : Multisets.clusters("RrWwV-")) {
+      HashTally tally = tally(cluster);
+      List<Long> newest = ids(cluster, "RWV");
+      for (long leader : newest) {
+        for (List<Long> group : tally.groups()) {
+          List<Long> keeping =
+              group.stream()
+                  .filter(
+                      id ->
+                          !DamagePolicy.takesDisputedSnapshot(
+                              tally, id, leader, newest.contains(id) ? List.of() : newest))
+                  .toList();
+          List<Long> complete = group.stream().filter(newest::contains).toList();
+          List<Long> best = complete.isEmpty() ? group : complete;
+          assertEquals(group.contains(leader) ? List.of() : best, keeping, cluster);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', false", "0, true", "1, true", "2, false"})
+  void aTieOrItsOwnAlarmDisputesTheDataOfTheFirstMember(String alarms, boolean disputed) {
+    assertEquals(disputed, DamagePolicy.isDisputed(1, alarms(alarms)));
+  }
+
   private static void check(String cluster, HashTally tally, List<Alarm> alarms, Mode mode) {
     Supplier<String> state = () -> cluster + " " + alarms + " " + mode;
     List<Long> right = ids(cluster, "Rro");
