@@ -441,6 +441,13 @@ public final class Store implements AutoCloseable {
   }
 
   /**
+   * As {@link Backend#reclaimStep}: for a background thread, after {@link #giveBack} or a start.
+   */
+  public boolean reclaimStep() {
+    return durability.withCurrentView(present -> present.backend().reclaimStep());
+  }
+
+  /**
    * Prepares for closing: running and later calls of {@link #defragment} and {@link #giveBack} end
    * soon, with CLOSED. Any thread; does not wait for them.
    */

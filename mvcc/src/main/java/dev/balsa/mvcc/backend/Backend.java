@@ -78,6 +78,16 @@ public interface Backend extends AutoCloseable {
   default void giveBack() {}
 
   /**
+   * Rewrites some of the files of which flushed deletions have made about half useless. May take
+   * seconds.
+   *
+   * @return whether to call it again after a while, also if nothing more is deleted
+   */
+  default boolean reclaimStep() {
+    return false;
+  }
+
+  /**
    * Removes deleted and overwritten records from all files, except those that open snapshots or
    * running scans read. Takes time proportional to the size.
    *

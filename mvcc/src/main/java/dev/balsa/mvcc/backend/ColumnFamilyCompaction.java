@@ -12,8 +12,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Compactions of a whole column family, which take time proportional to its size and can be
- * cancelled: what is compacted by then stays compacted, the rest is unchanged. Thread-safe.
+ * Compactions of a column family, which take time proportional to its size and can be cancelled:
+ * what is compacted by then stays compacted, the rest is unchanged. Thread-safe.
  */
 final class ColumnFamilyCompaction {
 
@@ -34,19 +34,25 @@ final class ColumnFamilyCompaction {
    * @throws MvccException CLOSED if {@link #stop} was called before or during the compaction
    */
   void merge(ColumnFamilyHandle family) throws RocksDBException {
-    merge(family, BottommostLevelCompaction.kIfHaveCompactionFilter);
+    merge(family, null, null, BottommostLevelCompaction.kIfHaveCompactionFilter);
   }
 
   /** Like {@link #merge}, but rewrites every file, so that no overwritten record remains. */
   void rewrite(ColumnFamilyHandle family) throws RocksDBException {
-    merge(family, BottommostLevelCompaction.kForceOptimized);
+    rewrite(family, null, null);
   }
 
-  private void merge(ColumnFamilyHandle family, BottommostLevelCompaction lastLevel)
+  /** Rewrites the files with keys from {@code first} to {@code last}; null for no limit. */
+  void rewrite(ColumnFamilyHandle family, byte[] first, byte[] last) throws RocksDBException {
+    merge(family, first, last, BottommostLevelCompaction.kForceOptimized);
+  }
+
+  private void merge(
+      ColumnFamilyHandle family, byte[] first, byte[] last, BottommostLevelCompaction lastLevel)
       throws RocksDBException {
     CompactRangeOptions beside = begin().setBottommostLevelCompaction(lastLevel);
     try {
-      db.compactRange(family, null, null, beside);
+      db.compactRange(family, first, last, beside);
     } catch (RocksDBException e) {
       Status status = e.getStatus();
       boolean ended = status != null && status.getCode() == Status.Code.Incomplete;
@@ -59,10 +65,15 @@ final class ColumnFamilyCompaction {
     }
   }
 
-  private synchronized CompactRangeOptions begin() {
+  /** Throws CLOSED after {@link #stop}. */
+  synchronized void requireRunning() {
     if (stopped) {
       throw closing();
     }
+  }
+
+  private synchronized CompactRangeOptions begin() {
+    requireRunning();
     // RocksDB can cancel a compaction later only if its options set the cancelled flag to false at
     // the start.
     CompactRangeOptions beside =

@@ -85,6 +85,11 @@ public final class DamageRecordingBackend extends ForwardingBackend {
   }
 
   @Override
+  public boolean reclaimStep() {
+    return call(() -> target().reclaimStep());
+  }
+
+  @Override
   public void defragment(long historyRecords) {
     run(() -> target().defragment(historyRecords));
   }

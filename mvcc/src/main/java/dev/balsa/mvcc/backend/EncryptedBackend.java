@@ -254,6 +254,11 @@ public final class EncryptedBackend implements Backend {
   }
 
   @Override
+  public boolean reclaimStep() {
+    return raw.reclaimStep();
+  }
+
+  @Override
   public void giveBack() {
     raw.giveBack();
   }

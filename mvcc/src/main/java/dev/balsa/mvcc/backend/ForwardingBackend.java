@@ -55,6 +55,11 @@ public abstract class ForwardingBackend implements Backend {
   }
 
   @Override
+  public boolean reclaimStep() {
+    return target().reclaimStep();
+  }
+
+  @Override
   public void giveBack() {
     target().giveBack();
   }

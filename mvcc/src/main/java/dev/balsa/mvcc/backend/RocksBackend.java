@@ -252,6 +252,19 @@ public final class RocksBackend implements Backend {
     T call() throws RocksDBException;
   }
 
+  private interface EngineTask {
+    void run() throws RocksDBException;
+  }
+
+  private void run(String what, EngineTask task) {
+    guarded(
+        what,
+        () -> {
+          task.run();
+          return null;
+        });
+  }
+
   private <T> T guarded(String what, EngineCall<T> call) {
     nativeGuard.enter();
     try {
@@ -358,38 +371,22 @@ public final class RocksBackend implements Backend {
 
   @Override
   public void defragment(long historyRecords) {
-    nativeGuard.enter();
-    try {
-      sizes.flushAndMerge(historyRecords);
-    } catch (RocksDBException e) {
-      throw toMvccException("defragment " + directory, e);
-    } finally {
-      nativeGuard.leave();
-    }
+    run("defragment " + directory, () -> sizes.flushAndMerge(historyRecords));
   }
 
   @Override
   public void giveBack() {
-    nativeGuard.enter();
-    try {
-      sizes.reclaimSpace();
-    } catch (RocksDBException e) {
-      throw toMvccException("reclaim space in " + directory, e);
-    } finally {
-      nativeGuard.leave();
-    }
+    run("reclaim space in " + directory, sizes::reclaimSpace);
+  }
+
+  @Override
+  public boolean reclaimStep() {
+    return guarded("reclaim space in " + directory, sizes::reclaimStep);
   }
 
   @Override
   public void purge(boolean withHistory) {
-    nativeGuard.enter();
-    try {
-      sizes.purge(withHistory);
-    } catch (RocksDBException e) {
-      throw toMvccException("remove overwritten records in " + directory, e);
-    } finally {
-      nativeGuard.leave();
-    }
+    run("remove overwritten records in " + directory, () -> sizes.purge(withHistory));
   }
 
   @Override

@@ -30,9 +30,9 @@ import org.rocksdb.WriteOptions;
  *       ascending ids and move down without being rewritten. Otherwise every compaction would
  *       rewrite all leases.
  *   <li>Deletions are scattered over the whole history, and merging a few of them would rewrite all
- *       of it. So they wait in the upper levels until they have about half of a file to remove.
- *       RocksDB weighs a deletion like two records, and each level is half as large as the next.
- *       Files without deletions overlap with nothing, and are moved first.
+ *       of it. So they wait in the upper levels, each of which is half as large as the next. That
+ *       sets no limit on the space of deleted records; {@link SpaceReclaimer} does. Files without
+ *       deletions overlap with nothing, and are moved first.
  *   <li>Files and merges are small, so that the parts of the history with many deletions are
  *       rewritten and the others left alone.
  *   <li>A read has to look into each level's file of deletions; a Bloom filter spares it that.
@@ -58,7 +58,7 @@ final class RocksOptions implements AutoCloseable {
   private static final int SMALL_FILES_MERGED = 8;
   private static final int FILES_THAT_SLOW_WRITES = 160;
   private static final int FILES_THAT_STOP_WRITES = 320;
-  private static final long BLOCK_BYTES = 4L << 10;
+  static final long BLOCK_BYTES = 4L << 10;
   private static final long SCAN_READAHEAD_BYTES = 1L << 20;
   private static final long MAX_LOG_BYTES = 1L << 20;
 

@@ -16,10 +16,9 @@ import org.rocksdb.RocksDBException;
  * are made while holding the backend's {@link NativeMemoryGuard}.
  *
  * <p>A deletion is one more record until a compaction merges it with the record it deletes. Three
- * mechanisms do that: RocksDB itself compacts the files that have many to remove ({@link
- * RocksOptions}); {@link #reclaimSpace} flushes deletions from memory to a file, so that RocksDB
- * can do so, and compacts a small store completely; and {@link #flushAndMerge} compacts everything
- * if that frees enough space.
+ * mechanisms do that: {@link SpaceReclaimer} rewrites the files of which about half can go; {@link
+ * #reclaimSpace} flushes deletions from memory to a file, where it finds them, and compacts a small
+ * store completely; and {@link #flushAndMerge} compacts everything if that frees enough space.
  */
 final class RocksSizes {
 
@@ -34,6 +33,7 @@ final class RocksSizes {
   private final ColumnFamilyHandle history;
   private final FlushOptions flush;
   private final ColumnFamilyCompaction merges;
+  private final SpaceReclaimer reclaimer;
   private final UnflushedBytes unflushed;
 
   /** Records minus deletions by path, for files whose counts RocksDB does not have in memory. */
@@ -46,6 +46,7 @@ final class RocksSizes {
     this.history = history;
     this.flush = options.flush;
     this.merges = new ColumnFamilyCompaction(db);
+    this.reclaimer = new SpaceReclaimer(db, history, options, merges);
     this.unflushed = new UnflushedBytes(options.maxWaitingBytes);
   }
 
@@ -78,16 +79,20 @@ final class RocksSizes {
     return db.getLongProperty(history, "rocksdb." + property);
   }
 
-  /** An estimate that assumes that all records of the history have the same size. */
+  /** An estimate. */
   long bytesInUse(long historyRecords) throws RocksDBException {
     double live = 1 - deadFraction(historyRecords);
     return inFiles(small) + Math.round(live * historyBytes());
   }
 
-  /** The fraction of the history's records, in files and in memory, that have been deleted. */
+  /**
+   * The deleted fraction of the history: of its records, or of its bytes if that is known to be
+   * more.
+   */
   private double deadFraction(long historyRecords) throws RocksDBException {
     long stored = storedRecords();
-    return stored <= 0 ? 0 : Math.max(0, 1 - historyRecords / (double) stored);
+    double ofBytes = Math.min(1, reclaimer.deadBytes() / (double) Math.max(1, historyBytes()));
+    return stored <= 0 ? 0 : Math.max(ofBytes, 1 - historyRecords / (double) stored);
   }
 
   /** Records of the history in files and in memory, including those deleted since. */
@@ -127,12 +132,23 @@ final class RocksSizes {
     }
   }
 
+  boolean reclaimStep() throws RocksDBException {
+    return reclaimer.step();
+  }
+
   void flushAndMerge(long historyRecords) throws RocksDBException {
     db.flush(flush, List.of(small, history));
     merges.merge(small);
-    if (inFiles(history) <= SMALL_BYTES || deadFraction(historyRecords) > MIN_DEAD_FRACTION) {
+    if (!isWorthMerging(historyRecords)) {
+      reclaimer.examineAll(); // the few deleted records may be large
+    }
+    if (isWorthMerging(historyRecords)) {
       merges.merge(history);
     }
+  }
+
+  private boolean isWorthMerging(long historyRecords) throws RocksDBException {
+    return inFiles(history) <= SMALL_BYTES || deadFraction(historyRecords) > MIN_DEAD_FRACTION;
   }
 
   void purge(boolean withHistory) throws RocksDBException {

@@ -67,6 +67,12 @@ final class CompactionFlow {
   /** The number of written versions at that time. */
   private long writtenBefore;
 
+  /** The finished compaction at that time. */
+  private long reclaimedRevision;
+
+  /** Whether the engine has more space to return, even if the store does not change. */
+  private volatile boolean reclaiming;
+
   /** The number of removed versions at the last defragmentation; another would free nothing. */
   private volatile long defragmentedAt = -1;
 
@@ -114,10 +120,11 @@ final class CompactionFlow {
     countWrites();
     boolean due = pace.isDue(nowNanos, idle);
     release();
+    // With frequent compactions of a busy store, the removal may never be finished.
+    if (!hashing && (isFinished() || store.finishedCompactRevision() > reclaimedRevision)) {
+      giveBack(nowNanos);
+    }
     if (isFinished()) {
-      if (!hashing) {
-        giveBack(nowNanos);
-      }
       return 0;
     }
     long scheduled = store.scheduledCompactRevision();
@@ -182,11 +189,12 @@ final class CompactionFlow {
         store.finishedCompactRevision() > 0
             && versionsWritten != writtenBefore
             && removed != defragmentedAt;
-    if ((hasRemoved || hasGrown)
+    if ((hasRemoved || hasGrown || reclaiming)
         && space.isDue(nowNanos)
         && space.begin(nowNanos, () -> reclaimSpace(hasRemoved, removed))) {
       versionsBefore = removed;
       writtenBefore = versionsWritten;
+      reclaimedRevision = store.finishedCompactRevision();
     }
   }
 
@@ -198,12 +206,34 @@ final class CompactionFlow {
     if (hasRemoved) {
       store.giveBack();
     }
+    reclaiming = reclaimStep();
     long size = store.sizeBytes();
     long unused = size - store.sizeInUseBytes();
-    if (quotaBytes > 0 && unused > Math.max(size / 20, (quotaBytes - size) / 2)) {
+    if (quotaBytes > 0
+        && removed != defragmentedAt
+        && unused > Math.max(size / 20, (quotaBytes - size) / 2)) {
       store.defragment();
       defragmentedAt = removed;
     }
+  }
+
+  /** A failed read must not stop the member: the store records damage, which is then repaired. */
+  private boolean reclaimStep() {
+    try {
+      return store.reclaimStep();
+    } catch (MvccException e) {
+      if (e.kind() == MvccException.Kind.CLOSED) {
+        throw e;
+      }
+      LOG.warn("failed to free the space of compacted versions", "error", e.getMessage());
+      return e.kind() != MvccException.Kind.CORRUPT;
+    }
+  }
+
+  /** A snapshot has replaced the store; its files may contain removed versions. */
+  void installed() {
+    writtenBefore = -1;
+    defragmentedAt = -1;
   }
 
   private boolean inBackground(Runnable hash) {

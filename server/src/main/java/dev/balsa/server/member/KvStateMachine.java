@@ -297,6 +297,7 @@ final class KvStateMachine
   public void install(Snapshot snapshot) {
     state.provenance().install(() -> ((SnapshotReceiver.Received) snapshot).installIn(store));
     state.reload(clock.nanoTime());
+    compactions.installed();
     LOG.info(
         "installed snapshot from leader",
         "index",

@@ -3,20 +3,24 @@ package dev.balsa.server.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.ForwardingBackend;
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.server.platform.env.ManualEnvironment;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.storage.store.MemoryStoreLocation;
 import dev.balsa.wal.disk.SimulatedDisk;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CompactionFlowTest {
 
@@ -83,6 +87,47 @@ class CompactionFlowTest {
         assertTrue(batch > 5 || backend.defragmented == 0, "while there is plenty of room");
       }
       assertEquals(1, backend.defragmented);
+    }
+  }
+
+  @Test
+  void anIdleMemberFreesWhatWasCompactedBeforeItsStart(@TempDir Path directory) throws Exception {
+    SplittableRandom random = new SplittableRandom(1);
+    try (Store store = Store.open(RocksBackend.open(directory), StoreConfig.DEFAULT)) {
+      store.beginBatch();
+      for (int i = 0; i < 2_000; i++) {
+        byte[] value = new byte[i % 100 == 0 ? 1 << 20 : 100];
+        random.nextBytes(value);
+        store.apply(Op.Put.of(ByteBuffer.allocate(4).putInt(i).array(), value));
+      }
+      store.commitBatch(1, 1);
+      store.defragment();
+      store.beginBatch();
+      for (int i = 0; i < 2_000; i += 100) {
+        store.apply(
+            new Op.Delete(KeyRange.single(ByteBuffer.allocate(4).putInt(i).array()), false));
+      }
+      store.compact(2_021);
+      store.commitBatch(2, 1);
+      store.compactStep(10_000);
+    }
+    ManualEnvironment environment = new ManualEnvironment(new SimulatedDisk(random), 1);
+    try (Store store = Store.open(RocksBackend.open(directory), StoreConfig.DEFAULT)) {
+      CompactionFlow flow =
+          new CompactionFlow(
+              store,
+              new MemoryStoreLocation(),
+              0,
+              new CompactionPace(100, 0),
+              new CompactionMeter(new Metrics().mvcc, environment.clock()),
+              environment,
+              Assertions::fail);
+      for (int i = 0; i < 10; i++) {
+        environment.advance(10_000_000_000L);
+        flow.step(environment.clock().nanoTime(), true);
+        environment.step();
+      }
+      assertTrue(store.sizeBytes() < 600_000, store.sizeBytes() + " bytes");
     }
   }
 
