@@ -299,8 +299,13 @@ public final class View {
 
   /** The version that an event replaced; null if there was none or it is compacted. */
   public KeyValue previous(Event event) {
+    return event.revision() <= newest.get().compactRevision() ? null : previousUnlessRemoved(event);
+  }
+
+  /** Like {@link #previous}, but returns a compacted version as long as it is still stored. */
+  public KeyValue previousUnlessRemoved(Event event) {
     long before = event.revision() - 1;
-    if (event.isCreate() || before < newest.get().compactRevision()) {
+    if (event.isCreate()) {
       return null;
     }
     KeyValue known = event.previousKv();
@@ -315,7 +320,7 @@ public final class View {
       }
       throw missing.asCorruption();
     } catch (MvccException e) {
-      return afterClosing(e).previous(event);
+      return afterClosing(e).previousUnlessRemoved(event);
     }
   }
 

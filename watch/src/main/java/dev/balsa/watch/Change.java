@@ -54,7 +54,7 @@ final class Change {
       previous = new Object[events.length];
     }
     if (previous[i] == null) {
-      KeyValue read = events[i].isCreate() ? null : history.previous(events[i]);
+      KeyValue read = events[i].isCreate() ? null : history.previousUnlessRemoved(events[i]);
       previous[i] = read == null ? NOTHING : read;
     }
     return previous[i] == NOTHING ? null : (KeyValue) previous[i];

@@ -10,11 +10,14 @@ import java.util.Set;
 final class EventFilter {
 
   /** The number of different bit sets. */
-  static final int KINDS = 8;
+  static final int KINDS = 12;
 
   private static final int NO_PUT = 1;
   private static final int NO_DELETE = 2;
   private static final int PREV_KV = 4;
+
+  /** Instead of PREV_KV, if the values are added later, by a {@link PreviousValueRead}. */
+  private static final int DEFERRED_PREV_KV = 8;
 
   private EventFilter() {}
 
@@ -30,5 +33,13 @@ final class EventFilter {
 
   static boolean prevKv(int wants) {
     return (wants & PREV_KV) != 0;
+  }
+
+  static int deferred(int wants) {
+    return prevKv(wants) ? wants - PREV_KV + DEFERRED_PREV_KV : wants;
+  }
+
+  static boolean isDeferred(int wants) {
+    return (wants & DEFERRED_PREV_KV) != 0;
   }
 }

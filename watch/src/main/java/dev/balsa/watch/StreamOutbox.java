@@ -2,6 +2,8 @@ package dev.balsa.watch;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The outgoing messages of one stream. Events can be read again later, so they are only sent while
@@ -13,7 +15,7 @@ final class StreamOutbox {
   /** Maximum size of the header, watch id and flags of a response. */
   private static final int HEAD_BYTES = 64;
 
-  private final WatchSink sink;
+  private WatchSink sink;
 
   /** All outboxes that have sent something since they were last flushed. */
   private final List<StreamOutbox> unflushed;
@@ -25,6 +27,13 @@ final class StreamOutbox {
   StreamOutbox(WatchSink sink, List<StreamOutbox> unflushed) {
     this.sink = sink;
     this.unflushed = unflushed;
+  }
+
+  /** Puts another sink in front of the transport, and returns it. */
+  <S extends WatchSink> S wrapSink(Function<WatchSink, S> wrapper) {
+    S wrapped = wrapper.apply(sink);
+    sink = wrapped;
+    return wrapped;
   }
 
   /** Whether a message would be sent immediately. */
@@ -78,20 +87,31 @@ final class StreamOutbox {
   void sendFragments(long revision, long watchId, EventBatch batch, int limitBytes) {
     if (batch.size() == 1 || HEAD_BYTES + batch.wireBytes() < limitBytes) {
       sendEventsNow(revision, watchId, batch);
-      return;
+    } else {
+      split(WatchMessage.events(revision, watchId, false, batch), limitBytes, this::send);
     }
+  }
+
+  /** Passes on the fragments of a message of events, or the message itself if it is small. */
+  static void split(WatchMessage message, int limitBytes, Consumer<WatchMessage> fragments) {
+    long revision = message.revision();
+    long watchId = message.watchId();
+    EventBatch batch = message.batch();
     int from = 0;
     long bytes = HEAD_BYTES;
     for (int i = 0; i < batch.size(); i++) {
       int more = batch.wireBytes(i);
       if (i > from && bytes + more >= limitBytes) {
-        send(WatchMessage.events(revision, watchId, true, batch.slice(from, i)));
+        fragments.accept(WatchMessage.events(revision, watchId, true, batch.slice(from, i)));
         from = i;
         bytes = HEAD_BYTES;
       }
       bytes += more;
     }
-    send(WatchMessage.events(revision, watchId, false, batch.slice(from, batch.size())));
+    fragments.accept(
+        from == 0
+            ? message
+            : WatchMessage.events(revision, watchId, false, batch.slice(from, batch.size())));
   }
 
   private void toBeFlushed() {

@@ -18,8 +18,8 @@ interface WatchHistory {
   /** As {@link View#history}. */
   HistoryPage read(KeyRange range, long from, long to, int maxRevisions, int maxBytes);
 
-  /** As {@link View#previous}. */
-  KeyValue previous(Event event);
+  /** As {@link View#previousUnlessRemoved}. */
+  KeyValue previousUnlessRemoved(Event event);
 
   /** Returns the history of a store. */
   static WatchHistory of(Supplier<View> view) {
@@ -40,8 +40,8 @@ interface WatchHistory {
       }
 
       @Override
-      public KeyValue previous(Event event) {
-        return view.get().previous(event);
+      public KeyValue previousUnlessRemoved(Event event) {
+        return view.get().previousUnlessRemoved(event);
       }
     };
   }

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +47,9 @@ public final class WatchHub {
   /** The latest published revision. Synced watchers have received everything up to it. */
   private long revision;
 
+  /** Null if previous values are read by the hub's thread. */
+  private PreviousValueReader reader;
+
   private long streamsOpened;
   private long eventsSent;
 
@@ -66,6 +70,30 @@ public final class WatchHub {
     this.resync = new Resync(registry);
     this.live = new LivePath(registry, resync, history);
     this.catchUp = new CatchUp(registry, history, recent, config);
+  }
+
+  /**
+   * Has previous values read by another thread, so that writes do not wait for the disk. A sink
+   * that is ready may then get several messages at once, up to about a quarter of {@link
+   * WatchConfig#recentBytes}. If a read fails, {@link #doWork} throws its exception.
+   *
+   * @param background runs a task on another thread, or returns false if it cannot
+   * @param wake run by that thread when {@link #doWork} has to be called
+   * @throws IllegalStateException if a stream is open
+   */
+  public void readInBackground(Predicate<Runnable> background, Runnable wake) {
+    if (!streams.isEmpty()) {
+      throw new IllegalStateException("background reads must be set up before a stream is opened");
+    }
+    reader = new PreviousValueReader(history, config, background, wake);
+  }
+
+  /**
+   * Whether the store should wait before it removes compacted versions, because they are being read
+   * for events from before the compaction. The wait does not depend on any client.
+   */
+  public boolean readsCompactedVersions() {
+    return reader != null && reader.readsCompactedVersions();
   }
 
   /** Opens a stream without watchers, whose messages go to {@code sink}. */
@@ -119,7 +147,7 @@ public final class WatchHub {
    */
   public int doWork() {
     WorkBudget budget = new WorkBudget(config.catchUpRevisions(), config.catchUpBytes());
-    int steps = checkMissedRevisions();
+    int steps = checkMissedRevisions() + (reader == null ? 0 : reader.collect());
     while (!queue.isEmpty() && budget.isLeft()) {
       WatchStream stream = queue.remove();
       stream.queued = false;
@@ -145,6 +173,9 @@ public final class WatchHub {
       outbox.flush();
     }
     unflushed.clear();
+    if (reader != null) {
+      reader.start();
+    }
   }
 
   /**
@@ -162,6 +193,9 @@ public final class WatchHub {
   }
 
   private void step(WatchStream stream, WorkBudget budget) {
+    if (stream.previousValues != null) {
+      stream.previousValues.deliver();
+    }
     budget.charge(1 + stream.outbox.drain(), 0);
     if (!stream.outbox.isOpen()) {
       return;
@@ -200,6 +234,7 @@ public final class WatchHub {
     long pending = 0;
     for (WatchStream stream : streams) {
       pending += stream.outbox.waitingEvents();
+      pending += stream.previousValues == null ? 0 : stream.previousValues.events();
     }
     return new WatchStats(
         streams.size(), registry.watchers(), registry.lagging(), pending, eventsSent);
@@ -230,6 +265,10 @@ public final class WatchHub {
     return registry.index.heapBytes()
         + registry.watchers() * WATCHER_BYTES
         + (long) streams.size() * STREAM_BYTES;
+  }
+
+  PreviousValueReader reader() {
+    return reader;
   }
 
   WatchConfig config() {

@@ -15,7 +15,10 @@ public interface WatchSink {
    */
   boolean isReady();
 
-  /** Sends a message; only called when {@link #isReady} has just returned true. */
+  /**
+   * Sends a message; only called when {@link #isReady} has just returned true, for this message or,
+   * with {@link WatchHub#readInBackground}, for the first of several.
+   */
   void send(WatchMessage message);
 
   /**

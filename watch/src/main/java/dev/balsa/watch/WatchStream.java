@@ -28,6 +28,9 @@ public final class WatchStream {
 
   final CatchUpPace pace = new CatchUpPace();
 
+  /** Null until a watcher needs previous values that are read in the background. */
+  PreviousValueQueue previousValues;
+
   /** Whether the stream is in the hub's queue. */
   boolean queued;
 
@@ -91,9 +94,15 @@ public final class WatchStream {
     if (isFull()) {
       return false;
     }
-    remove(watcher);
-    outbox.send(WatchMessage.canceled(hub.revision(), watchId));
+    cancel(watcher);
     return true;
+  }
+
+  void cancel(Watcher watcher) {
+    if (watcher.state != Watcher.GONE) {
+      remove(watcher);
+      outbox.send(WatchMessage.canceled(hub.revision(), watcher.id));
+    }
   }
 
   /**
@@ -124,6 +133,9 @@ public final class WatchStream {
     closed = true;
     progressRequested = false;
     outbox.clear();
+    if (previousValues != null) {
+      previousValues.clear();
+    }
     for (Watcher watcher : byId()) {
       remove(watcher);
     }
@@ -153,6 +165,11 @@ public final class WatchStream {
       visited++;
     }
     return new StreamReport(outbox.client(), watchers.size(), revision + 1 - next, ranges);
+  }
+
+  /** By how many revisions the watcher that is served next is behind; 0 if none is. */
+  long lag() {
+    return lagging.isEmpty() ? 0 : hub.revision() + 1 - lagging.first.nextRevision;
   }
 
   private boolean isFull() {
@@ -199,6 +216,9 @@ public final class WatchStream {
         nextId++;
       }
       id = nextId++;
+    }
+    if (request.prevKv() && previousValues == null && hub.reader() != null) {
+      previousValues = outbox.wrapSink(sink -> new PreviousValueQueue(this, sink, hub.reader()));
     }
     WatcherGroup group = hub.join(keyOf(request), endOf(request));
     Watcher watcher = new Watcher(this, group, id, request);
@@ -249,7 +269,7 @@ public final class WatchStream {
         hub.enqueue(this);
       }
     }
-    if (hasWork() && outbox.isReady()) {
+    if ((hasWork() && outbox.isReady()) || (previousValues != null && !previousValues.isEmpty())) {
       hub.enqueue(this);
     }
   }
@@ -305,7 +325,10 @@ public final class WatchStream {
       watcher.progress = Watcher.PROGRESS_KNOWN;
     }
     hub.countSent(batch.size());
-    if (watcher.fragment) {
+    if (EventFilter.isDeferred(watcher.wants)) {
+      WatchMessage message = WatchMessage.events(revision, watcher.id, false, batch);
+      previousValues.add(new PendingMessage(message, watcher, hub.reader().compactRevision()));
+    } else if (watcher.fragment) {
       outbox.sendFragments(revision, watcher.id, batch, hub.config().fragmentBytes());
     } else {
       outbox.sendEventsNow(revision, watcher.id, batch);

@@ -65,7 +65,8 @@ final class Watcher {
     this.group = group;
     this.id = id;
     Set<WatchRequest.Filter> filters = request.filters();
-    this.wants = (byte) EventFilter.of(filters, request.prevKv());
+    int options = EventFilter.of(filters, request.prevKv());
+    this.wants = (byte) (stream.previousValues == null ? options : EventFilter.deferred(options));
     this.fragment = request.fragment();
     this.progress = request.progressNotify() ? PROGRESS_DUE : PROGRESS_UNWANTED;
   }

@@ -42,6 +42,8 @@
  *       watchers of a stream costs one write to the transport, not one per watcher.
  *   <li>There is no queue of events. If a stream cannot take more, its watchers only remember the
  *       next revision that they need.
+ *   <li>The exception is a short queue of messages whose previous values are read {@linkplain
+ *       dev.balsa.watch.WatchHub#readInBackground in the background}.
  *   <li>Recent changes are in memory, as long as there are watchers. Older ones are read from the
  *       store in pages, which are shared by watchers at the same position.
  *   <li>An idle watcher takes about 160 bytes if it is the only one of its key, including 40 for

@@ -119,7 +119,7 @@ final class NaiveHistory implements WatchHistory, StreamCheck.Truth {
   }
 
   @Override
-  public KeyValue previous(Event event) {
+  public KeyValue previousUnlessRemoved(Event event) {
     return event.revision() - 1 < compactRevision ? null : before(event);
   }
 }

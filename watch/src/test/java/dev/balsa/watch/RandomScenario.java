@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.watch.NaiveHistory.Write;
 import dev.balsa.watch.WatchRequest.Filter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -59,6 +60,7 @@ final class RandomScenario {
     ROOM,
     READY,
     WORK,
+    READ,
     TICK,
     COMPACT,
     COMPACT_STEP,
@@ -78,6 +80,7 @@ final class RandomScenario {
             Tuple.of(8, Kind.ROOM),
             Tuple.of(6, Kind.READY),
             Tuple.of(12, Kind.WORK),
+            Tuple.of(6, Kind.READ),
             Tuple.of(4, Kind.TICK),
             Tuple.of(2, Kind.COMPACT),
             Tuple.of(3, Kind.COMPACT_STEP),
@@ -97,11 +100,12 @@ final class RandomScenario {
             Arbitraries.of(60, 200, 1 << 20),
             Arbitraries.of(1, 3, 16, 50),
             Arbitraries.of(1, 400, 1 << 20),
-            Arbitraries.of(0, 4, 40, 1000))
+            Arbitraries.of(0, 4, 40, 1000),
+            Arbitraries.of(2_000, 1 << 20))
         .as(
-            (replies, fragment, revisions, bytes, recent) ->
+            (replies, fragment, revisions, bytes, recent, recentBytes) ->
                 new WatchConfig(
-                    0, replies, fragment, 1000, revisions, bytes, bytes, recent, 1 << 20));
+                    0, replies, fragment, 1000, revisions, bytes, bytes, recent, recentBytes));
   }
 
   /** A stream and the requests that were made on it. */
@@ -111,6 +115,7 @@ final class RandomScenario {
     final List<WatchRequest> created = new ArrayList<>();
 
     Client(WatchHub hub) {
+      sink.takesBursts = hub.reader() != null;
       stream = hub.open(sink);
     }
 
@@ -123,10 +128,14 @@ final class RandomScenario {
   private final Source source;
   private final WatchHub hub;
   private final Client[] clients = new Client[STREAMS];
+  private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
   private long nowMillis;
   private int value;
 
-  RandomScenario(WatchConfig config, Source source, WatchHub hub) {
+  RandomScenario(WatchConfig config, Source source, WatchHub hub, boolean background) {
+    if (background) {
+      hub.readInBackground(reads::add, () -> {});
+    }
     this.config = config;
     this.source = source;
     this.hub = hub;
@@ -147,6 +156,7 @@ final class RandomScenario {
       case ROOM -> client.room(action.b % 4);
       case READY -> ready(client, action.b);
       case WORK -> work(action.b % 3 + 1);
+      case READ -> read();
       case TICK -> hub.tick(nowMillis += action.b * 20L);
       case COMPACT -> compact(action.b);
       case COMPACT_STEP -> source.compactStep(action.b + 1);
@@ -273,10 +283,18 @@ final class RandomScenario {
 
   private void settle() {
     for (int i = 0; i < 1_000_000; i++) {
-      if (hub.doWork() == 0) {
+      if (hub.doWork() == 0 && !read()) {
         return;
       }
     }
     throw new AssertionError("the hub never comes to rest");
+  }
+
+  private boolean read() {
+    Runnable read = reads.poll();
+    if (read != null) {
+      read.run();
+    }
+    return read != null;
   }
 }

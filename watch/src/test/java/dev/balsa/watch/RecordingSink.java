@@ -10,6 +10,10 @@ import java.util.List;
 final class RecordingSink implements WatchSink {
 
   final List<WatchMessage> messages = new ArrayList<>();
+
+  /** Whether the hub may send until it flushes, once it has found the transport ready. */
+  boolean takesBursts;
+
   private int room = Integer.MAX_VALUE;
   private boolean asked;
   private int unflushed;
@@ -28,7 +32,7 @@ final class RecordingSink implements WatchSink {
 
   @Override
   public void send(WatchMessage message) {
-    if (!asked) {
+    if (!asked && !(takesBursts && unflushed > 0)) {
       throw new IllegalStateException("sent without asking: " + message);
     }
     asked = false;

@@ -24,18 +24,22 @@ class WatchPropertyTest {
 
   @Property(tries = 1500)
   void everyStreamMatchesTheModel(
-      @ForAll("bounds") WatchConfig config, @ForAll("play") List<RandomScenario.Action> actions) {
+      @ForAll("bounds") WatchConfig config,
+      @ForAll("play") List<RandomScenario.Action> actions,
+      @ForAll boolean background) {
     NaiveSource source = new NaiveSource(config);
-    RandomScenario play = new RandomScenario(config, source, source.fixture.hub);
+    RandomScenario play = new RandomScenario(config, source, source.fixture.hub, background);
     actions.forEach(play::act);
     play.finish();
   }
 
   @Property(tries = 800)
   void everyStreamMatchesTheModelOverARealStore(
-      @ForAll("bounds") WatchConfig config, @ForAll("play") List<RandomScenario.Action> actions) {
+      @ForAll("bounds") WatchConfig config,
+      @ForAll("play") List<RandomScenario.Action> actions,
+      @ForAll boolean background) {
     try (StoreSource source = new StoreSource(config)) {
-      RandomScenario play = new RandomScenario(config, source, source.hub);
+      RandomScenario play = new RandomScenario(config, source, source.hub, background);
       actions.forEach(play::act);
       play.finish();
     }

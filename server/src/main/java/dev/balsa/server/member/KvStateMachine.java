@@ -323,6 +323,9 @@ final class KvStateMachine
       heap.update();
     }
     work += watchers.doWork(); // after the tick, whose messages must not wait for the next turn
+    if (watchers.readsCompactedVersions()) {
+      return work;
+    }
     return work + compactions.step(nowNanos, idle && work == 0);
   }
 
@@ -336,7 +339,8 @@ final class KvStateMachine
 
   @Override
   public long deadlineNanos() {
-    return Math.min(compactions.deadlineNanos(), Math.min(leases.deadlineNanos(), nextTickNanos));
+    long removal = watchers.readsCompactedVersions() ? Long.MAX_VALUE : compactions.deadlineNanos();
+    return Math.min(removal, Math.min(leases.deadlineNanos(), nextTickNanos));
   }
 
   @Override

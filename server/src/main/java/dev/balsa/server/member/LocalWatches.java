@@ -2,6 +2,8 @@ package dev.balsa.server.member;
 
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.heap.HeapMeter;
+import dev.balsa.server.platform.env.BackgroundTask;
+import dev.balsa.server.platform.env.Environment;
 import dev.balsa.watch.StreamReport;
 import dev.balsa.watch.WatchHub;
 import dev.balsa.watch.WatchSink;
@@ -13,6 +15,14 @@ record LocalWatches(RaftNode<?, ?> node, WatchHub hub, HeapMeter heap) implement
 
   /** The most watchers in a report: about half a millisecond of the apply thread. */
   private static final int MAX_REPORTED_WATCHERS = 10_000;
+
+  /** Also gives the hub a thread for previous values. To be called before the node starts. */
+  static LocalWatches of(
+      RaftNode<?, ?> node, WatchHub hub, HeapMeter heap, Environment environment) {
+    hub.readInBackground(
+        read -> environment.maintain(BackgroundTask.WATCHING, read), () -> node.execute(now -> {}));
+    return new LocalWatches(node, hub, heap);
+  }
 
   @Override
   public WatchSession openWatch(WatchSink sink, Runnable overloaded) {

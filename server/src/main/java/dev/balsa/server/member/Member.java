@@ -227,7 +227,7 @@ public final class Member implements AutoCloseable {
             cluster,
             writes,
             reads,
-            new LocalWatches(node, state.watchers(), heap),
+            LocalWatches.of(node, state.watchers(), heap, environment),
             leases,
             membership,
             new LocalMaintenance(node, store, environment, metrics, damage),

@@ -11,6 +11,9 @@ public enum BackgroundTask {
   /** Reads the log for members that lag, a few megabytes at a time. */
   REPLICATING,
 
+  /** Reads previous values for watchers, a few megabytes at a time. */
+  WATCHING,
+
   /** Saves what speeds up the next start; the time it takes grows with the number of keys. */
   SAVING,
 

@@ -1,0 +1,168 @@
+package dev.balsa.watch;
+
+import dev.balsa.watch.PreviousValueRead.Request;
+import dev.balsa.watch.PreviousValueRead.Result;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Stands between a stream and its transport once it has a watcher of previous values. Holds the
+ * messages that wait for {@link PreviousValueReader}, and all later ones, so that their order is
+ * kept. To the stream it is a transport: if it is full, watchers fall behind.
+ */
+final class PreviousValueQueue implements WatchSink {
+
+  private final WatchStream stream;
+  private final WatchSink transport;
+  private final PreviousValueReader reader;
+
+  private final ArrayDeque<PendingMessage> pending = new ArrayDeque<>();
+  private long pendingBytes;
+
+  /** Messages that wait only for the transport. */
+  private final List<WatchMessage> complete = new ArrayList<>();
+
+  private long completeBytes;
+
+  /** The latest request; the result of an earlier one is obsolete. */
+  private Request request;
+
+  /** Watchers that have ended as compacted here, until the stream's own cancellation arrives. */
+  private final Set<Long> ended = new HashSet<>();
+
+  /** The fewest revisions by which the stream was behind since it last caught up. */
+  private long leastLag = Long.MAX_VALUE;
+
+  PreviousValueQueue(WatchStream stream, WatchSink transport, PreviousValueReader reader) {
+    this.stream = stream;
+    this.transport = transport;
+    this.reader = reader;
+  }
+
+  boolean isEmpty() {
+    return pending.isEmpty() && complete.isEmpty();
+  }
+
+  @Override
+  public boolean isReady() {
+    // Previous values usually double the size.
+    return isEmpty() ? transport.isReady() : 2 * pendingBytes < reader.windowBytes();
+  }
+
+  @Override
+  public void send(WatchMessage message) {
+    if (isEmpty() && ended.isEmpty()) {
+      transport.send(message);
+    } else {
+      add(new PendingMessage(message, null, Long.MAX_VALUE));
+    }
+  }
+
+  @Override
+  public void sendEvents(long revision, long watchId, EventBatch batch) {
+    if (isEmpty() && ended.isEmpty()) {
+      transport.sendEvents(revision, watchId, batch);
+    } else {
+      WatchSink.super.sendEvents(revision, watchId, batch);
+    }
+  }
+
+  @Override
+  public String client() {
+    return transport.client();
+  }
+
+  @Override
+  public void flush() {
+    transport.flush();
+  }
+
+  void add(PendingMessage message) {
+    pending.add(message);
+    pendingBytes += PendingMessage.bytes(message.message());
+    reader.schedule(this);
+  }
+
+  /** Whether there is something to read, and room for the result. */
+  boolean wantsRead() {
+    return !pending.isEmpty() && completeBytes < reader.windowBytes();
+  }
+
+  Request nextRequest() {
+    request = new Request(List.copyOf(pending), Math.max(1, reader.windowBytes() - completeBytes));
+    return request;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  void accept(Request answered, Result result) {
+    if (answered != request) {
+      return;
+    }
+    request = null;
+    for (int i = 0; i < result.taken(); i++) {
+      pendingBytes -= PendingMessage.bytes(pending.remove().message());
+    }
+    if (result.rest() != null) {
+      pending.addFirst(result.rest());
+      pendingBytes += PendingMessage.bytes(result.rest().message());
+    }
+    result.complete().forEach(this::addComplete);
+    Watcher compacted = result.compacted();
+    if (compacted != null && ended.add(compacted.id)) {
+      complete.add(WatchMessage.compacted(compacted.id, reader.compactRevision()));
+      stream.cancel(compacted);
+    }
+    deliver();
+    stream.onReady();
+  }
+
+  private void addComplete(WatchMessage message) {
+    boolean ofStream = message.watchId() == WatchMessage.NO_WATCHER && message.isProgress();
+    if (ofStream && !ended.isEmpty()) {
+      stream.requestProgress(); // it would vouch for events that were dropped
+    } else if (message.created() || !ended.contains(message.watchId())) {
+      complete.add(message);
+      completeBytes += PendingMessage.bytes(message);
+    } else if (message.canceled()) {
+      ended.remove(message.watchId());
+    }
+  }
+
+  /**
+   * Passes all complete messages on if the transport is ready. Waiting for it after each would
+   * limit the stream to a few of them for each batch of writes.
+   */
+  void deliver() {
+    if (!complete.isEmpty() && transport.isReady()) {
+      complete.forEach(transport::send);
+      transport.flush();
+      complete.clear();
+      completeBytes = 0;
+    }
+    reader.schedule(this);
+  }
+
+  /**
+   * Whether the stream has lost so many revisions on the writers, and its client waits for reads.
+   */
+  boolean isStarved(long revisions) {
+    long lag = stream.lag();
+    leastLag = lag == 0 ? Long.MAX_VALUE : Math.min(leastLag, lag);
+    return lag - leastLag > revisions && complete.isEmpty() && !isReady() && transport.isReady();
+  }
+
+  long events() {
+    return pending.stream().mapToLong(each -> each.message().batch().size()).sum()
+        + complete.stream().mapToLong(each -> each.batch().size()).sum();
+  }
+
+  void clear() {
+    pending.clear();
+    complete.clear();
+    request = null;
+    reader.schedule(this);
+  }
+}

@@ -1,0 +1,146 @@
+package dev.balsa.watch;
+
+import dev.balsa.watch.PreviousValueRead.Request;
+import dev.balsa.watch.PreviousValueRead.Result;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Has previous values read in the background, in rounds. One round is under way at a time, and
+ * serves every {@link PreviousValueQueue} that has room. Used by the hub's thread.
+ */
+final class PreviousValueReader {
+
+  /** A stream gets at most this part of the memory for all of them. */
+  private static final int MIN_SHARES = 4;
+
+  private final WatchHistory history;
+  private final WatchConfig config;
+  private final Predicate<Runnable> background;
+  private final Runnable wake;
+
+  /** The queues that hold messages. */
+  private final Set<PreviousValueQueue> occupied = new HashSet<>();
+
+  /** Those of them that wait for a round, and not for their client. */
+  private final Set<PreviousValueQueue> waiting = new LinkedHashSet<>();
+
+  /** Null if none is under way. */
+  private Round round;
+
+  PreviousValueReader(
+      WatchHistory history, WatchConfig config, Predicate<Runnable> background, Runnable wake) {
+    this.history = history;
+    this.config = config;
+    this.background = background;
+    this.wake = wake;
+  }
+
+  /** About how many bytes of complete messages a stream may have, and pass on at once. */
+  long windowBytes() {
+    long streams = occupied.size();
+    // Streams that stall one after another keep what they have, so equal shares would add up.
+    long shares = Math.max(MIN_SHARES, streams * streams / MIN_SHARES);
+    return Math.max(1 + config.messageBytes() / 2, config.recentBytes() / shares);
+  }
+
+  long compactRevision() {
+    return history.compactRevision();
+  }
+
+  /** Notes that a queue has changed. */
+  void schedule(PreviousValueQueue queue) {
+    if (queue.isEmpty()) {
+      occupied.remove(queue);
+    } else {
+      occupied.add(queue);
+    }
+    if (queue.wantsRead()) {
+      waiting.add(queue);
+    } else {
+      waiting.remove(queue);
+    }
+  }
+
+  /** Delivers the results of a finished round, or throws its failure; returns the work done. */
+  int collect() {
+    if (round == null) {
+      return 0;
+    } else if (round.failure instanceof RuntimeException failure) {
+      throw failure;
+    } else if (round.failure instanceof Error failure) {
+      throw failure;
+    } else if (round.results == null) {
+      return assist();
+    }
+    for (int i = 0; i < round.queues.size(); i++) {
+      round.queues.get(i).accept(round.requests.get(i), round.results.get(i));
+    }
+    round = null;
+    return 1;
+  }
+
+  /**
+   * Back pressure: if the background reads are slower than the writes, the hub's thread reads, too.
+   * Otherwise a watcher would end as compacted, however fast its client is.
+   */
+  private int assist() {
+    for (PreviousValueQueue queue : waiting) {
+      if (queue.isStarved(config.catchUpRevisions())) {
+        Request request = queue.nextRequest();
+        waiting.remove(queue); // the others go first next time
+        queue.accept(request, new PreviousValueRead(history, config).complete(request));
+        return 1;
+      }
+    }
+    return 0;
+  }
+
+  /** Starts a round if one is needed and none is under way. */
+  void start() {
+    if (round == null && !waiting.isEmpty()) {
+      round = new Round(List.copyOf(waiting));
+      if (!background.test(round)) {
+        round.run();
+      }
+    }
+  }
+
+  /** Whether the round under way may need versions that the last compaction is going to remove. */
+  boolean readsCompactedVersions() {
+    return round != null && round.compactRevision < history.compactRevision();
+  }
+
+  private final class Round implements Runnable {
+    final List<PreviousValueQueue> queues;
+    final List<Request> requests;
+    final long compactRevision;
+    volatile List<Result> results;
+    volatile Throwable failure;
+
+    Round(List<PreviousValueQueue> queues) {
+      this.queues = queues;
+      requests = queues.stream().map(PreviousValueQueue::nextRequest).toList();
+      long least = Long.MAX_VALUE;
+      for (Request request : requests) {
+        for (PendingMessage message : request.messages()) {
+          least = Math.min(least, message.compactRevision());
+        }
+      }
+      compactRevision = least;
+    }
+
+    @Override
+    public void run() {
+      try {
+        results = requests.stream().map(new PreviousValueRead(history, config)::complete).toList();
+      } catch (RuntimeException | Error e) {
+        failure = e;
+      }
+      wake.run();
+    }
+  }
+}

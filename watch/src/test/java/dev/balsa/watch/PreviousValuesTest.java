@@ -1,0 +1,140 @@
+package dev.balsa.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.watch.NaiveHistory.Write;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Previous values that are read in the background. */
+class PreviousValuesTest {
+
+  private static final WatchRequest ALL =
+      new WatchRequest(new byte[1], new byte[1], 0, false, Set.of(), true, 0, false);
+
+  private final StoreSource source = new StoreSource(WatchConfig.DEFAULT);
+  private final WatchHub hub = source.hub;
+  private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
+  private final RecordingSink sink = new RecordingSink();
+  private WatchStream stream;
+
+  @BeforeEach
+  void watch() {
+    hub.readInBackground(reads::add, () -> {});
+    put(1, 1);
+    sink.takesBursts = true;
+    stream = hub.open(sink);
+    stream.create(ALL);
+    sink.messages.clear();
+  }
+
+  @AfterEach
+  void close() {
+    source.close();
+  }
+
+  private void put(int times, int bytes) {
+    for (int i = 0; i < times; i++) {
+      source.write(new Write("a", "v".repeat(bytes)));
+    }
+    source.publishAll();
+  }
+
+  private void settle() {
+    while (hub.doWork() > 0 || !reads.isEmpty()) {
+      if (!reads.isEmpty()) {
+        reads.remove().run();
+      }
+    }
+  }
+
+  private int events() {
+    return sink.messages.stream().mapToInt(each -> each.batch().size()).sum();
+  }
+
+  @Test
+  void streamsShareAReadAndProgressWaitsForIt() {
+    RecordingSink other = new RecordingSink();
+    hub.open(other).create(ALL);
+    put(1, 2);
+    stream.requestProgress();
+    hub.doWork();
+    assertEquals(List.of(), sink.messages);
+    settle();
+    assertEquals(2, sink.messages.get(0).prevKvs().get(0).modRevision());
+    assertSame(sink.messages.get(0).batch(), other.messages.get(1).batch());
+    assertTrue(sink.messages.get(1).isProgress());
+  }
+
+  @Test
+  void aCompactionTakesNothingFromAWatcherThatWasNotBehind() {
+    put(3, 2);
+    source.compact(hub.revision());
+    while (hub.readsCompactedVersions()) {
+      reads.remove().run();
+      hub.doWork();
+    }
+    assertEquals(
+        List.of(2L, 3L, 4L),
+        sink.messages.stream().map(each -> each.prevKvs().get(0).modRevision()).toList());
+  }
+
+  @Test
+  void aStalledClientDelaysNoCompactionAndEndsWithoutAGap() {
+    put(1, 100_000);
+    sink.room(0);
+    for (int i = 0; i < 80; i++) {
+      put(1, 100_000);
+      settle();
+    }
+    assertTrue(hub.stats().pendingEvents() < 50, hub.stats().toString());
+    source.compact(hub.revision());
+    assertFalse(hub.readsCompactedVersions());
+    source.compactStep(1_000);
+    sink.room(1_000);
+    stream.onReady();
+    settle();
+    assertEquals(hub.revision(), sink.messages.remove(sink.messages.size() - 1).compactRevision());
+    for (int i = 0; i < sink.messages.size(); i++) {
+      assertEquals(2 + i, sink.messages.get(i).prevKvs().get(0).modRevision());
+    }
+    assertEquals(0, stream.watchers());
+  }
+
+  @Test
+  void aStreamThatIsReadyOnceForEachLargeBatchKeepsUp() {
+    for (int batch = 0; batch < 10; batch++) {
+      sink.room(0);
+      put(160, 10_000);
+      sink.room(1);
+      stream.onReady();
+      settle();
+    }
+    assertTrue(events() > 1_200, events() + " events");
+  }
+
+  @Test
+  void aWatcherKeepsUpHoweverSlowTheBackgroundReadsAre() {
+    put(6_000, 2_000);
+    assertTrue(events() > 3_500, events() + " events");
+    settle();
+    assertEquals(6_000, events());
+  }
+
+  @Test
+  void aFailedReadIsThrownOnTheThreadOfTheHub() {
+    put(1, 2);
+    source.close();
+    reads.remove().run();
+    assertThrows(MvccException.class, hub::doWork);
+  }
+}
