@@ -75,6 +75,7 @@ final class RocksOptions implements AutoCloseable {
   private static final long HISTORY_FILE_BYTES = 8L << 20;
   private static final int FILTER_BITS_PER_KEY = 8;
   private static final int DICTIONARY_BYTES = 24 << 10;
+  private static final int NEVER_SECONDS = 1_000_000_000;
   private static final int SAMPLE_BYTES = 1 << 20;
 
   private final Deque<AutoCloseable> owned = new ArrayDeque<>();
@@ -98,7 +99,7 @@ final class RocksOptions implements AutoCloseable {
     LRUCache cache = own(new LRUCache(config.blockCacheBytes()));
     database = own(databaseOptions(config));
     history =
-        own(compression(config))
+        own(withoutSetters(config))
             .setWriteBufferSize(config.writeBufferBytes())
             .setMaxWriteBufferNumber(config.writeBuffers())
             .setLevel0FileNumCompactionTrigger(1)
@@ -135,13 +136,18 @@ final class RocksOptions implements AutoCloseable {
     flush = own(new FlushOptions()).setWaitForFlush(true).setAllowWriteStall(true);
   }
 
-  /** Java has no setter for the size of the sample, without which a file is buffered as a whole. */
-  private static ColumnFamilyOptions compression(RocksConfig config) {
+  /**
+   * Options that Java has no setters for. Without the sample's size, a file is buffered as a whole.
+   */
+  private static ColumnFamilyOptions withoutSetters(RocksConfig config) {
     Properties options = new Properties();
     options.setProperty("compression", config.compression() ? "kLZ4Compression" : "kNoCompression");
     options.setProperty(
         "compression_opts",
         "{max_dict_bytes=" + DICTIONARY_BYTES + ";max_dict_buffer_bytes=" + SAMPLE_BYTES + "}");
+    // Otherwise closing a snapshot rewrites every file that was moved to the last level, even if
+    // nothing in it is deleted.
+    options.setProperty("bottommost_file_compaction_delay", String.valueOf(NEVER_SECONDS));
     return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options);
   }
 

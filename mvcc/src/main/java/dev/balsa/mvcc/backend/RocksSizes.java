@@ -143,7 +143,7 @@ final class RocksSizes {
       reclaimer.examineAll(); // the few deleted records may be large
     }
     if (isWorthMerging(historyRecords)) {
-      merges.merge(history);
+      reclaimer.mergeAll();
     }
   }
 

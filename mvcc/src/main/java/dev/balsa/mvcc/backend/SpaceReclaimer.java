@@ -135,7 +135,7 @@ final class SpaceReclaimer {
       }
       if (table.wasteful != null) {
         unfinished = true;
-        if (!isKeptBySnapshot(table) && exists(table.file)) {
+        if (!hasSnapshotBefore(table.examinedAt) && exists(table.file)) {
           merges.rewrite(history, table.wasteful.first, table.wasteful.last);
           table.wasteful = null;
         }
@@ -147,18 +147,36 @@ final class SpaceReclaimer {
             && !files().stream().allMatch(file -> tables.containsKey(file.fileName())));
   }
 
+  /**
+   * Frees all that is deleted. RocksDB's merge leaves the files of the last level alone, but those
+   * that were written while a snapshot was open still have deleted records.
+   */
+  void mergeAll() throws RocksDBException {
+    long sequence = db.getLatestSequenceNumber();
+    merges.merge(history);
+    for (Table table : listTables()) {
+      long written = table.file.largestSeqno();
+      if (table.deletions > 0
+          && written <= sequence
+          && !hasSnapshotBefore(written)
+          && exists(table.file)) {
+        merges.rewrite(history, table.file.smallestKey(), table.file.largestKey());
+      }
+    }
+  }
+
   private static boolean mayDelete(Table deleting, Table table) {
     return deleting.file.largestSeqno() > table.examinedAt
         && deleting.keys().overlaps(table.keys());
   }
 
-  private boolean isKeptBySnapshot(Table table) throws RocksDBException {
+  private boolean hasSnapshotBefore(long sequence) throws RocksDBException {
     long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
-    return oldest != 0 && oldest < table.examinedAt;
+    return oldest != 0 && oldest < sequence;
   }
 
   /** The current files; those that have waited longest for an examination come first. */
-  private List<Table> listTables() throws RocksDBException {
+  private synchronized List<Table> listTables() throws RocksDBException {
     Map<String, Table> byName = new HashMap<>();
     List<Table> all = new ArrayList<>();
     for (LiveFileMetaData file : files()) {

@@ -165,6 +165,20 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  void defragmentingFreesEvenALittleThatASnapshotKept() {
+    try (RocksBackend backend = RocksBackend.open(directory)) {
+      fill(backend, Deletion.ALL, 100);
+      try (BackendSnapshot snapshot = backend.snapshot()) {
+        delete(backend, Deletion.ALL, 10);
+        backend.defragment(90);
+        assertEquals(10_000, snapshot.get(Space.KEY, key(1)).length);
+      }
+      backend.defragment(90);
+      assertEquals(90, backend.storedRecords());
+    }
+  }
+
+  @Test
   void aFewLargeRecordsThatAreNotWorthARewriteCountAsUnusedAndDefragmentingFreesThem() {
     try (Backend backend = open(false)) {
       fill(backend, Deletion.THE_FEW_LARGE, 80_000);
