@@ -13,6 +13,9 @@ package dev.balsa.client;
  * ClientClosedException}, it has counted once or not at all; after any other failure it has not
  * counted.
  *
+ * <p>A restore from a backup sets the counter back, so that it issues numbers again. If they must
+ * be unique, skip the lost ones with {@link #addAndGet} before you use it.
+ *
  * <p>The value is the sum of up to 64 keys with the prefix {@code <name>#/}, so that clients do not
  * compete for one key. Deleting that prefix resets the counter.
  */

@@ -425,10 +425,10 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * Sets any etcd flag for all members. With {@code cert-file} or {@code auto-tls} the ports that
      * {@link #listen()} opens use TLS; the in-process transport needs none.
      *
-     * @param name without dashes, such as {@code quota-backend-bytes}
+     * @param name such as {@code quota-backend-bytes}, or {@code QUOTA_BACKEND_BYTES}
      */
     public Builder flag(String name, String value) {
-      draft.flags.put(name, value);
+      draft.flags.put(FlagNames.canonical(name), value);
       return this;
     }
 

@@ -121,15 +121,24 @@ public final class EmbeddedMember {
    * Takes milliseconds.
    */
   public Map<String, Double> metrics() {
-    BalsaServer running = server;
+    BalsaServer running = serving().orElse(null);
     Map<String, Double> values = new TreeMap<>();
-    if (running != null && !ending && state() == EmbeddedState.RUNNING) {
+    if (running != null) {
       Collections.list(running.metrics().registry().metricFamilySamples()).stream()
           .flatMap(family -> family.samples.stream())
           .filter(sample -> sample.labelNames.isEmpty())
           .forEach(sample -> values.put(sample.name, sample.value));
     }
     return Collections.unmodifiableMap(values);
+  }
+
+  /** Returns the cluster's status and all metrics, for the application's own monitoring. */
+  public MemberMonitor monitor() {
+    return new MemberMonitor(this::serving);
+  }
+
+  private Optional<BalsaServer> serving() {
+    return Optional.ofNullable(server).filter(any -> !ending && state() == EmbeddedState.RUNNING);
   }
 
   /** Returns the member's id in the cluster; 0 if it has never run. */
