@@ -97,6 +97,9 @@
     <!-- The starter's optional LockRegistry; the versions that those of Spring Boot manage. -->
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring-integration-7.version>7.2.0</spring-integration-7.version>
+    <!-- The member's metrics on /actuator/prometheus; likewise the versions that Spring Boot manages. -->
+    <micrometer.version>1.15.12</micrometer.version>
+    <micrometer-for-boot-4.version>1.18.0</micrometer-for-boot-4.version>
     <!-- Tests. JUnit stays on 5 because jqwik is an engine of its platform 1.x. -->
     <junit.version>5.14.4</junit.version>
     <!-- From 1.10 on, jqwik prints a line that is unrelated to the tests in every run. -->

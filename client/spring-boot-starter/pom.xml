@@ -44,6 +44,13 @@
       <version>${spring-integration.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Optional: applications that have it export all metrics of their member. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Spring Boot 4's health indicator API. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -21,6 +21,18 @@ class SpringBoot4Test extends SampleTest {
   class EmbeddedMember extends EmbeddedMemberTest {}
 
   @Nested
+  class OperatedMember extends OperatedMemberTest {}
+
+  @Nested
+  class MemberStart extends MemberStartTest {}
+
+  @Nested
+  class TestSupport extends TestSupportTest {}
+
+  @Nested
+  class TrainingStart extends TrainingStartTest {}
+
+  @Nested
   class Refresh extends RefreshTest {}
 
   @Nested

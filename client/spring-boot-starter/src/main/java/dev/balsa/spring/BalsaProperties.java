@@ -11,11 +11,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param endpoints the servers, such as {@code https://10.0.0.1:2379}
  * @param user the user for authentication; none if not set
- * @param password of the user
+ * @param password the user's password
  * @param namespace a prefix for every key, invisible to the application
  * @param requestTimeout the timeout of a request, including all retries
  * @param connectTimeout the timeout for connecting
- * @param zone the zone whose members are preferred for reads and watches
+ * @param zone the zone whose members are preferred for reads and watches; also the zone of an
+ *     embedded member
  * @param ssl the certificates for {@code https} endpoints
  * @param leader the election that this application takes part in
  */
@@ -51,7 +52,7 @@ public record BalsaProperties(
   /**
    * The TLS settings.
    *
-   * @param bundle the name of one of the application's {@code spring.ssl.bundle}s
+   * @param bundle the name of a {@code spring.ssl.bundle} for https endpoints
    */
   public record Ssl(String bundle) {}
 

@@ -71,8 +71,7 @@ public class EmbeddedMemberTest {
   }
 
   /** Returns the health as text, because its types differ between the versions of Spring Boot. */
-  private static String health(ConfigurableApplicationContext app)
-      throws ReflectiveOperationException {
+  static String health(ConfigurableApplicationContext app) throws ReflectiveOperationException {
     Object indicator = app.getBean("balsaMemberHealthIndicator");
     return indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator).toString();
   }
@@ -135,7 +134,7 @@ public class EmbeddedMemberTest {
                               assertFalse(
                                   Double.isNaN(value.getValue()), meter.getId().getName())));
       String up = health(app);
-      assertTrue(up.startsWith("UP {name=app-0, state=RUNNING") && up.endsWith("role=leader}"), up);
+      assertTrue(up.startsWith("UP {name=app-0, state=RUNNING") && up.contains("role=leader,"), up);
 
       app.getBean(EmbeddedBalsa.class).member(0).stop();
       assertEquals("OUT_OF_SERVICE {name=app-0, state=STOPPED}", health(app));

@@ -19,18 +19,22 @@ class StarterPageTest {
     Examples examples =
         new Examples(
             List.of(
+                "java.time.*",
                 "dev.balsa.client.*",
+                "dev.balsa.client.discovery.*",
+                "org.springframework.context.event.*",
                 "dev.balsa.spring.*",
                 "dev.balsa.spring.test.*",
                 "org.springframework.beans.factory.annotation.*",
                 "org.springframework.boot.test.context.*",
                 "org.springframework.scheduling.annotation.*"),
             "BalsaClient client; Leadership leadership; LeaderElection election;"
-                + " void sendInvoices() {}");
+                + " ServiceEndpoint here; void sendInvoices() {}");
+    examples.addBlocks(STARTER.resolve("README.md"), "A member in every instance");
     examples.addBlocks(STARTER.resolve("README.md"), "One instance leads");
     examples.addBlocks(STARTER.resolve("README.md"), "Tests");
     examples.addJavadoc(ELECTION);
-    assertEquals(3, examples.size());
+    assertEquals(4, examples.size());
     assertEquals("", examples.mistakes());
   }
 }

@@ -64,10 +64,11 @@ record Runbook(List<Step> steps) {
     }
     for (String address : addresses) {
       String first = addresses.get(0);
-      // The entries of --initial-cluster, which follow an equals sign, are the same everywhere.
+      // The entries of --initial-cluster, which follow an equals sign, and of a join list are the
+      // same everywhere.
       String own =
           body.replace("--name m" + number(first), "--name m" + number(address))
-              .replaceAll("(?<!=http://)" + Pattern.quote(first), address);
+              .replaceAll("(?<!=http://|join: )" + Pattern.quote(first), address);
       addSteps(number(address), own, steps);
     }
   }
@@ -80,7 +81,7 @@ record Runbook(List<Step> steps) {
         steps.add(new Setting(machine, setting[0], setting[1]));
       } else if (line.endsWith("<<'END'")) {
         steps.add(new Command(machine, line + "\n" + hereDocument(lines), ""));
-      } else if (!line.isBlank() && !line.startsWith("# set in /etc/balsa/balsa.yaml")) {
+      } else if (!line.isBlank() && !line.startsWith("# set in /etc/")) {
         assertFalse(line.startsWith("#"), "the test does not understand this step: " + line);
         String[] parts = line.split("\\s+# ", 2);
         steps.add(new Command(machine, parts[0], parts.length > 1 ? parts[1] : ""));

@@ -44,6 +44,7 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.client",
                   "dev.balsa.embedded",
                   "org.springframework.",
+                  "io.prometheus.metrics.model.",
                   "io.micrometer."),
           "server",
               List.of(

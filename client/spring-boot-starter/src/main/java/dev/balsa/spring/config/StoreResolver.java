@@ -26,6 +26,9 @@ final class StoreResolver implements ConfigDataLocationResolver<StoreResource> {
   @Override
   public List<StoreResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    if (location.isOptional() && MemberHolder.isLeftOut(context.getBinder())) {
+      return List.of();
+    }
     BalsaProperties cluster = context.getBinder().bindOrCreate("balsa", BalsaProperties.class);
     String prefix = location.getNonPrefixedValue(SCHEME).strip();
     OpenSources open =

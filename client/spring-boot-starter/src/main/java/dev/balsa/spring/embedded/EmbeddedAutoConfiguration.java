@@ -1,15 +1,25 @@
 package dev.balsa.spring.embedded;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.BalsaAutoConfiguration;
 import dev.balsa.spring.BalsaConnectionDetails;
+import dev.balsa.spring.BalsaProperties;
+import dev.balsa.spring.ClientFactory;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.List;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -67,6 +77,45 @@ public class EmbeddedAutoConfiguration {
     @Bean
     MeterBinder balsaMemberMetrics(EmbeddedBalsa balsa) {
       return new MemberMetrics(balsa.member(0));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(PrometheusMeterRegistry.class)
+  @ConditionalOnProperty(name = "balsa.embedded.prometheus", matchIfMissing = true)
+  static class Scraped {
+
+    /** Not a {@code MeterBinder}, which is given only the composite of several registries. */
+    @Bean
+    @Lazy(false)
+    DisposableBean balsaPrometheusBridges(
+        EmbeddedBalsa balsa, ObjectProvider<PrometheusMeterRegistry> registries) {
+      List<PrometheusBridge> bridges =
+          registries.stream()
+              .map(registry -> PrometheusBridge.register(balsa.member(0).monitor(), registry))
+              .toList();
+      return () -> bridges.forEach(PrometheusBridge::close);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+  static class Operated {
+
+    /** Has clients of its own, because the application's bean may lead to another cluster. */
+    @Bean
+    @ConditionalOnAvailableEndpoint
+    ClusterEndpoint balsaClusterEndpoint(
+        EmbeddedBalsa balsa,
+        BalsaProperties properties,
+        ObjectProvider<SslBundles> bundles,
+        Environment environment) {
+      BalsaClient.Builder client =
+          ClientFactory.settings(balsa.clientBuilder(), properties, bundles.getIfAvailable());
+      return new ClusterEndpoint(
+          balsa.member(0),
+          () -> client.copy().build(),
+          OperatorProperties.from(Binder.get(environment)).snapshotDirectory());
     }
   }
 

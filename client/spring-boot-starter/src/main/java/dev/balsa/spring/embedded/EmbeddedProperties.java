@@ -7,6 +7,7 @@ import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.SpringProperties;
 import org.springframework.util.StringUtils;
 
 /**
@@ -18,7 +19,8 @@ import org.springframework.util.StringUtils;
  *     it they end with the process
  * @param port the port at which the other members reach this one; by default 2380
  * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
- *     one, -1 for none
+ *     one, -1 for none. By default 2379 beside the port 2380, or else a free one; none with a join
+ *     secret, unless clients need a certificate or a password
  * @param name the member's name; by default that of the host
  * @param clusterName the name of the cluster; members of other clusters are ignored
  * @param voters how many members of a new cluster vote; by default 3
@@ -27,7 +29,7 @@ import org.springframework.util.StringUtils;
  * @param tls the files for mutual TLS on all ports
  * @param startTimeout how long the start may wait for other members; by default without a limit
  * @param async whether the application starts without waiting for its member
- * @param flags further flags of the server, by name without dashes
+ * @param flags further flags of the server, by name without the leading dashes
  */
 @ConfigurationProperties(EmbeddedProperties.PREFIX)
 public record EmbeddedProperties(
@@ -51,7 +53,7 @@ public record EmbeddedProperties(
    * The PEM files for mutual TLS.
    *
    * @param certificate the member's certificate, valid for a server and for a client
-   * @param key its private key
+   * @param key the private key of the member's certificate
    * @param authority the authority that has signed the certificates of all members and clients
    */
   public record TlsFiles(String certificate, String key, String authority) {}
@@ -70,7 +72,24 @@ public record EmbeddedProperties(
     EmbeddedProperties properties = from(binder);
     return properties.joins()
         || StringUtils.hasText(properties.directory)
-        || StringUtils.hasText(StorageProperties.from(binder).temporaryDirectory());
+        || StringUtils.hasText(StorageProperties.from(binder).temporaryDirectory())
+        || isTrainingWithoutSettings(binder);
+  }
+
+  /**
+   * Whether Spring ends the JVM once it has created the beans, for an AOT cache or a CDS archive.
+   */
+  static boolean isTrainingRun() {
+    return "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
+  }
+
+  /**
+   * The member's settings often come from a manifest, which the build of an image does not have.
+   */
+  private static boolean isTrainingWithoutSettings(Binder binder) {
+    return isTrainingRun()
+        && MemberHolder.hasServer()
+        && !binder.bind("balsa.endpoints", String[].class).isBound();
   }
 
   /** Ignores the name, which may be random. */

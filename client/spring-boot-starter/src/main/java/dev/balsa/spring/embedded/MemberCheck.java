@@ -1,5 +1,6 @@
 package dev.balsa.spring.embedded;
 
+import dev.balsa.embedded.ClusterReport;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.embedded.EmbeddedState;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ record MemberCheck(String status, Map<String, Object> details) {
       details.put("id", Long.toHexString(member.id()));
       details.put("role", member.isLeader() ? "leader" : member.isVoter() ? "voter" : "observer");
     }
+    member.monitor().status().ifPresent(cluster -> describe(cluster, details));
     member.failure().ifPresent(cause -> details.put("error", cause.toString()));
     String status =
         switch (state) {
@@ -31,5 +33,18 @@ record MemberCheck(String status, Map<String, Object> details) {
           case FAILED, REMOVED -> "DOWN";
         };
     return new MemberCheck(status, details);
+  }
+
+  /** None of this affects the status: all instances would fail their probes at the same time. */
+  private static void describe(ClusterReport cluster, Map<String, Object> details) {
+    details.put("failuresTolerated", cluster.failuresTolerated());
+    details.put("alarms", cluster.alarms());
+    details.put("notices", cluster.notices());
+    details.put(
+        "unhealthyMembers",
+        cluster.members().stream()
+            .filter(each -> !each.health().equals("healthy"))
+            .map(each -> each.name() + ": " + each.health())
+            .toList());
   }
 }

@@ -1,7 +1,11 @@
 package dev.balsa.spring.embedded;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.TrainingRun;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.util.StringUtils;
@@ -38,8 +42,21 @@ final class MemberFactory {
     text(properties.encryptionKey()).map(Path::of).ifPresent(builder::encryptionKey);
     secure(builder, properties.tls());
     Optional.ofNullable(properties.startTimeout()).ifPresent(builder::startTimeout);
-    properties.flags().forEach(builder::flag);
+    // Two sources may spell one flag differently. The one that takes precedence is bound first.
+    new ArrayDeque<>(properties.flags().entrySet())
+        .descendingIterator()
+        .forEachRemaining(flag -> builder.flag(flag.getKey(), flag.getValue()));
     return properties.async() ? builder.startAsync() : builder.start();
+  }
+
+  /** Returns a member without files: Spring ends a training run without closing anything. */
+  static EmbeddedBalsa startForTraining() {
+    try {
+      TrainingRun.run();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the training run failed: " + e, e);
+    }
+    return EmbeddedBalsa.start();
   }
 
   private static void secure(EmbeddedBalsa.Builder builder, EmbeddedProperties.TlsFiles tls) {

@@ -3,6 +3,7 @@ package dev.balsa.spring.embedded;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.BalsaConnectionDetails;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.ClassUtils;
 
@@ -14,6 +15,9 @@ public final class MemberHolder implements AutoCloseable {
 
   /** The property with this object, through which the import finds it. */
   static final String PROPERTY = "balsa.embedded-member";
+
+  /** The property that is true in a test without auto-configuration, such as a {@code JsonTest}. */
+  public static final String SLICE_PROPERTY = "balsa.test-slice";
 
   private EmbeddedProperties startedWith;
   private StorageProperties storedIn;
@@ -44,9 +48,19 @@ public final class MemberHolder implements AutoCloseable {
     return Optional.of(() -> (required ? member.ready().join() : member).clientBuilder());
   }
 
+  /** Whether the application has a member, which this test of one of its slices must not start. */
+  public static boolean isLeftOut(Binder binder) {
+    return binder.bind(SLICE_PROPERTY, Boolean.class).orElse(false)
+        && EmbeddedProperties.isEnabled(binder);
+  }
+
+  static boolean hasServer() {
+    return ClassUtils.isPresent(
+        "dev.balsa.embedded.EmbeddedBalsa", MemberHolder.class.getClassLoader());
+  }
+
   static void requireServer() {
-    if (!ClassUtils.isPresent(
-        "dev.balsa.embedded.EmbeddedBalsa", MemberHolder.class.getClassLoader())) {
+    if (!hasServer()) {
       throw new IllegalStateException(
           "balsa.embedded requires the dependency dev.balsa:balsa-server");
     }
@@ -68,14 +82,7 @@ public final class MemberHolder implements AutoCloseable {
       if (forImport && !loggingReady) {
         earlyLog = Optional.of(new EarlyLog());
       }
-      balsa =
-          MemberFactory.start(
-              properties,
-              storage,
-              LeadershipProperties.from(binder),
-              UpgradeProperties.from(binder),
-              binder.bind("balsa.zone", String.class).orElse(""),
-              earlyLog);
+      balsa = start(binder, forImport);
       startedWith = properties;
       storedIn = storage;
     } else if (!refresh
@@ -85,6 +92,27 @@ public final class MemberHolder implements AutoCloseable {
               + " spring.config.import: put the import into the file that has the final values");
     }
     return balsa;
+  }
+
+  private EmbeddedBalsa start(Binder binder, boolean forImport) {
+    EmbeddedProperties properties = EmbeddedProperties.from(binder);
+    if (EmbeddedProperties.isTrainingRun()) {
+      return MemberFactory.startForTraining();
+    } else if (forImport && properties.joins() && isLeftOut(binder)) {
+      return EmbeddedBalsa.start(); // a required import needs a store, and the test has no peers
+    }
+    return MemberFactory.start(
+        properties,
+        StorageProperties.from(binder),
+        LeadershipProperties.from(binder),
+        UpgradeProperties.from(binder),
+        binder.bind("balsa.zone", String.class).orElse(""),
+        earlyLog);
+  }
+
+  /** Completes when the member has started; at once if the application has none. */
+  synchronized CompletableFuture<?> ready() {
+    return balsa == null ? CompletableFuture.completedFuture(null) : balsa.ready();
   }
 
   synchronized boolean isClosed() {

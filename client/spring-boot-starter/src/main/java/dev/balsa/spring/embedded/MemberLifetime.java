@@ -6,8 +6,10 @@ import org.springframework.boot.context.event.ApplicationContextInitializedEvent
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 
 /** Makes the member available before the configuration is read, and stops it after all beans. */
@@ -43,9 +45,19 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
       if (!borrowed) {
         beans.registerDisposableBean(BEAN, holder::close); // the first is destroyed last
       }
+    } else if (event instanceof ApplicationReadyEvent ready
+        && owns(ready.getApplicationContext())) {
+      new ReadyPublisher(ready.getApplicationContext()).publishAfter(holder.ready());
     } else if (event instanceof ApplicationFailedEvent && holder != null && !borrowed) {
       holder.close();
     }
+  }
+
+  /** The events of child applications also reach this listener. */
+  private boolean owns(ConfigurableApplicationContext context) {
+    return !borrowed
+        && context.isActive()
+        && new HolderBean(holder).equals(context.getBeanFactory().getSingleton(BEAN));
   }
 
   /** Before Spring Boot's listener that reads the configuration. */

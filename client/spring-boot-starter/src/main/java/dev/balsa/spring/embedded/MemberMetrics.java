@@ -1,5 +1,6 @@
 package dev.balsa.spring.embedded;
 
+import dev.balsa.embedded.ClusterReport;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.embedded.EmbeddedState;
 import io.micrometer.core.instrument.Clock;
@@ -10,6 +11,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** The main metrics of the member. Gauges have no value while it is not running. */
 final class MemberMetrics implements MeterBinder {
@@ -32,6 +34,8 @@ final class MemberMetrics implements MeterBinder {
           new Metric("proposals.pending", "etcd_server_proposals_pending", "Writes in progress"),
           new Metric("store.bytes", "etcd_mvcc_db_total_size_in_bytes", "Size of the store"),
           new Metric("quota.bytes", "etcd_server_quota_backend_bytes", "Size limit of the store"),
+          new Metric("heap.bytes", "balsa_heap_used_bytes", "Heap for keys, leases and watchers"),
+          new Metric("heap.share.bytes", "balsa_heap_share_bytes", "Limit of that heap"),
           new Metric("keys", "etcd_debugging_mvcc_keys_total", "Number of keys"),
           new Metric("revision", "etcd_debugging_mvcc_current_revision", "Current revision"),
           new Metric("watchers", "etcd_debugging_mvcc_watcher_total", "Number of watchers"));
@@ -56,6 +60,12 @@ final class MemberMetrics implements MeterBinder {
     Gauge.builder(PREFIX + "running", () -> member.state() == EmbeddedState.RUNNING ? 1 : 0)
         .description("Whether the member serves clients")
         .register(registry);
+    Gauge.builder(PREFIX + "failures.tolerated", () -> ofCluster(ClusterReport::failuresTolerated))
+        .description("How many more voters may fail before writes stop")
+        .register(registry);
+    Gauge.builder(PREFIX + "alarms", () -> ofCluster(cluster -> cluster.alarms().size()))
+        .description("Problems of the cluster that need an operator")
+        .register(registry);
     for (Metric each : GAUGES) {
       Gauge.builder(PREFIX + each.name(), () -> values().getOrDefault(each.source(), Double.NaN))
           .description(each.description())
@@ -67,6 +77,10 @@ final class MemberMetrics implements MeterBinder {
           .description(each.description())
           .register(registry);
     }
+  }
+
+  private Number ofCluster(Function<ClusterReport, Number> figure) {
+    return member.monitor().status().map(figure).orElse(Double.NaN);
   }
 
   private synchronized Map<String, Double> values() {

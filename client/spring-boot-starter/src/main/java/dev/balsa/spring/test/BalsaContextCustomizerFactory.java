@@ -1,6 +1,7 @@
 package dev.balsa.spring.test;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.embedded.Faults;
 import dev.balsa.spring.BalsaConnectionDetails;
 import java.util.List;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -46,6 +47,9 @@ final class BalsaContextCustomizerFactory implements ContextCustomizerFactory {
           new RootBeanDefinition(BalsaConnectionDetails.class, () -> balsa::clientBuilder);
       connection.setPrimary(true); // the application may have one for its real cluster
       beans.registerBeanDefinition("embeddedBalsaConnection", connection);
+      RootBeanDefinition faults = new RootBeanDefinition(Faults.class, balsa::faults);
+      faults.setLazyInit(true);
+      beans.registerBeanDefinition(FaultRepairListener.BEAN, faults);
     }
   }
 }

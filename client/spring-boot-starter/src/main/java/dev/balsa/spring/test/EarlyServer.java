@@ -36,7 +36,7 @@ final class EarlyServer extends MapPropertySource {
     if (environment.getPropertySources().get(NAME) instanceof EarlyServer early) {
       return early.balsa;
     }
-    EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder().members(asked.members());
+    EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder().members(asked.members()).breakable();
     EmbeddedBalsa balsa = (asked.ports() ? builder.listen() : builder).start();
     String endpoints = asked.ports() ? String.join(",", balsa.endpoints()) : NO_PORTS;
     environment.getPropertySources().addFirst(new EarlyServer(balsa, endpoints));

@@ -1,6 +1,7 @@
 package dev.balsa.spring.test;
 
 import dev.balsa.spring.embedded.DefaultProperties;
+import dev.balsa.spring.embedded.MemberHolder;
 import java.util.Optional;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
@@ -39,19 +40,33 @@ final class EarlyStart implements ApplicationListener<SpringApplicationEvent>, O
       } else if (AskedServer.isForTheTestAlone(test)) {
         NoDefaultServer.in(environment);
       }
+      if (asked.isEmpty() && isSlice(test)) {
+        DefaultProperties.put(environment, MemberHolder.SLICE_PROPERTY, true);
+      }
       limitStart(test, environment);
     } else if (event instanceof ApplicationFailedEvent) {
       started.run();
     }
   }
 
+  private static MergedAnnotations annotationsOf(Class<?> test) {
+    return MergedAnnotations.search(MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+        .withEnclosingClasses(ClassUtils::isInnerClass)
+        .from(test);
+  }
+
+  /** Slices such as {@code @JsonTest} turn auto-configuration off, but still process imports. */
+  private static boolean isSlice(Class<?> test) {
+    return !annotationsOf(test)
+        .get("org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration")
+        .getValue("enabled", Boolean.class)
+        .orElse(true);
+  }
+
   /** A test with the settings for production would wait for the other instances for ever. */
   private static void limitStart(Class<?> test, ConfigurableEnvironment environment) {
     boolean isTest =
-        MergedAnnotations.search(MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-            .withEnclosingClasses(ClassUtils::isInnerClass)
-            .from(test)
-            .isPresent("org.springframework.test.context.BootstrapWith");
+        annotationsOf(test).isPresent("org.springframework.test.context.BootstrapWith");
     if (isTest && DefaultProperties.get(environment, START_TIMEOUT, Object.class).isEmpty()) {
       DefaultProperties.put(environment, START_TIMEOUT, "30s");
     }

@@ -19,6 +19,9 @@ import java.lang.annotation.Target;
  *   @Autowired BalsaClient client;
  * }
  * }</pre>
+ *
+ * <p>A test can also inject the {@code EmbeddedBalsa} and its {@code Faults}, which are then
+ * repaired after each test.
  */
 @Documented
 @Inherited

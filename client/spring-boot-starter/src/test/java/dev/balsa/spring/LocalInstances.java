@@ -1,0 +1,103 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.embedded.EmbeddedBalsa;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The instances of one application in this JVM, whose members have a join secret. */
+final class LocalInstances implements AutoCloseable {
+
+  @EnableAutoConfiguration
+  static class Application {}
+
+  private final Path directory;
+  private final Path secret;
+  private final List<Integer> ports = new ArrayList<>();
+  private final List<Runnable> stops = new ArrayList<>();
+
+  LocalInstances(Path directory, int count) throws IOException {
+    this.directory = directory;
+    secret = Files.writeString(directory.resolve("secret"), "the secret of this test");
+    while (ports.size() < count) {
+      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        if (!ports.contains(free.getLocalPort())) {
+          ports.add(free.getLocalPort());
+        }
+      }
+    }
+  }
+
+  private String addresses() {
+    return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+  }
+
+  /** Starts the first instance, the only one with Spring. */
+  ConfigurableApplicationContext run(SpringApplication application, String... arguments) {
+    application.setDefaultProperties(
+        Map.of(
+            "spring.main.banner-mode", "off",
+            "logging.level.root", "off",
+            "balsa.embedded.join", addresses(),
+            "balsa.embedded.port", ports.get(0),
+            "balsa.embedded.voters", ports.size(),
+            "balsa.embedded.join-secret", secret.toString(),
+            "balsa.embedded.flags.election-timeout", "1000",
+            "balsa.embedded.directory", directory.resolve("app-0").toString()));
+    ConfigurableApplicationContext context = application.run(arguments);
+    stops.add(context::close);
+    return context;
+  }
+
+  ConfigurableApplicationContext run(String... arguments) {
+    return run(new SpringApplication(Application.class), arguments);
+  }
+
+  /** Starts the member of another instance in the background. */
+  EmbeddedBalsa startPeer(int index) {
+    EmbeddedBalsa peer =
+        EmbeddedBalsa.builder()
+            .join(addresses())
+            .port(ports.get(index))
+            .voters(ports.size())
+            .name("app-" + index)
+            .joinSecret(secret)
+            .flag("election-timeout", "1000")
+            .directory(directory.resolve("app-" + index))
+            .startAsync();
+    stops.add(peer::close);
+    return peer;
+  }
+
+  /** Waits until a text that changes contains these words, and returns it. */
+  static String await(String words, Callable<String> text) throws Exception {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (true) {
+      String now = text.call();
+      if (now.contains(words)) {
+        return now;
+      }
+      assertTrue(System.nanoTime() - deadline < 0, () -> "no " + words + " in " + now);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    }
+  }
+
+  @Override
+  public void close() {
+    stops.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,157 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.discovery.Discovery;
+import dev.balsa.client.discovery.Registration;
+import dev.balsa.client.discovery.ServiceEndpoint;
+import dev.balsa.embedded.EmbeddedBalsa;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/** An application starts with the settings of a Kubernetes manifest. */
+public class MemberStartTest {
+
+  private static final String ASYNC = "--balsa.embedded.async=true";
+
+  @TempDir Path directory;
+
+  @EnableAutoConfiguration
+  static class Registering {
+    final CompletableFuture<Registration> registered = new CompletableFuture<>();
+    @Autowired BalsaClient client;
+
+    @EventListener(BalsaReady.class)
+    void register() {
+      registered.complete(registerWith(client));
+    }
+  }
+
+  @EnableAutoConfiguration
+  static class Impatient {
+    @Bean
+    Registration registration(BalsaClient client) {
+      return registerWith(client);
+    }
+  }
+
+  @EnableAutoConfiguration
+  static class Failing {
+    @EventListener(BalsaReady.class)
+    void register() {
+      throw new IllegalStateException("a bug of the application");
+    }
+  }
+
+  private static Registration registerWith(BalsaClient client) {
+    return new Discovery(client)
+        .register("orders", ServiceEndpoint.at("127.0.0.1:8080"), Duration.ofMinutes(1))
+        .toCompletableFuture()
+        .join();
+  }
+
+  @Test
+  void variablesSetFlagsInBothSpellingsAndOverrideOtherSources() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("application.properties"),
+            """
+            balsa.embedded.flags.quota-backend-bytes=1000000
+            balsa.embedded.flags.balsa-heap-share-bytes=1000000
+            """);
+    String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    Map<String, Object> variables =
+        Map.of(
+            "BALSA_EMBEDDED_FLAGS_QUOTA_BACKEND_BYTES", "70000000",
+            "BALSA_EMBEDDED_FLAGS_BALSAHEAPSHAREBYTES", "30000000");
+    StandardEnvironment environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .replace(name, new SystemEnvironmentPropertySource(name, variables));
+    SpringApplication application = new SpringApplication(Registering.class);
+    application.setEnvironment(environment);
+    try (LocalInstances instances = new LocalInstances(directory, 1)) {
+      var app = instances.run(application, "--spring.config.location=" + file.toUri());
+      Map<String, Double> metrics = app.getBean(EmbeddedBalsa.class).member(0).metrics();
+      assertEquals(70_000_000, metrics.get("etcd_server_quota_backend_bytes"));
+      assertEquals(30_000_000, metrics.get("balsa_heap_share_bytes"));
+      assertTrue(app.getBean(Registering.class).registered.isDone());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void theFirstInstanceStartsAloneAndRegistersWhenTheOthersHaveCome() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 2)) {
+      var app = instances.run(new SpringApplication(Registering.class), ASYNC);
+      var registered = app.getBean(Registering.class).registered;
+      assertFalse(registered.isDone());
+      BalsaClient other = instances.startPeer(1).ready().get().client();
+      try (Registration own = registered.get(1, TimeUnit.MINUTES)) {
+        assertEquals(
+            List.of(own.endpoint()),
+            new Discovery(other).list("orders").toCompletableFuture().get());
+      }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aListenerThatFailsAfterTheStartFailsTheLivenessProbe() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 2)) {
+      var availability =
+          instances
+              .run(new SpringApplication(Failing.class), ASYNC)
+              .getBean(ApplicationAvailability.class);
+      assertEquals("CORRECT", availability.getLivenessState().name());
+      instances.startPeer(1);
+      LocalInstances.await("BROKEN", () -> availability.getLivenessState().name());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aBeanThatDoesNotWaitIsToldHowTo() throws Exception {
+    PrintStream out = System.out;
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(written, true, StandardCharsets.UTF_8));
+    try (LocalInstances instances = new LocalInstances(directory, 2)) {
+      assertThrows(
+          RuntimeException.class,
+          () ->
+              instances.run(
+                  new SpringApplication(Impatient.class),
+                  ASYNC,
+                  "--balsa.request-timeout=200ms",
+                  "--logging.level.root=error"));
+    } finally {
+      System.setOut(out);
+    }
+    String log = written.toString(StandardCharsets.UTF_8);
+    assertTrue(
+        log.contains("@EventListener(BalsaReady.class)") && log.contains("'registration'"), log);
+  }
+}

@@ -1,0 +1,132 @@
+package dev.balsa.tools.manual;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.programs.Scratch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** A {@link Site} whose service is the tutorial's application, with a member in each process. */
+final class ApplicationSite implements AutoCloseable {
+
+  private final Site site = new Site();
+  private final Path jar;
+  private final Map<Integer, Map<String, String>> settings = new TreeMap<>();
+  private final Map<Integer, Process> running = new TreeMap<>();
+
+  ApplicationSite(Path jar) {
+    this.jar = jar;
+  }
+
+  /** Follows a section of the runbook for embedded members. */
+  void follow(String heading) throws Exception {
+    System.out.println("following: " + heading);
+    for (Runbook.Step step : Runbook.of("embedded-runbook.md", heading).steps()) {
+      if (step instanceof Runbook.Setting setting) {
+        set(step.machine(), setting.key(), setting.value());
+      } else if (step instanceof Runbook.Command command) {
+        switch (command.line()) {
+          case "systemctl start orders" -> start(step.machine());
+          case "systemctl stop orders" -> stop(step.machine());
+          case "systemctl restart orders" -> restart(step.machine());
+          default -> run(command);
+        }
+      }
+    }
+  }
+
+  /** Runs a command until it succeeds, and returns what it prints. */
+  String eventually(int machine, String line) throws Exception {
+    return run(new Runbook.Command(machine, line, "repeat")).strip();
+  }
+
+  private String run(Runbook.Command command) throws Exception {
+    try {
+      return site.run(command);
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + logs(), e);
+    }
+  }
+
+  void set(int machine, String key, String value) {
+    settings.computeIfAbsent(machine, any -> new TreeMap<>()).put(key, value);
+  }
+
+  /** Starts an instance; a new machine gets the settings of the first. */
+  void start(int number) throws IOException {
+    Machine machine = site.machine(number);
+    Map<String, String> own = new TreeMap<>(settings.getOrDefault(number, settings.get(1)));
+    own.replaceAll(
+        (key, value) ->
+            key.endsWith(".port") ? port(machine, "127.0.0.1:" + value) : machine.translate(value));
+    // All machines share one address here.
+    own.put("server.address", "127.0.0.1");
+    own.put("server.port", port(machine, "127.0.0.1:8080"));
+    own.put("balsa.embedded.port", port(machine, "10.0.0." + number + ":2380"));
+    Path etc = Files.createDirectories(machine.root().resolve("etc/orders"));
+    Files.writeString(etc.resolve("join-secret"), "the secret of this test");
+    Files.write(
+        etc.resolve("application.yaml"),
+        own.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue()).toList());
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    assertFalse(running.containsKey(number), "the service is already running");
+    running.put(
+        number,
+        new ProcessBuilder(
+                java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", jar.toString())
+            .directory(etc.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(machine.root().resolve("log").toFile())
+            .start());
+  }
+
+  private static String port(Machine machine, String address) {
+    return machine.translate(address).replaceFirst(".*:", "");
+  }
+
+  void stop(int machine) throws Exception {
+    Process process = running.get(machine);
+    if (process != null) {
+      process.destroy();
+      assertTrue(process.waitFor(Machine.TIMEOUT_SECONDS, TimeUnit.SECONDS), logs());
+      running.remove(machine);
+    }
+  }
+
+  void restart(int machine) throws Exception {
+    stop(machine);
+    start(machine);
+  }
+
+  /** Kills instances and deletes their data. */
+  void lose(int... machines) throws IOException {
+    for (int machine : machines) {
+      running.remove(machine).destroyForcibly().onExit().join();
+      Scratch.delete(site.machine(machine).root().resolve("var/lib/orders"));
+    }
+  }
+
+  private String logs() throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (int machine : running.keySet()) {
+      List<String> lines = Files.readAllLines(site.machine(machine).root().resolve("log"));
+      lines.removeIf(line -> line.isBlank() || line.startsWith("\t"));
+      for (String line : lines.subList(Math.max(0, lines.size() - 15), lines.size())) {
+        all.append(machine).append(": ").append(line).append('\n');
+      }
+    }
+    return all.toString();
+  }
+
+  @Override
+  public void close() {
+    running.values().forEach(process -> process.destroyForcibly().onExit().join());
+    site.close();
+  }
+}

@@ -1,0 +1,95 @@
+package dev.balsa.tools.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.balsa.programs.OnPath;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tutorial's application goes through every procedure of the runbook for embedded members. */
+@Tag("extended")
+@Timeout(1200) // about ten starts of Spring Boot in each test
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the runbooks are written for Linux")
+class EmbeddedRunbookTest {
+
+  private static final String ORDER = "curl -sf -X POST 127.0.0.1:8080/orders";
+  private static final String STATUS_HAS = "curl -s 127.0.0.1:8081/actuator/balsa | grep ";
+
+  private Path jar;
+  private ApplicationSite site;
+
+  @BeforeAll
+  void build(@TempDir Path directory) throws Exception {
+    OnPath.assume("mvn", "curl");
+    jar = Tutorial.buildApplication(directory);
+  }
+
+  @BeforeEach
+  void prepare() throws Exception {
+    site = new ApplicationSite(jar);
+    site.follow("Prepare");
+    assertOrder(1, 1);
+  }
+
+  @AfterEach
+  void stopAll() {
+    site.close();
+  }
+
+  /** The number of a new order shows that locks work, and which earlier orders exist. */
+  private void assertOrder(int number, int machine) throws Exception {
+    assertEquals("order " + number, site.eventually(machine, ORDER));
+  }
+
+  @Test
+  void theClusterReturnsFromScheduledAndManualBackupsAndFromOneSurvivor() throws Exception {
+    site.follow("Take a backup");
+    assertOrder(2, 2);
+    awaitArchive();
+    site.lose(1, 2, 3);
+    site.follow("All disks are lost");
+    assertOrder(3, 3);
+
+    site.follow("Restore a backup");
+    assertOrder(2, 1); // issued again, as the page warns
+
+    site.lose(2, 3);
+    site.eventually(1, STATUS_HAS + "'\"failuresTolerated\":-1'");
+    site.follow("The majority is lost");
+    assertOrder(3, 2);
+  }
+
+  private void awaitArchive() throws Exception {
+    site.eventually(
+        1,
+        "balsautl snapshot restore --backup-dir /backups --before 'put orders/2' --data-dir /var/probe");
+  }
+
+  @Test
+  void theClusterOutgrowsItsQuotaAndScalesUpAndDown() throws Exception {
+    site.set(1, "balsa.embedded.flags.quota-backend-bytes", "1");
+    site.restart(1);
+    site.eventually(1, ORDER + " || " + STATUS_HAS + "NOSPACE");
+    site.follow("The store is full");
+    assertOrder(2, 1);
+
+    site.follow("Autoscaling");
+    assertOrder(3, 3);
+
+    site.start(4);
+    assertOrder(4, 4);
+    site.stop(2);
+    site.eventually(4, STATUS_HAS + "'\"failuresTolerated\":1'");
+    assertOrder(5, 4);
+  }
+}
