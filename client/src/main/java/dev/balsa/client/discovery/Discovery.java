@@ -7,6 +7,7 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.KeyRangeCache;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -30,8 +31,8 @@ public final class Discovery {
   private final BalsaClient client;
 
   /**
-   * Creates a discovery that uses a client. Close the client only after the registrations and
-   * balancers created here.
+   * Creates a discovery that uses a client. Close the client only after the registrations, watches
+   * and balancers created here.
    */
   public Discovery(BalsaClient client) {
     this.client = client;
@@ -65,6 +66,15 @@ public final class Discovery {
   /** Returns a round-robin balancer that follows changes of the registered endpoints. */
   public RoundRobin balance(String service) {
     return new RoundRobin(follow(service), prefix(service));
+  }
+
+  /**
+   * Tells a listener of the registered endpoints, and then of those that come and go. It is called
+   * on the client's executor, or for the first endpoints on this thread.
+   */
+  public ServiceWatch listen(String service, ServiceListener listener) {
+    Objects.requireNonNull(listener, "listener");
+    return new ServiceWatch(follow(service), prefix(service), listener);
   }
 
   KeyRangeCache follow(String service) {

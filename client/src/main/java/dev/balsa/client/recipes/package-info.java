@@ -1,6 +1,8 @@
 /**
  * Recipes built on the client: {@link dev.balsa.client.recipes.KeyRangeCache a local cache} of a
- * key range, {@link dev.balsa.client.recipes.LeaderWork a task} that only the leader runs, and
+ * key range, {@link dev.balsa.client.recipes.LeaderWork a task} that only the leader runs, {@link
+ * dev.balsa.client.recipes.ScheduledJob jobs} that miss no run, {@link
+ * dev.balsa.client.recipes.PartitionGroup partitions} that are spread over the live instances, and
  * {@link dev.balsa.client.recipes.Stm software transactional memory}.
  *
  * <pre>{@code

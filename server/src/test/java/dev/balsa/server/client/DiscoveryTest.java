@@ -11,6 +11,8 @@ import dev.balsa.client.discovery.Discovery;
 import dev.balsa.client.discovery.Registration;
 import dev.balsa.client.discovery.RoundRobin;
 import dev.balsa.client.discovery.ServiceEndpoint;
+import dev.balsa.client.discovery.ServiceListener;
+import dev.balsa.client.discovery.ServiceWatch;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -28,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Services register and are found. */
 class DiscoveryTest extends OnEachServer {
@@ -220,5 +223,38 @@ class DiscoveryTest extends OnEachServer {
 
   private static Registration open(Discovery discovery, Shop shop) throws Exception {
     return get(discovery.register("shop", ServiceEndpoint.at(shop.address()), TIMEOUT));
+  }
+
+  @Test
+  @Timeout(60)
+  void aListenerLearnsOfEndpointsThatComeChangeAndGoEvenIfItThrows() throws Exception {
+    Discovery discovery = new Discovery(client);
+    Registration first = get(discovery.register("s", ServiceEndpoint.at("a:1"), TIMEOUT));
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    ServiceListener listener =
+        new ServiceListener() {
+          @Override
+          public void added(ServiceEndpoint endpoint) {
+            seen.add("+" + endpoint.address());
+          }
+
+          @Override
+          public void removed(ServiceEndpoint endpoint) {
+            seen.add("-" + endpoint.address());
+            throw new IllegalStateException("thrown by the test");
+          }
+        };
+    ServiceWatch watch = get(discovery.listen("s", listener).ready());
+    assertEquals("+a:1", seen.poll());
+    client.kv().put("s/no-endpoint", "hello").await();
+    for (String address : List.of("b:1", "b:1", "b:2")) {
+      client.kv().put("s/b", "{\"Op\":0,\"Addr\":\"" + address + "\"}").await();
+    }
+    first.close();
+    for (String expected : List.of("+b:1", "-b:1", "+b:2", "-a:1")) {
+      assertEquals(expected, seen.take());
+    }
+    watch.close();
+    get(watch.ended());
   }
 }

@@ -15,7 +15,9 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Watch;
+import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.KeyRangeCache;
+import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import io.grpc.CallOptions;
@@ -35,7 +37,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * A client drops what it remembers when its cluster is restored from a backup. Here a second
@@ -271,5 +275,26 @@ class RestoredClusterTest {
 
     assertEquals("config/limit=newest", seen.awaitChanges(2).get(1));
     assertEquals(0, client.restoresDetected());
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(120)
+  void aJobRepeatsTheRunsSinceTheBackupAndSaysSo() throws Exception {
+    BalsaClient client = connect();
+    EmbeddedBalsa restored = fromBackup();
+    String record = "after=2020-01-01T00:00:00Z due=2020-01-02T00:00:00Z attempts=0";
+    client.kv().put("job/#job/record", record).await();
+    restored.client().kv().put("job/#job/record", record).await();
+    BlockingQueue<JobRun> runs = new LinkedBlockingQueue<>();
+    closeLater(ScheduledJob.builder(client, "job", after -> null).start(runs::add));
+    JobRun first = runs.take();
+    assertFalse(first.isRepeat());
+
+    switchTo(restored.member(0));
+
+    JobRun second = runs.take();
+    assertEquals(first.due(), second.due());
+    assertTrue(second.isRepeat());
   }
 }

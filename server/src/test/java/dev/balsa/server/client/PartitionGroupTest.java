@@ -1,0 +1,244 @@
+package dev.balsa.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Delete;
+import dev.balsa.client.Get;
+import dev.balsa.client.Put;
+import dev.balsa.client.Txn;
+import dev.balsa.client.recipes.Partition;
+import dev.balsa.client.recipes.PartitionGroup;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Partitions follow the instances of a group. */
+@Timeout(120)
+class PartitionGroupTest extends OnEachServer {
+
+  private final Deque<PartitionGroup> opened = new ArrayDeque<>();
+  private PartitionOwners owners;
+
+  @BeforeEach
+  void reset() {
+    owners = new PartitionOwners();
+  }
+
+  @AfterEach
+  void closeAll() {
+    while (!opened.isEmpty()) {
+      assertTrue(opened.pop().close(TIMEOUT));
+    }
+  }
+
+  private PartitionGroup join(int partitions, String name) {
+    return join(client, partitions, owners.new Instance(name));
+  }
+
+  private PartitionGroup join(BalsaClient own, int partitions, PartitionGroup.Listener listener) {
+    opened.push(
+        PartitionGroup.builder(own, "größe", partitions)
+            .ttl(Duration.ofMinutes(10))
+            .start(listener));
+    return opened.peek();
+  }
+
+  private boolean mayWrite(Partition partition) {
+    return client
+        .kv()
+        .commit(Txn.when(partition.held()).then(Put.of("größe/0", "")))
+        .await()
+        .succeeded();
+  }
+
+  @Test
+  void aJoinOrLeaveMovesOnlyTheShareOfThatInstance() throws Exception {
+    long seed = System.nanoTime();
+    System.out.println("seed " + seed);
+    Random random = new Random(seed);
+    int partitions = 1 + random.nextInt(random.nextBoolean() ? 6 : 200);
+    Map<String, PartitionGroup> live = new TreeMap<>();
+    int moves = 0;
+    for (int i = 0; i < (Boolean.getBoolean("test.all.variants") ? 60 : 10); i++) {
+      if (live.size() < 2 || random.nextInt(5) < 3) {
+        live.put("i" + i, join(partitions, "i" + i));
+        live.get("i" + i).ready().toCompletableFuture().join();
+        moves += partitions / live.size();
+      } else {
+        String name = List.copyOf(live.keySet()).get(random.nextInt(live.size()));
+        moves += owners.shareOf(name);
+        live.remove(name).close();
+      }
+      owners.awaitBalance(partitions, live.size());
+      assertEquals(moves, owners.starts(), "seed " + seed);
+    }
+  }
+
+  @Test
+  void aHandOverWaitsUntilTheOldOwnerHasStoppedEvenAfterTheCloseHasTimedOut() throws Exception {
+    CountDownLatch mayStop = new CountDownLatch(1);
+    PartitionGroup old =
+        join(
+            client,
+            1,
+            owners.new Instance("old") {
+              @Override
+              public void stop(Partition partition) throws Exception {
+                mayStop.await();
+                super.stop(partition);
+              }
+            });
+    owners.awaitBalance(1, 1);
+    Partition first = owners.latest(0);
+    assertFalse(old.close(Duration.ZERO));
+    join(1, "new").ready().toCompletableFuture().join();
+    assertTrue(mayWrite(first) && first.isHeld());
+    mayStop.countDown();
+    owners.awaitStarts(2);
+    assertFalse(mayWrite(first) || first.isHeld());
+    assertTrue(mayWrite(owners.latest(0)) && owners.latest(0).fence() > first.fence());
+  }
+
+  @Test
+  void anInstanceRecoversFromDeletedKeysAndARevokedLease() throws Exception {
+    join(3, "a");
+    owners.awaitStarts(3);
+    Partition first = owners.latest(1);
+    client.kv().delete(Delete.prefix("größe/#group/1/")).await();
+    owners.awaitStarts(4);
+    assertFalse(first.isHeld() || mayWrite(first));
+    client.kv().delete(Delete.prefix("größe/#group/instances/")).await();
+    owners.awaitStarts(7);
+    client
+        .leases()
+        .revoke(client.kv().get(Get.prefix("größe/#")).await().kvs().get(0).lease())
+        .await();
+    owners.awaitStarts(10);
+    assertTrue(mayWrite(owners.latest(1)));
+  }
+
+  @Test
+  void anInstanceWithAnotherNumberGetsAnErrorThatNamesBoth() throws Exception {
+    join(4, "old");
+    owners.awaitBalance(4, 1);
+    var failure =
+        assertThrows(CompletionException.class, join(6, "new").ready().toCompletableFuture()::join);
+    assertInstanceOf(IllegalStateException.class, failure.getCause());
+    assertTrue(failure.getMessage().contains("have 4 partitions, but this one has 6"));
+    assertEquals(4, owners.starts());
+  }
+
+  @Test
+  @Tag("extended")
+  void ofInstancesThatStartTogetherWithDifferentNumbersOneJoinsAfterTheOther() throws Exception {
+    PartitionGroup four = join(4, "four");
+    PartitionGroup six = join(6, "six");
+    owners.awaitStarts(4);
+    boolean fourWon = owners.shareOf("four") > 0;
+    assertThrows(
+        CompletionException.class, (fourWon ? six : four).ready().toCompletableFuture()::join);
+    (fourWon ? four : six).close();
+    owners.awaitBalance(fourWon ? 6 : 4, 1);
+  }
+
+  @Test
+  @Tag("extended")
+  void aStartThatThrowsIsStoppedAndRepeatedAndAStopThatThrowsHandsOver() throws Exception {
+    join(
+        client,
+        2,
+        owners.new Instance("faulty") {
+          @Override
+          public void start(Partition partition) throws Exception {
+            super.start(partition);
+            if (owners.starts() == 1) {
+              throw new StackOverflowError("thrown by the test");
+            }
+          }
+
+          @Override
+          public void stop(Partition partition) throws Exception {
+            super.stop(partition);
+            Thread.currentThread().interrupt();
+            throw new IOException("thrown by the test");
+          }
+        });
+    owners.awaitBalance(2, 1);
+    join(2, "sound");
+    owners.awaitBalance(2, 2);
+    assertEquals(4, owners.starts());
+  }
+
+  @Test
+  void aListenerMayCloseItsGroup() throws Exception {
+    CompletableFuture<PartitionGroup> group = new CompletableFuture<>();
+    group.complete(
+        join(
+            client,
+            5,
+            owners.new Instance("a") {
+              @Override
+              public void start(Partition partition) throws Exception {
+                group.get().close();
+                super.start(partition);
+              }
+            }));
+    owners.awaitStarts(1);
+    join(5, "b");
+    owners.awaitBalance(5, 1);
+    assertEquals(6, owners.starts());
+  }
+
+  @Test
+  void closingTheClientInterruptsAStartAndStopsThePartition() throws Exception {
+    PartitionGroup group;
+    try (BalsaClient own = BalsaClient.connect(server.endpoints())) {
+      group =
+          join(
+              own,
+              2,
+              owners.new Instance("a") {
+                @Override
+                public void start(Partition partition) throws Exception {
+                  super.start(partition);
+                  new CountDownLatch(1).await();
+                }
+              });
+      owners.awaitStarts(1);
+    }
+    assertTrue(group.close(TIMEOUT));
+    assertEquals(0, owners.shareOf("a"));
+  }
+
+  @Test
+  @Tag("extended")
+  void theLargestGroupWorksAndALargerOneIsRefused() throws Exception {
+    assertThrows(IllegalArgumentException.class, () -> join(10_001, "a"));
+    assertThrows(IllegalArgumentException.class, () -> join(0, "a"));
+    PartitionGroup first = join(10_000, "a");
+    owners.awaitBalance(10_000, 1);
+    join(10_000, "b");
+    owners.awaitBalance(10_000, 2);
+    first.close();
+    owners.awaitBalance(10_000, 1);
+    assertEquals(20_000, owners.starts());
+  }
+}

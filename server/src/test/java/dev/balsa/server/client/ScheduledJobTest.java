@@ -1,0 +1,283 @@
+package dev.balsa.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.Put;
+import dev.balsa.client.Txn;
+import dev.balsa.client.Watch;
+import dev.balsa.client.WatchEvent;
+import dev.balsa.client.recipes.JobRun;
+import dev.balsa.client.recipes.JobSchedule;
+import dev.balsa.client.recipes.MissedRuns;
+import dev.balsa.client.recipes.ScheduledJob;
+import io.grpc.Status;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** An hourly job whose instances each have a clock of their own. */
+@Timeout(120)
+class ScheduledJobTest extends OnEachServer {
+
+  private static final JobSchedule HOURLY = JobSchedule.every(Duration.ofHours(1));
+  private static final String RECORD = "job/#job/record";
+
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final BlockingQueue<JobRun> runs = new LinkedBlockingQueue<>();
+  private RequestTap tap;
+
+  /** The job was first started at 00:30. */
+  @BeforeEach
+  void record() {
+    runs.clear();
+    tap = new RequestTap();
+    start(at("00:30"), run -> {}).close();
+  }
+
+  @AfterEach
+  void closeAll() throws Exception {
+    while (!opened.isEmpty()) {
+      opened.pop().close();
+    }
+  }
+
+  private static Instant time(String time) {
+    return Instant.parse("2030-01-01T" + time + ":00Z");
+  }
+
+  private ScheduledJob.Builder at(String time) {
+    return at(time, HOURLY);
+  }
+
+  private ScheduledJob.Builder at(String time, JobSchedule schedule) {
+    BalsaClient.Builder builder =
+        BalsaClient.builder()
+            .endpoints(server.endpoints())
+            .requestTimeout(MAX_REQUEST)
+            .interceptors(tap);
+    new ShiftedClock(time(time)).applyTo(builder);
+    BalsaClient own = builder.build();
+    opened.push(own);
+    return ScheduledJob.builder(own, "job", schedule).ttl(Duration.ofMinutes(10));
+  }
+
+  private ScheduledJob start(ScheduledJob.Builder builder, ScheduledJob.Task task) {
+    ScheduledJob job =
+        builder.start(
+            run -> {
+              runs.add(run);
+              task.run(run);
+            });
+    opened.push(job);
+    job.ready().toCompletableFuture().join();
+    return job;
+  }
+
+  /** Waits until the store says that the job is idle until a time, and returns the runs so far. */
+  private List<String> runsUntilDueAt(String time) {
+    awaitRecord("due=" + time(time) + " attempts=0");
+    return runs.stream()
+        .map(run -> run.due().toString().substring(11, 16) + (run.isRepeat() ? " again" : ""))
+        .toList();
+  }
+
+  private void awaitRecord(String end) {
+    KeyValue record = client.kv().get(RECORD).await().orElseThrow();
+    try (var changes =
+        client.watches().iterate(Watch.key(RECORD).fromRevision(record.modRevision() + 1))) {
+      while (!record.valueText().endsWith(end)) {
+        List<WatchEvent> events = changes.next().events();
+        record = events.get(events.size() - 1).kv();
+      }
+    }
+  }
+
+  private boolean mayWrite(JobRun run) {
+    return client.kv().commit(Txn.when(run.held()).then(Put.of("out", ""))).await().succeeded();
+  }
+
+  private static void block() throws InterruptedException {
+    new CountDownLatch(1).await();
+  }
+
+  @Test
+  void missedTimesRunOnceByDefault() {
+    start(at("03:30"), run -> {});
+    assertEquals(List.of("03:00"), runsUntilDueAt("04:00"));
+  }
+
+  @Test
+  void allMissedTimesRunInOrderOnOneOfTheInstances() {
+    start(at("03:30").missed(MissedRuns.ALL), run -> {});
+    start(at("03:30").missed(MissedRuns.ALL), run -> {});
+    assertEquals(List.of("01:00", "02:00", "03:00"), runsUntilDueAt("04:00"));
+  }
+
+  @Test
+  void missedTimesCanBeSkipped() {
+    start(at("03:30").missed(MissedRuns.SKIP), run -> {});
+    assertEquals(List.of(), runsUntilDueAt("04:00"));
+  }
+
+  @Test
+  void aJobRunsWhenItsTimeComesAndNotBefore() throws Exception {
+    CompletableFuture<Duration> delay = new CompletableFuture<>();
+    start(
+        ScheduledJob.builder(client, "soon", JobSchedule.every(Duration.ofMillis(100)))
+            .missed(MissedRuns.SKIP),
+        run -> delay.complete(Duration.between(run.due(), Instant.now())));
+    assertFalse(delay.get().isNegative());
+  }
+
+  @Test
+  void aLeaderWhoseClockIsBehindRepeatsNothingAndOneThatIsAheadOmitsNothing() {
+    ScheduledJob ahead = start(at("02:10").missed(MissedRuns.ALL), run -> {});
+    runsUntilDueAt("03:00");
+    ahead.close();
+    // Another schedule, so that the record shows when this instance has led.
+    ScheduledJob behind = start(at("01:10", JobSchedule.every(Duration.ofMinutes(30))), run -> {});
+    runsUntilDueAt("02:30");
+    behind.close();
+    start(at("04:10").missed(MissedRuns.ALL), run -> {});
+    assertEquals(List.of("01:00", "02:00", "02:30", "03:00", "04:00"), runsUntilDueAt("05:00"));
+  }
+
+  @Test
+  void aChangedScheduleHasNoMissedTimes() {
+    start(at("00:52", JobSchedule.every(Duration.ofMinutes(5))).missed(MissedRuns.ALL), run -> {});
+    assertEquals(List.of(), runsUntilDueAt("00:55"));
+  }
+
+  @Test
+  void aScheduleMayEnd() {
+    start(at("03:30", after -> null), run -> {});
+    awaitRecord("due=never attempts=0");
+    assertEquals(List.of(time("01:00")), runs.stream().map(JobRun::due).toList());
+  }
+
+  @Test
+  @Tag("extended")
+  void aRunThatLosesItsLeaseIsInterruptedFencedAndRepeated() throws Exception {
+    CountDownLatch interrupted = new CountDownLatch(1);
+    start(
+        at("01:10"),
+        run -> {
+          if (!run.isRepeat()) {
+            assertThrows(InterruptedException.class, ScheduledJobTest::block);
+            interrupted.countDown();
+          }
+        });
+    JobRun first = runs.take();
+    assertTrue(mayWrite(first));
+    client
+        .leases()
+        .revoke(client.elections().leader("job/#job/leader").await().orElseThrow().lease())
+        .await();
+    interrupted.await();
+    assertFalse(first.isHeld() || mayWrite(first));
+    assertEquals(List.of("01:00 again"), runsUntilDueAt("02:00"));
+    assertTrue(runs.take().fence() > first.fence());
+  }
+
+  @Test
+  void aRunThatOutlastsTheCloseIsRepeatedEvenIfItHidesTheInterruptAndTheNextClockIsBehind()
+      throws Exception {
+    ScheduledJob job =
+        start(
+            at("01:10"), run -> assertThrows(InterruptedException.class, ScheduledJobTest::block));
+    JobRun first = runs.take();
+    start(at("00:50").missed(MissedRuns.SKIP), run -> {});
+    assertFalse(job.close(Duration.ZERO));
+    assertEquals(List.of("01:00 again"), runsUntilDueAt("02:00"));
+    assertFalse(mayWrite(first));
+  }
+
+  @Test
+  void aTaskThatClosesItsJobFinishesItsRunAndBeginsNoOther() {
+    CompletableFuture<ScheduledJob> job = new CompletableFuture<>();
+    job.complete(start(at("03:30").missed(MissedRuns.ALL), run -> job.get().close()));
+    runsUntilDueAt("02:00");
+    assertTrue(job.join().close(TIMEOUT));
+    assertEquals(List.of("01:00"), runsUntilDueAt("02:00"));
+  }
+
+  @Test
+  void aLostResponseRepeatsNoRun() {
+    start(at("02:30").missed(MissedRuns.ALL), run -> tap.loseNextTransactionResponse());
+    assertEquals(List.of("01:00", "02:00"), runsUntilDueAt("03:00"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aRunWhoseEndTheStoreRefusesIsRecordedLater() throws Exception {
+    BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+    Logger logger = Logger.getLogger(ScheduledJob.class.getName());
+    logger.setFilter(entry -> messages.add(entry.getMessage()));
+    opened.push(() -> logger.setFilter(null));
+    Status full = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: heap share exceeded");
+    opened.push(
+        at("01:30")
+            .start(
+                run -> {
+                  runs.add(run);
+                  tap.refuseTransactions(full);
+                }));
+    assertTrue(messages.take().contains("heap share exceeded"));
+    tap.refuseTransactions(null);
+    assertEquals(List.of("01:00"), runsUntilDueAt("02:00"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aRunThatThrowsMovesToTheNextInstanceAndLaterTimesWait() throws Exception {
+    start(
+        at("02:30").missed(MissedRuns.ALL),
+        run -> {
+          throw new NoClassDefFoundError("thrown by the test");
+        });
+    assertFalse(runs.take().isRepeat());
+    start(at("02:30").missed(MissedRuns.ALL), run -> {});
+    assertEquals(
+        List.of("01:00 again", "02:00"), runsUntilDueAt("03:00").stream().distinct().toList());
+  }
+
+  @Test
+  void aRunThatKeepsThrowingIsGivenUpForTheNextTime() throws Exception {
+    ScheduledJob.Task task = run -> assertNotEquals(time("01:00"), run.due());
+    ScheduledJob first = start(at("01:30"), task);
+    runs.take();
+    first.close();
+    runs.clear();
+    start(at("02:30"), task);
+    assertEquals(List.of("01:00 again", "02:00"), runsUntilDueAt("03:00"));
+  }
+
+  @Test
+  void mistakesAreNamed() {
+    assertThrows(IllegalArgumentException.class, () -> JobSchedule.every(Duration.ZERO));
+    assertThrows(IllegalArgumentException.class, () -> ScheduledJob.builder(client, "", HOURLY));
+    assertThrows(IllegalArgumentException.class, () -> at("01:00", same -> same).start(run -> {}));
+    client.kv().put(RECORD, "tomorrow").await();
+    var failure = assertThrows(CompletionException.class, () -> start(at("01:30"), run -> {}));
+    assertTrue(failure.getMessage().contains(RECORD + " is not the record"), failure.getMessage());
+  }
+}
