@@ -37,4 +37,7 @@ class SpringBoot4Test extends SampleTest {
 
   @Nested
   class Locks extends LockRegistryTest {}
+
+  @Nested
+  class Jobs extends BalsaScheduledTest {}
 }

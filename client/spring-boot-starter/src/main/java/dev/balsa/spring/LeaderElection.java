@@ -16,11 +16,14 @@ import org.springframework.context.SmartLifecycle;
  * publishes {@link LeadershipChanged} events when it wins or loses the leadership.
  *
  * <pre>{@code
- * @Scheduled(cron = "0 0 3 * * *")
- * void nightly() {
+ * @Scheduled(fixedDelay = 5_000)
+ * void pollOutbox() {
  *   election.runIfLeader(this::sendInvoices);
  * }
  * }</pre>
+ *
+ * <p>No instance leads during a failover, so that suits only work that the next call makes up for.
+ * For a job that must not miss its time, use {@code @BalsaScheduled}.
  *
  * <p>A leader that loses its connection to the cluster notices this before another candidate can
  * win. If a write must not happen twice even then, make it conditional on {@link
@@ -105,7 +108,8 @@ public final class LeaderElection implements SmartLifecycle {
 
   /**
    * Runs an action if this application is the leader. A shutdown does not hand the leadership over
-   * while the action runs.
+   * while the action runs. If no instance leads, the action is dropped on all of them; see
+   * {@code @BalsaScheduled}.
    *
    * @return whether it is the leader
    */

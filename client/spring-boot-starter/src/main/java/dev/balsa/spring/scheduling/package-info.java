@@ -1,0 +1,2 @@
+/** {@link dev.balsa.spring.scheduling.BalsaScheduled Scheduled methods} that miss no run. */
+package dev.balsa.spring.scheduling;

@@ -1,0 +1,157 @@
+package dev.balsa.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.recipes.JobRun;
+import dev.balsa.client.recipes.MissedRuns;
+import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.spring.scheduling.BalsaScheduled;
+import dev.balsa.spring.scheduling.JobsAutoConfiguration;
+import dev.balsa.testkit.BalsaTest;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
+import org.springframework.scheduling.annotation.Async;
+
+/** Methods with the annotation run as jobs. */
+@BalsaTest
+@Timeout(120)
+class BalsaScheduledTest {
+
+  private EmbeddedBalsa balsa;
+
+  static class Billing {
+    final BlockingQueue<JobRun> runs = new LinkedBlockingQueue<>();
+    final Semaphore mayEnd = new Semaphore(0);
+
+    @BalsaScheduled(
+        name = "${job:billing}",
+        cron = "${cron:* * * * * *}",
+        zone = "${zone:}",
+        ttl = "${ttl:1m}",
+        missed = MissedRuns.ALL)
+    void bill(JobRun run) throws InterruptedException {
+      runs.add(run);
+      mayEnd.acquire();
+      mayEnd.release();
+    }
+  }
+
+  static class Report {
+    @BalsaScheduled(name = "report", cron = "* * * * * *")
+    void print() {}
+  }
+
+  static class WrongParameter {
+    @BalsaScheduled(name = "a", cron = "@daily")
+    void run(Instant due) {}
+  }
+
+  static class Asynchronous {
+    @Async
+    @BalsaScheduled(name = "a", cron = "@daily")
+    void run() {}
+  }
+
+  @BeforeEach
+  void remember(EmbeddedBalsa started) {
+    balsa = started;
+  }
+
+  /** Returns an application that has not started yet. */
+  private AnnotationConfigApplicationContext application(String option, Class<?>... beans) {
+    var context = new AnnotationConfigApplicationContext();
+    context
+        .getEnvironment()
+        .getPropertySources()
+        .addFirst(new SimpleCommandLinePropertySource(option));
+    context.register(JobsAutoConfiguration.class);
+    context.registerBean(BalsaClient.class, () -> balsa.clientBuilder().build());
+    List.of(beans).forEach(context::register);
+    return context;
+  }
+
+  @Test
+  void aShutdownLetsTheRunFinishAndTheNextInstanceRunsTheTickThatFellInBetween() throws Exception {
+    var first = application("", Billing.class);
+    first.refresh();
+    Billing billing = first.getBean(Billing.class);
+    JobRun last = billing.runs.take();
+    CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
+    assertThrows(TimeoutException.class, () -> closed.get(1, TimeUnit.SECONDS));
+    assertTrue(last.isHeld());
+    billing.mayEnd.release();
+    closed.get();
+
+    try (var second = application("", Billing.class)) {
+      second.refresh();
+      second.getBean(Billing.class).mayEnd.release();
+      JobRun next = second.getBean(Billing.class).runs.take();
+      assertEquals(last.due().plusSeconds(1 + billing.runs.size()), next.due());
+      assertFalse(next.isRepeat());
+    }
+  }
+
+  @Test
+  void aLazyBeanIsCalledThroughItsProxy() throws Exception {
+    CompletableFuture<String> advised = new CompletableFuture<>();
+    ProxyFactory proxy = new ProxyFactory(new Report());
+    proxy.addAdvice(
+        (MethodInterceptor)
+            call -> {
+              advised.complete(call.getMethod().getName());
+              return call.proceed();
+            });
+    try (var context = application("")) {
+      context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+      context.registerBean(Report.class, () -> (Report) proxy.getProxy());
+      context.refresh();
+      assertEquals("print", advised.get());
+    }
+  }
+
+  @Test
+  void aDisabledJobNeedsNoClient() {
+    try (var context = application("--cron=-", Billing.class)) {
+      context.removeBeanDefinition("balsaClient");
+      context.refresh();
+      assertTrue(context.isRunning());
+    }
+  }
+
+  @Test
+  void aMistakeFailsTheStartAndIsNamed() {
+    assertRefused("6 fields", "--cron=0 3 * * *", Billing.class);
+    assertRefused("is never due", "--cron=0 0 0 30 2 *", Billing.class);
+    assertRefused("Berlin", "--zone=Berlin", Billing.class);
+    assertRefused("must be positive", "--ttl=0", Billing.class);
+    assertRefused("must not be empty", "--job=", Billing.class);
+    assertRefused("is taken", "--job=report", Billing.class, Report.class);
+    assertRefused("a JobRun or nothing", "", WrongParameter.class);
+    assertRefused("@Async", "", Asynchronous.class);
+  }
+
+  private void assertRefused(String cause, String option, Class<?>... beans) {
+    try (var context = application(option, beans)) {
+      String message = assertThrows(IllegalStateException.class, context::refresh).getMessage();
+      assertTrue(message.contains("@BalsaScheduled on void") && message.contains(cause), message);
+    }
+  }
+}
