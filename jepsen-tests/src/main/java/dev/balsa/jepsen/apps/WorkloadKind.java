@@ -14,7 +14,9 @@ enum WorkloadKind {
   COUNTER(CounterWorkload::new),
   EXPIRY(ExpiryWorkload::new),
   CACHE(CacheWorkload::new),
-  REGISTRATION(RegistrationWorkload::new);
+  REGISTRATION(RegistrationWorkload::new),
+  JOB(JobWorkload::new),
+  PARTITIONS(PartitionWorkload::new);
 
   @SuppressWarnings("ImmutableEnumChecker") // stateless
   final Function<AppRun, Workload> factory;

@@ -46,7 +46,17 @@ enum ClientBug {
   LAST_LEADER_REMEMBERED("observer-behind", WorkloadKind.ELECTION, ClientBug::staleLeader),
   LEASE_LEAKED("ownerless-lease", WorkloadKind.REGISTRATION, ClientBug::leakedLease),
   CACHE_HEARS_NOTHING("cache-differs", WorkloadKind.CACHE, ClientBug::lostEvents),
-  ENDPOINT_WITHOUT_LEASE("registration", WorkloadKind.REGISTRATION, ClientBug::leaseNotSent);
+  ENDPOINT_WITHOUT_LEASE("registration", WorkloadKind.REGISTRATION, ClientBug::leaseNotSent),
+  TWO_JOB_LEADERS("two-holders", WorkloadKind.JOB, ClientBug::unseenHolders),
+  ATTEMPTS_FORGOTTEN("job-repeat", WorkloadKind.JOB, RecipeBugs::attemptsForgotten),
+  RECORD_AHEAD("job-missed", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(12)),
+  RECORD_BEHIND("job-order", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(-12)),
+  JOB_NEVER_DUE("job-stalled", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(3_600)),
+  OWNER_OUTSTAYS_LEASE("two-holders", WorkloadKind.PARTITIONS, ClientBug::longRenewals),
+  GROUP_HEARS_NOTHING("partition-balance", WorkloadKind.PARTITIONS, ClientBug::lostEvents),
+  AGES_REVERSED("partition-moves", WorkloadKind.PARTITIONS, RecipeBugs::agesReversed),
+  NUMBER_UNCHECKED("partition-count", WorkloadKind.PARTITIONS, RecipeBugs::numberUnchecked),
+  RESTLESS_GROUP("idle-writes", WorkloadKind.PARTITIONS, RecipeBugs::leasesDroppedWhenQuiet);
 
   final String check;
   private final WorkloadKind workload;
@@ -59,7 +69,12 @@ enum ClientBug {
   }
 
   AppSettings settings(long seed) {
-    Set<AppFault> faults = this == LONG_RENEWALS ? EnumSet.of(AppFault.STALL) : Set.of();
+    Set<AppFault> faults =
+        switch (this) {
+          case LONG_RENEWALS, OWNER_OUTSTAYS_LEASE -> EnumSet.of(AppFault.STALL);
+          case ATTEMPTS_FORGOTTEN -> EnumSet.of(AppFault.KILL, AppFault.THROW);
+          default -> Set.of();
+        };
     return new AppSettings(seed, EnumSet.of(workload), faults);
   }
 

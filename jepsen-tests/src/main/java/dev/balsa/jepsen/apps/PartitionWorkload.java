@@ -1,0 +1,240 @@
+package dev.balsa.jepsen.apps;
+
+import static dev.balsa.jepsen.apps.AppRun.MILLI;
+import static dev.balsa.jepsen.apps.AppRun.SECOND;
+
+import dev.balsa.client.Put;
+import dev.balsa.client.Txn;
+import dev.balsa.client.recipes.Partition;
+import dev.balsa.client.recipes.PartitionGroup;
+import dev.balsa.jepsen.apps.StoreMirror.Stored;
+import dev.balsa.jepsen.sim.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Applications join and leave a {@link PartitionGroup}, now and then with a wrong number. In the
+ * end each stays in it, and the group must become balanced and idle.
+ */
+final class PartitionWorkload implements Workload {
+
+  private static final String NAME = "partitions";
+  private static final String KEYS = NAME + "/#group/";
+
+  private final AppRun run;
+  private final int count;
+  private final List<Holders> holders = new ArrayList<>();
+  private final List<Instance> open = new ArrayList<>();
+  private int starts;
+  private int writes;
+
+  PartitionWorkload(AppRun run) {
+    this.run = run;
+    count = (int) SimRandom.of(run.seed, NAME).between(1, 9);
+    for (int number = 0; number <= count; number++) {
+      holders.add(new Holders(run, KEYS + number, 1));
+    }
+    run.nemesis.addQueue(KEYS + "instances");
+    run.store.listen(this::changed);
+  }
+
+  private void changed(Stored before, Stored after) {
+    String key = (after == null ? before : after).key();
+    if (key.startsWith(KEYS)) {
+      writes++;
+      if (run.store.under(KEYS).stream().map(Stored::value).distinct().count() > 1) {
+        run.violated("partition-count", "instances disagree in " + run.store.under(KEYS));
+      }
+    } else if (key.startsWith(NAME + "/state/")
+        && before != null
+        && after != null
+        && Long.parseLong(after.value()) < Long.parseLong(before.value())) {
+      run.violated("token-order", key + " has " + after.value() + " after " + before.value());
+    }
+  }
+
+  @Override
+  public void start(Application application) {
+    for (int i = 0; i < run.threads; i++) {
+      application.spawn(NAME + i, this::work);
+    }
+  }
+
+  private void work(Actor actor) throws InterruptedException {
+    while (actor.goesOn()) {
+      int partitions = actor.random.oneIn(8) ? count + 1 : count;
+      Instance instance = new Instance(actor);
+      if (instance.join(partitions)) {
+        long end = run.now() + actor.random.logBetween(50, 1 << 20) * MILLI;
+        while (run.now() < end && !run.isStopping()) {
+          instance.workBriefly();
+        }
+        if (run.isStopping() && partitions == count) {
+          return;
+        }
+        instance.leave();
+      }
+    }
+  }
+
+  private final class Instance implements PartitionGroup.Listener {
+    private final Actor actor;
+    private final Map<Integer, Partition> running = new TreeMap<>();
+
+    /** A partition that starts again under the same key continues its belief. */
+    private final Map<String, Holders.Belief> beliefs = new TreeMap<>();
+
+    private final Map<Integer, Holders.Belief> current = new TreeMap<>();
+
+    /** A listener that blocks learns late of a loss, so its application has to ask. */
+    private final boolean blocks;
+
+    private PartitionGroup group;
+
+    Instance(Actor actor) {
+      this.actor = actor;
+      blocks = actor.random.nextBoolean();
+    }
+
+    boolean join(int partitions) {
+      var builder = PartitionGroup.builder(actor.client, NAME, partitions).ttl(run.ttl);
+      group = actor.blocking("join", () -> builder.start(this)).value();
+      return group != null && open.add(this);
+    }
+
+    void leave() throws InterruptedException {
+      while (!Boolean.TRUE.equals(
+          actor.blocking("leave", () -> group.close(actor.shortTime())).value())) {
+        workBriefly();
+      }
+      open.remove(this);
+      require(running.isEmpty(), "has left with " + running.values());
+    }
+
+    void workBriefly() throws InterruptedException {
+      running.values().forEach(this::confirm);
+      Partition some = running.get(actor.random.nextInt(4 * count));
+      actor.sleep(actor.random.between(50, 400) * MILLI);
+      if (some != null) {
+        Put put =
+            Put.of(NAME + "/state/" + some.number(), Long.toString(run.plant.token(some.fence())));
+        actor.call(
+            "a fenced write", () -> actor.client.kv().commit(Txn.when(some.held()).then(put)));
+      }
+    }
+
+    private void confirm(Partition partition) {
+      if (!actor.application.process.hasEnded() && (!blocks || partition.isHeld())) {
+        current
+            .get(partition.number())
+            .confirm(blocks ? Holders.Source.CLOCK : Holders.Source.CALLBACK);
+      }
+    }
+
+    @Override
+    public void start(Partition partition) throws InterruptedException {
+      int number = partition.number();
+      starts++;
+      require(running.put(number, partition) == null, "starts " + partition + " twice");
+      current.put(
+          number,
+          beliefs.computeIfAbsent(
+              number + " " + partition.fence() + " " + actor.client.restoresDetected(),
+              any -> holders.get(number).granted(actor.application, partition.fence(), false)));
+      behave(partition);
+    }
+
+    @Override
+    public void stop(Partition partition) throws InterruptedException {
+      require(partition.equals(running.get(partition.number())), "stops " + partition + " twice");
+      try {
+        behave(partition);
+      } finally {
+        running.remove(partition.number());
+      }
+    }
+
+    private void behave(Partition partition) throws InterruptedException {
+      if (blocks) {
+        confirm(partition);
+        actor.sleep(actor.shortTime().toNanos());
+        confirm(partition);
+      }
+      actor.application.mayThrow("the listener of a group");
+    }
+
+    private void require(boolean condition, String otherwise) {
+      if (!condition) {
+        run.fail(new IllegalStateException(actor.name + " " + otherwise));
+      }
+    }
+  }
+
+  private List<Instance> live() {
+    return open.stream().filter(each -> each.actor.application.isActive()).toList();
+  }
+
+  @Override
+  public Optional<Unmet> unmet() {
+    List<Instance> live = live();
+    var shares = live.stream().mapToInt(each -> each.running.size()).summaryStatistics();
+    List<Stored> keys = run.store.under(KEYS);
+    boolean settled =
+        live.isEmpty()
+            ? keys.isEmpty()
+            : shares.getSum() == count
+                && shares.getMax() - shares.getMin() <= 1
+                && keys.size() == count + live.size()
+                && live.stream()
+                    .flatMap(each -> each.running.values().stream())
+                    .allMatch(this::isStored);
+    return settled
+        ? Optional.empty()
+        : Optional.of(
+            new Unmet(
+                "partition-balance",
+                live.stream().map(each -> each.actor.name + each.running.keySet()).toList()
+                    + " run "
+                    + count
+                    + " partitions with "
+                    + keys));
+  }
+
+  private boolean isStored(Partition partition) {
+    return run.store.queue(KEYS + partition.number()).stream()
+        .anyMatch(key -> key.createRevision() == partition.fence());
+  }
+
+  @Override
+  public void checkWhenQuiet(Actor actor) throws InterruptedException {
+    int before = starts;
+    Instance added = new Instance(actor);
+    added.join(count);
+    awaitMoves(actor, before, count / live().size());
+
+    before = starts;
+    Instance leaving = actor.random.pick(live());
+    int share = live().size() == 1 ? 0 : leaving.running.size();
+    leaving.group.close();
+    open.remove(leaving);
+    awaitMoves(actor, before, share);
+
+    before = writes;
+    actor.sleep(3 * SECOND);
+    if (writes != before) {
+      run.violated("idle-writes", "a settled group has changed " + (writes - before) + " keys");
+    }
+  }
+
+  private void awaitMoves(Actor actor, int startsBefore, int needed) throws InterruptedException {
+    while (unmet().isPresent()) {
+      actor.sleep(100 * MILLI);
+    }
+    if (starts - startsBefore != needed) {
+      run.violated("partition-moves", (starts - startsBefore) + " have moved instead of " + needed);
+    }
+  }
+}
