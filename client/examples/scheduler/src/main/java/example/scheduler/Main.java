@@ -1,10 +1,16 @@
 package example.scheduler;
 
+import dev.balsa.client.recipes.JobSchedule;
+import dev.balsa.client.recipes.MissedRuns;
+import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** One instance of the scheduler. */
 public final class Main {
+
+  private static final JobSchedule EVERY_FIVE_SECONDS = JobSchedule.every(Duration.ofSeconds(5));
 
   private Main() {}
 
@@ -23,7 +29,11 @@ public final class Main {
                 .port(Integer.parseInt(args[1]))
                 .directory(Path.of(args[2]))
                 .start();
-        Scheduler scheduler = new Scheduler(balsa.client(), balsa.member(0).name())) {
+        Scheduler scheduler = new Scheduler(balsa.client(), balsa.member(0).name());
+        ScheduledJob reports =
+            ScheduledJob.builder(balsa.client(), "report", EVERY_FIVE_SECONDS)
+                .missed(MissedRuns.ALL)
+                .start(scheduler::report)) {
       balsa.onStateChange(System.out::println);
       System.out.println("ready; clients connect to " + balsa.endpoints().get(0));
       scheduler.submitJobs();

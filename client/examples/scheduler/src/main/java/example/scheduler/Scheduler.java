@@ -3,43 +3,51 @@ package example.scheduler;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Compare;
-import dev.balsa.client.Delete;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
-import dev.balsa.client.Leadership;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
+import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.KeyRangeCache;
-import dev.balsa.client.recipes.LeaderWork;
+import dev.balsa.client.recipes.PartitionGroup;
 import java.util.UUID;
 
 /**
- * Every instance submits jobs, and the leader runs them. A job moves from {@code queue/} to {@code
- * started/} before it runs, so it never runs twice; one whose leader dies in between stays there
- * for an operator to see. All instances follow the key {@code settings/interval-ms}.
+ * Every instance submits jobs to twelve queues, and runs the jobs of its share of the queues. All
+ * instances follow the key {@code settings/interval-ms}.
  */
 public final class Scheduler implements AutoCloseable {
 
   private static final long DEFAULT_INTERVAL_MILLIS = 2_000;
+  private static final int QUEUES = 12;
 
   private final BalsaClient client;
   private final String instance;
   private final KeyRangeCache settings;
-  private final LeaderWork leader;
+  private final PartitionGroup queues;
   private volatile boolean closed;
 
-  /** Starts to follow the settings and to campaign for leadership. */
+  /** Starts to follow the settings and joins the group that shares the queues. */
   public Scheduler(BalsaClient client, String instance) {
     this.client = client;
     this.instance = instance;
     settings = KeyRangeCache.follow(client, KeyRange.prefix("settings/"));
     settings.listen(
         (key, before, after) -> System.out.println("interval is " + interval() + " ms"));
-    leader = LeaderWork.start(client, "scheduler", instance, this::lead);
+    Workers workers = new Workers(client, instance, this::interval);
+    queues = PartitionGroup.builder(client, "queues", QUEUES).start(workers);
   }
 
   private long interval() {
+    try {
+      return configuredInterval();
+    } catch (BalsaException notLoadedYet) {
+      return DEFAULT_INTERVAL_MILLIS;
+    }
+  }
+
+  private long configuredInterval() {
     return settings
         .get("settings/interval-ms")
         .map(KeyValue::valueText)
@@ -62,35 +70,30 @@ public final class Scheduler implements AutoCloseable {
 
   private void submit(String job) {
     try {
-      client.kv().put("queue/" + job, instance).await();
+      int queue = Math.floorMod(job.hashCode(), QUEUES);
+      client.kv().put("queue/" + queue + "/" + job, instance).await();
       System.out.println("submitted " + job);
     } catch (BalsaException e) {
       System.out.println("cannot submit " + job + ": " + e.getMessage());
     }
   }
 
-  private void lead(Leadership leadership) throws InterruptedException {
-    System.out.println("leading");
-    while (true) {
-      for (KeyValue queued : client.kv().get(Get.prefix("queue/").limit(100)).await().kvs()) {
-        String job = queued.keyText().substring("queue/".length());
-        // A leader that was paused and replaced fails the first condition.
-        Txn start =
-            Txn.when(leadership.held(), Compare.exists("queue/" + job))
-                .then(Delete.key("queue/" + job), Put.of("started/" + job, instance));
-        if (client.kv().commit(start).await().succeeded()) {
-          System.out.println("ran " + job);
-        }
-      }
-      Thread.sleep(interval());
+  /** Records how many jobs have started. It runs on one instance for each due time. */
+  public void report(JobRun run) {
+    String key = "reports/" + run.due();
+    long started = client.kv().get(Get.prefix("started/").countOnly()).await().count();
+    // A repeated run finds the report, if the earlier one got that far.
+    Txn write = Txn.when(run.held(), Compare.absent(key)).then(Put.of(key, Long.toString(started)));
+    if (client.kv().commit(write).await().succeeded()) {
+      System.out.println("reported " + run.due());
     }
   }
 
-  /** Resigns, so that another instance leads at once. */
+  /** Leaves the group, so that the other instances take its queues at once. */
   @Override
   public void close() {
     closed = true;
-    leader.close();
+    queues.close();
     settings.close();
   }
 }

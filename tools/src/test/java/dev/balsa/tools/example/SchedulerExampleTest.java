@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Builds the example scheduler with Maven outside the checkout, and takes its instances through
- * crashes, a lost disk, scaling and a deployment. Needs a Maven repository to download from.
+ * Builds the example scheduler with Maven outside the checkout, and takes its instances through a
+ * rolling restart, a crash, a pause, a lost disk, scaling and a deployment. Needs a Maven
+ * repository to download from.
  */
 @Tag("extended")
 @Timeout(900)

@@ -9,12 +9,15 @@ import dev.balsa.client.GetResult;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Put;
 import dev.balsa.client.Watch;
+import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.programs.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +34,9 @@ final class SchedulerFleet {
     List<String> command(String join, int port, Path directory);
   }
 
+  private static final int QUEUES = 12;
+  private static final JobSchedule REPORTS = JobSchedule.every(Duration.ofSeconds(5));
+
   private final Launcher launcher;
   private final Path data;
   private final List<SchedulerInstance> all = new ArrayList<>();
@@ -46,11 +52,14 @@ final class SchedulerFleet {
   void runAndCheck() throws Exception {
     try {
       found();
+      restartOneByOne();
       killTheLeaderAndRestartIt();
+      pauseTheLeader();
       replaceADisk();
       scaleToFiveAndBack();
       deployUnderNewNames();
       checkJobs();
+      checkReports();
     } finally {
       killAll();
     }
@@ -116,11 +125,35 @@ final class SchedulerFleet {
     awaitProgress("founded");
   }
 
+  private void restartOneByOne() throws Exception {
+    for (SchedulerInstance each : List.copyOf(running)) {
+      stop(each);
+      assertEquals(List.of(), each.queues());
+      start(each.port());
+      awaitProgress("restarted " + each.port());
+    }
+  }
+
+  /** The instance that wrote the latest report. */
+  private SchedulerInstance leader() {
+    return Collections.max(
+        running,
+        Comparator.comparing(
+            each -> each.after("reported ").stream().reduce("", (earlier, later) -> later)));
+  }
+
+  private void pauseTheLeader() throws Exception {
+    SchedulerInstance leader = leader();
+    leader.signal("STOP");
+    running.remove(leader);
+    awaitProgress("paused the leader");
+    leader.signal("CONT");
+    running.add(leader);
+    awaitProgress("resumed it");
+  }
+
   private void killTheLeaderAndRestartIt() throws Exception {
-    SchedulerInstance leader =
-        running.stream()
-            .max(Comparator.comparingInt(each -> each.after("ran ").size()))
-            .orElseThrow();
+    SchedulerInstance leader = leader();
     kill(leader);
     awaitProgress("killed the leader");
     start(leader.port());
@@ -152,19 +185,39 @@ final class SchedulerFleet {
     awaitProgress("deployed");
   }
 
-  /** Waits until every instance has the setting and submits a job, and a leader starts that job. */
+  /**
+   * Waits until every instance has the setting and its share, and a new job and report have run.
+   */
   private void awaitProgress(String step) throws InterruptedException {
+    long begin = System.nanoTime();
     for (SchedulerInstance each : running) {
       each.await("interval is 250 ms", 1);
       each.await("submitted ", each.after("submitted ").size() + 1);
     }
-    List<String> jobs = running.get(0).after("submitted ");
-    String key = "started/" + jobs.get(jobs.size() - 1);
+    SchedulerInstance first = running.get(0);
+    while (!isBalanced()) {
+      first.await("submitted ", first.after("submitted ").size() + 1);
+    }
+    double seconds = (System.nanoTime() - begin) / 1e9;
+    List<String> jobs = first.after("submitted ");
+    awaitKey("started/" + jobs.get(jobs.size() - 1));
+    awaitKey("reports/" + REPORTS.next(Instant.now()));
+    System.out.printf("=== %s; balanced after %.1f s%n", step, seconds);
+  }
+
+  private boolean isBalanced() {
+    List<List<String>> queues = running.stream().map(SchedulerInstance::queues).toList();
+    var shares = queues.stream().mapToInt(List::size).summaryStatistics();
+    return shares.getSum() == QUEUES
+        && shares.getMax() - shares.getMin() <= 1
+        && queues.stream().flatMap(List::stream).distinct().count() == QUEUES;
+  }
+
+  private void awaitKey(String key) throws InterruptedException {
     try (BalsaClient client = client();
         var changes = client.watches().iterate(Watch.key(key).fromRevision(1))) {
       assertFalse(changes.next().events().isEmpty()); // limited by the timeout of the test
     }
-    System.out.println("=== " + step);
   }
 
   private void checkJobs() throws InterruptedException {
@@ -177,7 +230,7 @@ final class SchedulerFleet {
       Set<String> stored = new HashSet<>();
       for (KeyValue each : Stream.concat(queued.kvs().stream(), started.stream()).toList()) {
         assertEquals(1, each.version(), each.keyText());
-        stored.add(each.keyText().substring(each.keyText().indexOf('/') + 1));
+        stored.add(each.keyText().substring(each.keyText().lastIndexOf('/') + 1));
       }
       assertEquals(queued.kvs().size() + started.size(), stored.size(), "queued and started");
       assertEquals(List.of(), acknowledged.stream().filter(job -> !stored.contains(job)).toList());
@@ -185,6 +238,22 @@ final class SchedulerFleet {
     assertFalse(ran.isEmpty());
     assertEquals(ran.size(), new HashSet<>(ran).size(), "a job ran twice");
     System.out.printf("=== %d jobs acknowledged, %d ran%n", acknowledged.size(), ran.size());
+  }
+
+  private void checkReports() throws InterruptedException {
+    try (BalsaClient client = client()) {
+      List<Instant> times =
+          client
+              .kv()
+              .get(Get.prefix("reports/").ascending(Get.SortBy.CREATE_REVISION))
+              .await()
+              .kvs()
+              .stream()
+              .map(each -> Instant.parse(each.keyText().substring("reports/".length())))
+              .toList();
+      assertEquals(Stream.iterate(times.get(0), REPORTS::next).limit(times.size()).toList(), times);
+      System.out.printf("=== %d reports without a gap%n", times.size());
+    }
   }
 
   private List<String> printed(String prefix) {

@@ -1,9 +1,11 @@
 package dev.balsa.tools.example;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.OutputLines;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -56,6 +58,20 @@ final class SchedulerInstance {
   void kill() throws InterruptedException {
     process.toHandle().destroyForcibly();
     awaitEnd();
+  }
+
+  /** Sends a signal such as STOP or CONT. */
+  void signal(String name) throws IOException, InterruptedException {
+    assertEquals(
+        0, new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor());
+  }
+
+  /** Returns the queues that the instance has taken and not given up. */
+  List<String> queues() {
+    List<String> givenUp = after("gave up queue ");
+    List<String> taken = new ArrayList<>(after("took queue "));
+    givenUp.forEach(taken::remove);
+    return taken;
   }
 
   private void awaitEnd() throws InterruptedException {
