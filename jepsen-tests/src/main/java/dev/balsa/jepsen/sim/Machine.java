@@ -9,6 +9,7 @@ import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.maintenance.MaintenanceTasks;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -256,7 +257,8 @@ class Machine {
       disk.kill();
       return;
     }
-    if (!isDiskFailure(cause) && !(damaged && cause instanceof WalDamagedException)) {
+    Throwable found = cause instanceof DataDamagedException ? cause.getCause() : cause;
+    if (!isDiskFailure(cause) && !(damaged && found instanceof WalDamagedException)) {
       throw new BrokenPromiseException(
           BrokenPromiseException.Promise.CRASH,
           "process",

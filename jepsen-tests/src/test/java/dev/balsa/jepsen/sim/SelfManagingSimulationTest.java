@@ -45,6 +45,7 @@ class SelfManagingSimulationTest {
             "mistake copied-directory",
             "mistake two-recoveries",
             "ties of hashes decided by an operator",
+            "snapshots refused during a tie",
             "majorities lost")) {
       assertTrue(happened.contains(event), () -> "no " + event + " in " + happened);
     }
