@@ -21,6 +21,7 @@ import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Ports;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
@@ -138,7 +139,13 @@ class RestrictedRecipesTest {
 
   @Test
   void anObserverServesBothRecipes() throws Exception {
-    try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().listen().start();
+    String peerUrl = "http://127.0.0.1:" + Ports.free(1)[0];
+    try (EmbeddedBalsa balsa =
+            EmbeddedBalsa.builder()
+                .listen()
+                .flag("listen-peer-urls", peerUrl)
+                .flag("initial-advertise-peer-urls", peerUrl)
+                .start();
         EmbeddedBalsa observer =
             EmbeddedBalsa.builder().observerOf(balsa.endpoints().get(0)).start();
         ScheduledJob job = ScheduledJob.builder(observer.client(), "j", OFTEN).start(runs::add)) {

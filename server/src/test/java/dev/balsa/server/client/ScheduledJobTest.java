@@ -16,7 +16,6 @@ import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.ScheduledJob;
-import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +41,7 @@ class ScheduledJobTest extends OnEachServer {
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final BlockingQueue<JobRun> runs = new LinkedBlockingQueue<>();
+  private final FaultInterceptor faults = new FaultInterceptor();
   private RequestTap tap;
 
   /** The job was first started at 00:30. */
@@ -73,7 +72,7 @@ class ScheduledJobTest extends OnEachServer {
         BalsaClient.builder()
             .endpoints(server.endpoints())
             .requestTimeout(MAX_REQUEST)
-            .interceptors(tap);
+            .interceptors(tap, faults);
     new ShiftedClock(time(time)).applyTo(builder);
     BalsaClient own = builder.build();
     opened.push(own);
@@ -228,21 +227,12 @@ class ScheduledJobTest extends OnEachServer {
 
   @Test
   @Tag("extended")
-  void aRunWhoseEndTheStoreRefusesIsRecordedLater() throws Exception {
-    BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-    Logger logger = Logger.getLogger(ScheduledJob.class.getName());
-    logger.setFilter(entry -> messages.add(entry.getMessage()));
-    opened.push(() -> logger.setFilter(null));
-    Status full = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: heap share exceeded");
-    opened.push(
-        at("01:30")
-            .start(
-                run -> {
-                  runs.add(run);
-                  tap.refuseTransactions(full);
-                }));
-    assertTrue(messages.take().contains("heap share exceeded"));
-    tap.refuseTransactions(null);
+  void aRunWhoseEndCannotBeRecordedAtFirstIsNotRepeated() {
+    start(
+        at("01:30"),
+        run -> {
+          var unused = faults.throwOnce("Txn", FaultInterceptor.Step.CREATE);
+        });
     assertEquals(List.of("01:00"), runsUntilDueAt("02:00"));
   }
 
