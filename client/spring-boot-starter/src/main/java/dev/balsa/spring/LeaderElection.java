@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
@@ -35,7 +36,8 @@ import org.springframework.context.SmartLifecycle;
 public final class LeaderElection implements SmartLifecycle {
 
   private static final System.Logger LOG = System.getLogger(LeaderElection.class.getName());
-  private static final long PAUSE_SECONDS = 1;
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int PAUSE_STEPS = 20;
   private static final long STOP_TIMEOUT_SECONDS = 30;
 
   private final BalsaClient client;
@@ -192,15 +194,24 @@ public final class LeaderElection implements SmartLifecycle {
       try (Lease lease = client.leases().grant(settings.lease()).await()) {
         lead(lease, current);
       } catch (RuntimeException | Error e) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "cannot campaign in election " + settings.election() + "; will retry",
-            e);
-        var unused =
-            CompletableFuture.anyOf(end)
-                .completeOnTimeout(null, PAUSE_SECONDS, TimeUnit.SECONDS)
-                .join();
+        log(System.Logger.Level.WARNING, "cannot campaign, and will retry", e);
+        // Needs no memory, in case a lack of it was the cause.
+        for (int i = 0; i < PAUSE_STEPS && !end.isDone(); i++) {
+          LockSupport.parkNanos(PAUSE_NANOS / PAUSE_STEPS);
+        }
       }
+    }
+  }
+
+  /**
+   * Returns false if the logger has thrown, as on a full heap, which must not end the candidacy.
+   */
+  private boolean log(System.Logger.Level level, String message, Throwable thrown) {
+    try {
+      LOG.log(level, "election " + settings.election() + ": " + message, thrown);
+      return true;
+    } catch (RuntimeException | Error noWayToReport) {
+      return false;
     }
   }
 
@@ -235,7 +246,7 @@ public final class LeaderElection implements SmartLifecycle {
     try {
       events.publishEvent(event);
     } catch (RuntimeException | Error e) {
-      LOG.log(System.Logger.Level.ERROR, "leadership listener failed on " + event, e);
+      log(System.Logger.Level.ERROR, "a listener of LeadershipChanged failed", e);
     }
   }
 }

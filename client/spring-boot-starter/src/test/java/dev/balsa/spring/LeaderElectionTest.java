@@ -1,5 +1,6 @@
 package dev.balsa.spring;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.balsa.client.BalsaClient;
@@ -8,6 +9,7 @@ import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** A former leader knows that it is none, before any event has been delivered. */
@@ -57,6 +59,32 @@ class LeaderElectionTest {
       assertFalse(election.isLeader());
       callbacks.hold(false);
       election.stop();
+    }
+  }
+
+  @Test
+  void aCandidacySurvivesAFailureThatCannotBeLogged(EmbeddedBalsa balsa) throws Exception {
+    Logger logger = Logger.getLogger(LeaderElection.class.getName());
+    logger.setFilter(
+        entry -> {
+          throw new OutOfMemoryError("thrown by the test");
+        });
+    BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+    LeaderElection election =
+        new LeaderElection(
+            balsa.client(),
+            new BalsaProperties.Leader("other", "me", LEASE),
+            event -> {
+              events.add(event);
+              throw new IllegalStateException("thrown by the test");
+            });
+    try {
+      election.start();
+      events.take();
+      election.stop();
+      assertEquals(new LeadershipChanged("other", false, 0), events.poll());
+    } finally {
+      logger.setFilter(null);
     }
   }
 }
