@@ -1,5 +1,6 @@
 package dev.balsa.tools.bench;
 
+import dev.balsa.tools.bench.compare.BackupRestoreCommand;
 import dev.balsa.tools.bench.compare.CeilingCommand;
 import dev.balsa.tools.bench.compare.ColdCommand;
 import dev.balsa.tools.bench.compare.CompareCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Command;
       PodsCommand.class,
       ReplicaCommand.class,
       RestartCommand.class,
+      BackupRestoreCommand.class,
       UpkeepCommand.class,
       CeilingCommand.class,
       ScaleCommand.class,

@@ -85,7 +85,7 @@ public final class ServerGroup implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(killer);
   }
 
-  private static List<String> words(String command) {
+  static List<String> words(String command) {
     return List.of(command.strip().split("\\s+", -1));
   }
 
@@ -189,6 +189,15 @@ public final class ServerGroup implements AutoCloseable {
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member).toFile()))
         .start();
+  }
+
+  /** The flags with which a restore creates the directory of the only member. */
+  List<String> restoreFlags() {
+    return List.of(
+        "--name=" + name(0),
+        "--data-dir=" + directory.resolve(name(0)),
+        "--initial-advertise-peer-urls=" + peerUrl(0),
+        "--initial-cluster=" + name(0) + "=" + peerUrl(0));
   }
 
   private static String name(int member) {
