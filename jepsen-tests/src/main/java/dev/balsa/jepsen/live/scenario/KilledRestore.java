@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class KilledRestore {
 
-  private static final String REFUSAL = "THIS-DIRECTORY-IS-INCOMPLETE";
+  private static final String REFUSAL = "is unfinished";
 
   private final ScenarioRun run;
   private final int member;
@@ -71,13 +71,12 @@ final class KilledRestore {
     TimeUnit.NANOSECONDS.sleep((long) (nanos * run.random.nextDouble()));
     restore.toHandle().destroyForcibly();
     restore.waitFor();
-    Path incomplete = restored.resolveSibling("restored.incomplete");
-    if (Files.exists(restored)) {
+    if (Files.exists(restored.resolve("member"))) {
       run.report("the restore completed");
       requireServed();
-    } else if (Files.exists(incomplete)) {
+    } else if (Files.exists(restored.resolve("member.unfinished"))) {
       run.report("the restore left a directory that the server refuses");
-      requireRefused(incomplete);
+      requireRefused(restored);
     }
   }
 
