@@ -13,7 +13,7 @@ import java.util.Deque;
 public final class BoltCursor {
 
   /** More than any valid file can have: this limit stops at a cycle of pages. */
-  private static final int MAX_LEVELS = 64;
+  static final int MAX_LEVELS = 64;
 
   private final BoltFile file;
   private final boolean bucketsExpected;

@@ -15,14 +15,17 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 
 /**
- * Reads a bbolt file, written by Balsa or by etcd, without ever writing to it. Not thread-safe.
- * Only the meta pages have a checksum; everything else that can be wrong with a page is checked
- * when it is read.
+ * Reads a bbolt file, written by Balsa or by etcd, without ever writing to it. Threads may share it
+ * if they may share its source, but no cursor. Only the meta pages have a checksum; everything else
+ * that can be wrong with a page is checked when it is read.
  */
 public final class BoltFile implements Closeable {
 
   private static final int MIN_PAGE_BYTES = 1 << 10;
   private static final int MAX_PAGE_BYTES = 1 << 16;
+
+  /** A larger node is checked before it is read: a damaged size must not exhaust the heap. */
+  private static final int MAX_UNCHECKED_BYTES = 1 << 20;
 
   private final Path path;
   private final Source source;
@@ -229,6 +232,26 @@ public final class BoltFile implements Closeable {
   }
 
   /**
+   * The highest key of a bucket; null if it has none.
+   *
+   * @throws BoltDamagedException if a page on the way is damaged
+   */
+  public byte[] lastKey(String bucket) throws IOException {
+    Root root = buckets.get(bucket);
+    if (root == null) {
+      return null;
+    }
+    BoltPage page = root.inline() != null ? root.inline() : load(root.page());
+    for (int levels = 1; !page.isLeaf(); levels++) {
+      if (levels == BoltCursor.MAX_LEVELS) {
+        throw page.damaged("the tree is more than " + levels + " levels deep");
+      }
+      page = load(page.child(page.count() - 1));
+    }
+    return page.count() == 0 ? null : page.key(page.count() - 1);
+  }
+
+  /**
    * Checks all trees and the free list: every page must be either in use exactly once or free.
    *
    * @param progress called regularly with the number of pages read
@@ -256,7 +279,7 @@ public final class BoltFile implements Closeable {
   }
 
   private void checkFreeList(PageUsageCheck census) throws IOException {
-    ByteBuffer list = loadPages(meta.freeList());
+    ByteBuffer list = loadPages(meta.freeList(), false);
     if (list.getShort(8) != BoltFormat.FREE_LIST) {
       throw damaged(meta.freeList(), "expected a freelist page");
     }
@@ -277,7 +300,7 @@ public final class BoltFile implements Closeable {
 
   /** Reads and checks the node that starts at a page. */
   BoltPage load(long page) throws IOException {
-    return new BoltPage(this::damaged, page, loadPages(page));
+    return new BoltPage(this::damaged, page, loadPages(page, true));
   }
 
   /** The number of pages of a node. */
@@ -285,7 +308,7 @@ public final class BoltFile implements Closeable {
     return page.byteLength() / meta.pageBytes();
   }
 
-  private ByteBuffer loadPages(long page) throws IOException {
+  private ByteBuffer loadPages(long page, boolean isNode) throws IOException {
     if (page < 2 || page >= meta.pages()) {
       throw damaged(page, "page out of range; the page count is " + meta.pages());
     }
@@ -302,7 +325,22 @@ public final class BoltFile implements Closeable {
     if (page + overflow >= meta.pages() || bytes > Integer.MAX_VALUE - Long.BYTES) {
       throw damaged(page, overflow + " overflow pages extend beyond the end of the file");
     }
+    if (isNode
+        && bytes > MAX_UNCHECKED_BYTES
+        && Math.abs(bytes - contentBytes(page, first)) > MAX_UNCHECKED_BYTES / 2) {
+      throw damaged(page, overflow + " overflow pages do not match the size of the elements");
+    }
     return read(page, offset, (int) bytes);
+  }
+
+  /** Where the last element of a node ends. */
+  private long contentBytes(long page, ByteBuffer header) throws IOException {
+    int last = Math.max(0, Short.toUnsignedInt(header.getShort(10)) - 1);
+    long at = BoltFormat.PAGE_HEADER_BYTES + (long) last * BoltFormat.ELEMENT_BYTES;
+    ByteBuffer element = read(page, page * meta.pageBytes() + at, BoltFormat.ELEMENT_BYTES);
+    return header.getShort(8) == BoltFormat.LEAF
+        ? at + element.getInt(4) + element.getInt(8) + element.getInt(12)
+        : at + element.getInt(0) + element.getInt(4);
   }
 
   private ByteBuffer read(long page, long offset, int length) throws IOException {

@@ -12,7 +12,6 @@ import dev.balsa.server.storage.archive.Chunk;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.archive.TimestampSearch;
 import dev.balsa.server.storage.restore.BackupFile;
-import dev.balsa.server.storage.restore.BoltBackend;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import java.io.IOException;
@@ -162,10 +161,8 @@ final class ArchiveRestore {
     for (int i = restorePaths.indexOf(goal.restorePath()); ; i++) {
       Goal searched = from;
       try (BackupFile backup = open(searched.restorePath(), config)) {
-        new RestoredMemberWriter(config, ProgressReporter.on(err), records(backup))
-            .dryRun(
-                new BoltBackend(backup.bolt()),
-                store -> replay(searched, store, change::onApplied));
+        new RestoredMemberWriter(config, ProgressReporter.on(err), true)
+            .dryRun(backup, store -> replay(searched, store, change::onApplied));
       }
       if (change.index() > 0) {
         err.println("the last '" + change + "' was at revision " + change.revision());
@@ -189,19 +186,11 @@ final class ArchiveRestore {
         backups, restorePath.backup(), identities, config.dataDir().toAbsolutePath());
   }
 
-  private long records(BackupFile backup) throws IOException {
-    backup.verifyChecksum(ProgressReporter.on(err));
-    return backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
-  }
-
   private RestoredMemberWriter.Result found(Goal goal, RestoreConfig config, long bumpBy)
       throws IOException {
     try (BackupFile backup = open(goal.restorePath(), config)) {
-      return new RestoredMemberWriter(config, ProgressReporter.on(err), records(backup))
-          .run(
-              new BoltBackend(backup.bolt()),
-              bumpBy,
-              store -> replay(goal, store, (index, applied) -> {}));
+      return new RestoredMemberWriter(config, ProgressReporter.on(err), true)
+          .run(backup, bumpBy, store -> replay(goal, store, (index, applied) -> {}));
     }
   }
 

@@ -70,12 +70,11 @@ final class MigrateCommand implements Callable<Integer> {
     PrintWriter err = output.err();
     Source source = choose(err);
     try (BackupFile file = BackupFile.open(source.db())) {
-      long records = file.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
       BoltBackend state = new BoltBackend(file.bolt());
       printReplaySummary(source.tail(), members(state), err);
       RestoredMemberWriter.Result result =
-          new RestoredMemberWriter(config, ProgressReporter.on(err), records)
-              .run(state, 0, source.tail()::replay);
+          new RestoredMemberWriter(config, ProgressReporter.on(err), false)
+              .run(file, 0, source.tail()::replay);
       RestoreCommand.report(result, output);
     }
     return 0;

@@ -3,7 +3,6 @@ package dev.balsa.tools.balsautl;
 import dev.balsa.server.state.history.Moment;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.restore.BackupFile;
-import dev.balsa.server.storage.restore.BoltBackend;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
 import java.io.IOException;
@@ -112,13 +111,8 @@ final class RestoreCommand implements Callable<Integer> {
       throws IOException {
     try (BackupFile backup =
         BackupFile.open(file, identity.identities(), config.dataDir().toAbsolutePath())) {
-      if (!skipHashCheck) {
-        backup.verifyChecksum(ProgressReporter.on(err));
-      }
-      long records = backup.checkPages(ProgressReporter.on(err)).getOrDefault("key", 0L);
-      BoltBackend state = new BoltBackend(backup.bolt());
-      return new RestoredMemberWriter(config, ProgressReporter.on(err), records)
-          .run(state, bumpBy, RestoredMemberWriter.Finish.NOTHING);
+      return new RestoredMemberWriter(config, ProgressReporter.on(err), !skipHashCheck)
+          .run(backup, bumpBy, RestoredMemberWriter.Finish.NOTHING);
     }
   }
 

@@ -31,10 +31,12 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -45,13 +47,17 @@ class RestoreTest extends OwnDirectory {
 
   /** A snapshot of a store with this number of revisions. */
   private Path snapshot(int puts) throws Exception {
+    return snapshot(puts, i -> ("value" + i).getBytes(UTF_8));
+  }
+
+  private Path snapshot(int puts, IntFunction<byte[]> values) throws Exception {
     Path file = directory.resolve("snapshot" + puts + ".db");
     MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
     try (Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
       store.beginBatch();
       store.grantLease(7, 100);
       for (int i = 0; i < puts; i++) {
-        store.apply(Op.Put.of(("key" + i % 1_000).getBytes(UTF_8), ("value" + i).getBytes(UTF_8)));
+        store.apply(Op.Put.of(("key" + i % 1_000).getBytes(UTF_8), values.apply(i)));
       }
       store.commitBatch(puts, 3);
       try (StateFile state = new StateFile(store.snapshot(), "3.7.0");
@@ -265,6 +271,41 @@ class RestoreTest extends OwnDirectory {
     UtlRun.ok("snapshot restore", snapshot(50_000), "--data-dir", data);
     String found = UtlRun.ok("check", data);
     assertTrue(found.contains("index, ok, saved at revision 50001"), found);
+  }
+
+  @Test
+  void theFirstStartNeedNotReadAFewLargeValues() throws Exception {
+    byte[] value = new byte[1_200_000];
+    new Random(1).nextBytes(value);
+    Path data = directory.resolve("data");
+    UtlRun.ok(
+        "snapshot restore",
+        snapshot(15, i -> value),
+        "--data-dir",
+        data,
+        "--bump-revision=100",
+        "--mark-compacted");
+    String found = UtlRun.ok("check", data);
+    assertTrue(found.contains("index, ok, saved at revision 116"), found);
+  }
+
+  /** The import runs beside the verification, and may meet the damage first or not at all. */
+  @Test
+  void anyDamageIsReportedAsAWrongChecksumAndLeavesNothing() throws Exception {
+    byte[] good = Files.readAllBytes(snapshot(2_000));
+    long seed = Long.getLong("restore.seed", 20261229L);
+    Random random = new Random(seed);
+    Path data = directory.resolve("data");
+    for (int round = 0; round < (Boolean.getBoolean("test.all.variants") ? 200 : 10); round++) {
+      byte[] bytes = good.clone();
+      int page = random.nextInt(4, good.length / 4_096);
+      bytes[page * 4_096 + random.nextInt(round % 2 == 0 ? 32 : 4_096)] ^=
+          (byte) (1 << random.nextInt(8));
+      Path bad = Files.write(directory.resolve("bad.db"), bytes);
+      String why = UtlRun.refused("snapshot restore", bad, "--data-dir", data);
+      assertTrue(why.contains("SHA-256"), "seed " + seed + ": " + why);
+      assertFalse(Files.exists(data), "seed " + seed);
+    }
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -112,6 +113,14 @@ public final class SystemEnvironment implements Environment {
       String purpose = kind.name().toLowerCase(Locale.ROOT);
       chores.put(kind, background(purpose, 1, MAX_WAITING_MAINTENANCE, this.threads));
     }
+  }
+
+  /**
+   * Starts a thread for each task. For a few long tasks before a member exists, whose caller limits
+   * their number and waits for them.
+   */
+  public static Executor threadPerTask(String threadName) {
+    return task -> daemon(new Thread(task), threadName).start();
   }
 
   /** Returns a pool whose threads start on demand and end after 10 idle seconds. */

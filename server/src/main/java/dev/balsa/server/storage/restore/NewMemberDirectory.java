@@ -1,8 +1,9 @@
 package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.BulkLoadBackend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
-import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
@@ -15,6 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -121,11 +125,12 @@ final class NewMemberDirectory implements AutoCloseable {
     return encryption.disk();
   }
 
-  Backend openStore() {
-    return encryption.records().isEmpty()
-        ? RocksBackend.open(storeDirectory())
-        : EncryptedBackend.open(
-            () -> RocksBackend.open(storeDirectory()), encryption.records().get());
+  /** Opens the empty store, for a history that is written in order. */
+  Backend openStore(Executor workers) {
+    Optional<RecordCipher> cipher = encryption.records();
+    boolean encrypts = cipher.isPresent() && cipher.get().encrypts();
+    Supplier<Backend> raw = () -> BulkLoadBackend.open(storeDirectory(), encrypts, workers);
+    return cipher.isEmpty() ? raw.get() : EncryptedBackend.open(raw, cipher.get());
   }
 
   Path storeDirectory() {

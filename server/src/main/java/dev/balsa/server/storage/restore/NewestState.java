@@ -183,13 +183,15 @@ public final class NewestState {
       RestorePath path = paths.get(i);
       try (BackupFile backup =
           BackupFile.open(store, path.backup(), identities, config.dataDir().toAbsolutePath())) {
-        backup.verifyChecksum(RestoreProgress.NONE);
-        backup.checkPages(RestoreProgress.NONE);
-        Backend content = new BoltBackend(backup.bolt());
-        List<String> urls = peerUrls(content);
+        List<String> urls = new ArrayList<>();
+        RestoredMemberWriter.Finish verified =
+            state -> {
+              urls.addAll(peerUrls(new BoltBackend(backup.bolt())));
+              replay(archive, path, state);
+            };
         RestoredMemberWriter.Result result =
-            new RestoredMemberWriter(config, RestoreProgress.NONE, 0)
-                .run(content, bumpBy, state -> replay(archive, path, state));
+            new RestoredMemberWriter(config, RestoreProgress.NONE, true)
+                .run(backup, bumpBy, verified);
         return new Restored(result, source.id(), result.revision() - bumpBy, urls);
       } catch (IOException | MvccException | IllegalStateException e) {
         if (i + 1 == paths.size()) {

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.restore;
 
+import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.Backend;
@@ -8,6 +9,7 @@ import dev.balsa.raft.Entry;
 import dev.balsa.raft.HardState;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberJson;
@@ -18,6 +20,8 @@ import dev.balsa.wal.WalMetadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 
 /**
  * Creates the data directory of a member of a new cluster that starts with an existing state.
@@ -26,10 +30,10 @@ import java.util.List;
  * store covers all of them. So every member of the new cluster has the same log and state, whatever
  * log the state came from.
  *
- * @param estimatedRecords estimated number of records to import
+ * @param withChecksum whether the backup's SHA-256 is verified; its pages always are
  */
 public record RestoredMemberWriter(
-    RestoreConfig config, RestoreProgress progress, long estimatedRecords) {
+    RestoreConfig config, RestoreProgress progress, boolean withChecksum) {
 
   /** Changes the imported state before the members are written to it. */
   @FunctionalInterface
@@ -44,7 +48,6 @@ public record RestoredMemberWriter(
    * The result.
    *
    * @param membership with the final IDs
-   * @param records number of imported history records
    */
   public record Result(
       RestoreConfig config,
@@ -52,18 +55,17 @@ public record RestoredMemberWriter(
       long revision,
       long compactRevision,
       long keys,
-      long leases,
-      long records) {}
+      long leases) {}
 
   /**
-   * Imports a state and creates the directory, completely or not at all.
+   * Verifies and imports a backup, and creates the directory, completely or not at all.
    *
    * @param bumpBy how far to advance the revision; 0 for not at all
-   * @throws dev.balsa.mvcc.MvccException if the state is inconsistent
+   * @throws MvccException if the state is inconsistent
    */
-  public Result run(Backend state, long bumpBy, Finish finish) throws IOException {
+  public Result run(BackupFile backup, long bumpBy, Finish finish) throws IOException {
     try (NewMemberDirectory member = NewMemberDirectory.begin(config)) {
-      Result result = makeStore(member, state, bumpBy, finish);
+      Result result = makeStore(member, backup, bumpBy, finish);
       makeLog(member, result.membership());
       member.complete();
       return result;
@@ -74,19 +76,21 @@ public record RestoredMemberWriter(
    * Does the same without keeping the result, for callers that only need what {@code finish}
    * observes.
    */
-  public void dryRun(Backend state, Finish finish) throws IOException {
+  public void dryRun(BackupFile backup, Finish finish) throws IOException {
     try (NewMemberDirectory member = NewMemberDirectory.begin(config)) {
-      makeStore(member, state, 0, finish);
+      makeStore(member, backup, 0, finish);
     }
   }
 
-  private Result makeStore(NewMemberDirectory member, Backend state, long bumpBy, Finish finish)
+  private Result makeStore(NewMemberDirectory member, BackupFile backup, long bumpBy, Finish finish)
       throws IOException {
-    Backend backend = member.openStore();
-    try {
+    Executor workers = SystemEnvironment.threadPerTask("balsa-restore");
+    Backend backend = member.openStore(workers);
+    try (BackupVerification verification =
+        new BackupVerification(backup, withChecksum, progress, workers)) {
       boolean changes = finish != Finish.NOTHING;
-      long records = copy(state, backend, changes ? 0 : bumpBy);
-      Store store = check(backend, records);
+      Store store = copy(backup, verification, backend, changes ? 0 : bumpBy);
+      verification.await();
       finish.on(store);
       if (changes && bumpBy > 0) {
         StateImport.bump(backend, store.revision() + bumpBy);
@@ -96,27 +100,35 @@ public record RestoredMemberWriter(
       putMembers(store, identified.members());
       store.flush();
       StoreDirectory.saveIndex(member.disk(), member.storeDirectory(), store);
-      return new Result(
-          config,
-          identified,
-          store.view().revision(),
-          store.view().compactRevision(),
-          store.view().keyCount(),
-          store.leases().size(),
-          records);
-    } finally {
+      Result result =
+          new Result(
+              config,
+              identified,
+              store.view().revision(),
+              store.view().compactRevision(),
+              store.view().keyCount(),
+              store.leases().size());
       backend.close();
+      return result;
+    } finally {
+      backend.discard();
     }
   }
 
-  private long copy(Backend state, Backend backend, long bumpBy) {
-    try (RestoreProgress.Step step = progress.begin("importing", "revisions", estimatedRecords)) {
-      StateImport copy = new StateImport(state, backend, step);
-      long records = copy.run();
-      if (bumpBy > 0) {
-        copy.bump(bumpBy);
+  private Store copy(
+      BackupFile backup, BackupVerification verification, Backend backend, long bumpBy)
+      throws IOException {
+    long size = backup.sizeBytes();
+    try (RestoreProgress.Step step = progress.begin("importing", RestoreProgress.BYTES, size)) {
+      LongConsumer checked = step.andThen(bytes -> verification.failFast());
+      Store store = new StateImport(backup.bolt(), backend, checked).run(bumpBy);
+      step.accept(size);
+      return store;
+    } catch (IOException | RuntimeException e) {
+      if (!(e instanceof MvccException known && known.kind() == MvccException.Kind.STORAGE)) {
+        verification.await(); // if the file is damaged, that is the cause to report
       }
-      return records;
+      throw e;
     }
   }
 

@@ -1,12 +1,17 @@
 package dev.balsa.server.storage.restore;
 
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.Batch;
+import dev.balsa.mvcc.backend.ForwardingBackend;
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterState;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,11 +20,12 @@ import java.util.function.LongConsumer;
 
 /**
  * Copies a state from one backend into an empty one, except for what belongs to the old cluster:
- * its members, its applied index, its version.
+ * its members, its applied index, its version. The history is read once, for both the new backend
+ * and its key index.
  */
 final class StateImport {
 
-  private static final int MAX_BATCH_BYTES = 1 << 20;
+  private static final int MAX_BATCH_BYTES = 256 << 10;
   private static final byte[] SCHEDULED = bytes("scheduledCompactRev");
   private static final byte[] FINISHED = bytes("finishedCompactRev");
   private static final byte[] CLUSTER_VERSION = bytes("clusterVersion");
@@ -28,25 +34,91 @@ final class StateImport {
   private static final byte[] AUTOPILOT = bytes(ClusterState.AUTOPILOT);
   private static final int REVISION_BYTES = 17;
 
-  /** The spaces that are copied unchanged. */
+  /** The small spaces that are copied unchanged. */
   private static final List<Space> COPIED_SPACES =
-      List.of(Space.KEY, Space.LEASE, Space.ALARM, Space.AUTH, Space.AUTH_USERS, Space.AUTH_ROLES);
+      List.of(Space.LEASE, Space.ALARM, Space.AUTH, Space.AUTH_USERS, Space.AUTH_ROLES);
 
-  private final Backend from;
+  private final BoltBackend from;
   private final Backend to;
   private final LongConsumer progress;
   private final Batch batch = new Batch();
-  private long records;
+  private long copiedBytes;
   private long lastRevision;
 
-  StateImport(Backend from, Backend to, LongConsumer progress) {
-    this.from = from;
+  /**
+   * @param progress receives the bytes of the history that have been copied
+   */
+  StateImport(BoltFile from, Backend to, LongConsumer progress) {
+    this.from = new BoltBackend(from);
     this.to = to;
     this.progress = progress;
   }
 
-  /** Copies the state; returns the number of history records. */
-  long run() {
+  /**
+   * Copies the state, and opens a store on it.
+   *
+   * @param bumpBy how far to advance the revision, see {@link #bump}; 0 for not at all
+   */
+  Store run(long bumpBy) throws IOException {
+    copySmallSpaces();
+    byte[] bump = null;
+    if (bumpBy > 0) {
+      byte[] last = from.file().lastKey("key");
+      bump = revision(Math.max(lastRevision, last == null ? 0 : mainOf(last)) + bumpBy);
+      copy(Space.META, SCHEDULED, bump);
+    }
+    write();
+    CopyOnScan target = new CopyOnScan(bump);
+    Store store = Store.open(target, StoreConfig.DEFAULT);
+    if (!target.copied) {
+      throw new IllegalStateException("the store was opened without reading its history");
+    }
+    return store;
+  }
+
+  /** Serves the scan that builds the key index from the source, and copies what it visits. */
+  private final class CopyOnScan extends ForwardingBackend {
+
+    /** The key of the empty record that ends the history; null for none. */
+    private final byte[] bump;
+
+    private boolean copied;
+
+    CopyOnScan(byte[] bump) {
+      super(to);
+      this.bump = bump;
+    }
+
+    @Override
+    public void scan(Space space, byte[] start, byte[] end, Visitor index) {
+      if (copied || space != Space.KEY || start != null || end != null) {
+        super.scan(space, start, end, index);
+        return;
+      }
+      from.scan(
+          space,
+          null,
+          null,
+          (key, value) -> {
+            copiedBytes += key.length + value.length;
+            return add(key, value, index);
+          });
+      if (bump != null) {
+        add(bump, new byte[0], index);
+      }
+      StateImport.this.write();
+      copied = true;
+    }
+
+    private boolean add(byte[] key, byte[] value, Visitor index) {
+      if (!index.visit(key, value)) {
+        throw new IllegalStateException("the store stopped reading its history");
+      }
+      return copy(Space.KEY, key, value);
+    }
+  }
+
+  private void copySmallSpaces() {
     byte[] format = from.get(Space.META, FORMAT);
     try {
       if (ClusterFormat.decode(format) > ClusterFormat.FIRST) {
@@ -57,9 +129,6 @@ final class StateImport {
     }
     for (Space space : COPIED_SPACES) {
       from.scan(space, null, null, (key, value) -> copy(space, key, value));
-      if (space == Space.KEY) {
-        progress.accept(records);
-      }
     }
     from.scan(
         Space.CLUSTER,
@@ -82,16 +151,9 @@ final class StateImport {
     if (autopilot != null) {
       copy(Space.META, AUTOPILOT, AutopilotCodec.restored(autopilot));
     }
-    write();
-    return records;
   }
 
   private boolean copy(Space space, byte[] key, byte[] value) {
-    if (space == Space.KEY) {
-      lastRevision = mainOf(key);
-      records++;
-      progress.accept(records);
-    }
     batch.put(space, key, value);
     if (batch.sizeBytes() > MAX_BATCH_BYTES) {
       write();
@@ -103,6 +165,7 @@ final class StateImport {
     if (!batch.isEmpty()) {
       to.write(batch);
       batch.clear();
+      progress.accept(copiedBytes);
     }
   }
 
@@ -114,9 +177,8 @@ final class StateImport {
     return ByteBuffer.wrap(revision).getLong();
   }
 
-  /** Advances the current revision, see {@link #bump(Backend, long)}. */
-  void bump(long by) {
-    bump(to, lastRevision + by);
+  private static byte[] revision(long main) {
+    return ByteBuffer.allocate(REVISION_BYTES).putLong(main).put((byte) '_').putLong(0).array();
   }
 
   /**
@@ -124,8 +186,7 @@ final class StateImport {
    * client can confuse new changes with the history that it saw from the old cluster.
    */
   static void bump(Backend state, long toRevision) {
-    byte[] revision =
-        ByteBuffer.allocate(REVISION_BYTES).putLong(toRevision).put((byte) '_').putLong(0).array();
+    byte[] revision = revision(toRevision);
     Batch batch = new Batch();
     batch.put(Space.KEY, revision, new byte[0]);
     batch.put(Space.META, SCHEDULED, revision);

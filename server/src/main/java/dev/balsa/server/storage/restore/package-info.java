@@ -12,5 +12,9 @@
  * end, so a server never starts on the remains of an interrupted attempt. Imported data is checked
  * as a server checks it at startup: every revision is in its place, and the versions of each key
  * are consecutive.
+ *
+ * <p>One thread reads the history and builds the key index, others write the table files, and
+ * {@code BackupVerification} checks the file meanwhile. Nothing is applied to the state before that
+ * check has passed.
  */
 package dev.balsa.server.storage.restore;

@@ -33,6 +33,9 @@ final class IndexFile implements SavedIndex {
   /** Fewer records than this are read in a tenth of a second at the start. */
   static final long MIN_RECORDS = 50_000;
 
+  /** So are files of this size, however few records they have. */
+  static final long MIN_BYTES = 16L << 20;
+
   /** With fewer new revisions than this, the index is not saved at a stop. */
   private static final long MIN_REVISIONS_AT_STOP = 10_000;
 
@@ -56,7 +59,8 @@ final class IndexFile implements SavedIndex {
   private volatile long savedVersions;
 
   /**
-   * @param minRecords the index of a store with fewer records is never saved
+   * @param minRecords the index of a store with fewer records is not saved, unless it has been
+   *     before
    */
   IndexFile(Disk disk, Path directory, long minRecords) {
     this.disk = disk;
@@ -127,9 +131,7 @@ final class IndexFile implements SavedIndex {
 
   /** Whether the index must be saved before a compaction at this revision, to remain usable. */
   boolean isDueBefore(long compactRevision, View view) {
-    return savedRevision > 0
-        && savedRevision < compactRevision
-        && view.versionCount() >= minRecords;
+    return savedRevision > 0 && savedRevision < compactRevision;
   }
 
   /** Whether saving it now makes the next start faster. */

@@ -129,7 +129,7 @@ public final class StoreDirectory implements StoreLocation {
    */
   public static void saveIndex(Disk disk, Path directory, Store store) throws IOException {
     IndexFile file = new IndexFile(disk, directory, IndexFile.MIN_RECORDS);
-    if (file.isDueAtStop(store.view())) {
+    if (file.isDueAtStop(store.view()) || store.sizeBytes() >= IndexFile.MIN_BYTES) {
       file.save(store);
     }
   }
