@@ -14,6 +14,7 @@ import dev.balsa.api.StatusResponse;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,6 +185,16 @@ public final class Maintenance {
    *     writing to the stream fails
    */
   public Reply<Long> snapshot(OutputStream out) {
-    return new SnapshotDownload(calls, out).begin(SnapshotRequest.getDefaultInstance());
+    return snapshot(out, totalBytes -> {});
+  }
+
+  /**
+   * As {@link #snapshot(OutputStream)}, for a caller that shows progress.
+   *
+   * @param onSize receives the size without the hash, on the client's executor. While a server
+   *     measures a large store, it receives a growing lower bound every few seconds.
+   */
+  public Reply<Long> snapshot(OutputStream out, LongConsumer onSize) {
+    return new SnapshotDownload(calls, out, onSize).begin(SnapshotRequest.getDefaultInstance());
   }
 }

@@ -12,23 +12,27 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Downloads a snapshot in chunks. The next one is requested when the previous one is written. */
 final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
 
   private final ClientRuntime calls;
   private final OutputStream out;
+  private final LongConsumer onSize;
   private final Reply<Long> done = new Reply<>();
   private final Consumer<Throwable> abort = this::abort;
   private Endpoint endpoint;
   private ClientCall<SnapshotRequest, SnapshotResponse> call;
   private long bytes;
+  private long size;
   private boolean writing;
   private Status closed;
 
-  SnapshotDownload(ClientRuntime calls, OutputStream out) {
+  SnapshotDownload(ClientRuntime calls, OutputStream out, LongConsumer onSize) {
     this.calls = calls;
     this.out = out;
+    this.onSize = onSize;
   }
 
   Reply<Long> begin(SnapshotRequest request) {
@@ -102,15 +106,20 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       writing = true;
     }
     try {
-      calls.execute(1, null, () -> write(piece.getBlob()));
+      calls.execute(1, null, () -> write(piece.getBlob(), piece.getRemainingBytes()));
     } catch (Throwable thrown) {
       Recovery.run(abort, thrown);
     }
   }
 
   /** Never throws, because a chunk must not be written again. */
-  private void write(ByteString blob) {
+  private void write(ByteString blob, long remainingBytes) {
     try {
+      long announced = bytes + blob.size() + remainingBytes;
+      if (announced > size && (remainingBytes > 0 || bytes == 0)) { // not the hash
+        size = announced;
+        onSize.accept(size);
+      }
       blob.writeTo(out);
       bytes += blob.size();
       synchronized (this) {

@@ -18,6 +18,11 @@ public final class BoltLayout {
     builder.add(key, null, valueBytes);
   }
 
+  /** A lower bound of the size of the file; exact after {@link #finish}. */
+  public long sizeBytes() {
+    return builder.pages() * BoltFormat.PAGE_BYTES;
+  }
+
   /** The computed layout. */
   public BoltPlan finish() {
     return builder.finish();

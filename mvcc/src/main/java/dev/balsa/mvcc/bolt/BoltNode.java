@@ -7,10 +7,13 @@ import java.util.List;
 
 /**
  * A node of a tree while it is being filled, or only measured. It takes elements until its pages
- * are full; a single element may need more than one page, and the rest of the last page is then
- * filled, too.
+ * are nearly full, and grows by further pages until then: a node for each record of 9 KB would
+ * leave a quarter of the file empty.
  */
 final class BoltNode {
+
+  /** A leaf may end once no more than {@code 1 / UNUSED_DIVISOR} of it is unused. */
+  private static final int UNUSED_DIVISOR = 16;
 
   private final boolean leaf;
 
@@ -35,10 +38,12 @@ final class BoltNode {
     return firstKey;
   }
 
-  /** Whether one more element fits without another page; an empty node takes any element. */
+  /** Whether one more element belongs into this node; an empty node takes any element. */
   boolean hasRoom(int keyBytes, int valueBytes) {
     long needed = BoltFormat.ELEMENT_BYTES + (long) keyBytes + valueBytes;
-    return count == 0 || usedBytes + needed <= (long) pages() * BoltFormat.PAGE_BYTES;
+    long size = (long) pages() * BoltFormat.PAGE_BYTES;
+    long unused = size - usedBytes;
+    return count == 0 || needed <= unused || (leaf && unused > size / UNUSED_DIVISOR);
   }
 
   void add(byte[] key, byte[] value, int valueBytes) {

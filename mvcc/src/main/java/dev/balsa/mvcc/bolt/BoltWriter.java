@@ -1,6 +1,7 @@
 package dev.balsa.mvcc.bolt;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -27,10 +28,16 @@ public final class BoltWriter {
   public BoltWriter(BoltPlan plan, Consumer<byte[]> sink) {
     this.plan = plan;
     this.builder = new TreeBuilder(FIRST_TREE_PAGE, sink::accept);
-    sink.accept(meta(0));
-    sink.accept(meta(1));
+    sink.accept(meta(0, plan.pages()));
+    sink.accept(meta(1, plan.pages()));
     sink.accept(emptyFreeList());
     sink.accept(root());
+  }
+
+  /** The first bytes of every file, up to its number of pages. */
+  public static byte[] commonPrefix() {
+    byte[] one = meta(0, 1);
+    return Arrays.copyOf(one, Arrays.mismatch(one, meta(0, 2)));
   }
 
   /** Starts a bucket; names must ascend in unsigned byte order. */
@@ -73,7 +80,7 @@ public final class BoltWriter {
     return bytes;
   }
 
-  private byte[] meta(int number) {
+  private static byte[] meta(int number, long pages) {
     byte[] bytes = new byte[BoltFormat.PAGE_BYTES];
     ByteBuffer page = BoltFormat.littleEndian(bytes);
     BoltFormat.header(page, number, BoltFormat.META, 0, 0);
@@ -82,7 +89,7 @@ public final class BoltWriter {
         .putInt(BoltFormat.VERSION)
         .putInt(BoltFormat.PAGE_BYTES)
         .putInt(0);
-    page.putLong(ROOT_PAGE).putLong(0).putLong(FREE_LIST_PAGE).putLong(plan.pages());
+    page.putLong(ROOT_PAGE).putLong(0).putLong(FREE_LIST_PAGE).putLong(pages);
     page.putLong(number);
     int content = page.position() - BoltFormat.PAGE_HEADER_BYTES;
     page.putLong(BoltFormat.checksum(page, BoltFormat.PAGE_HEADER_BYTES, content));

@@ -65,6 +65,11 @@ final class TreeBuilder {
     leaf.add(key, value, valueBytes);
   }
 
+  /** The number of pages before the open nodes. */
+  long pages() {
+    return nextPage;
+  }
+
   BoltPlan finish() {
     endBucket();
     bucketName = null;

@@ -86,6 +86,8 @@ class BoltRoundTripTest {
     file.check(pages -> {});
     for (Map.Entry<String, NavigableMap<byte[], byte[]>> bucket : content.entrySet()) {
       List<byte[]> keys = new ArrayList<>(bucket.getValue().keySet());
+      assertArrayEquals(
+          keys.isEmpty() ? null : bucket.getValue().lastKey(), file.lastKey(bucket.getKey()));
       byte[] from = new byte[] {(byte) random.nextInt(256), (byte) random.nextInt(256)};
       for (byte[] start : Arrays.asList(null, from, keys.isEmpty() ? from : keys.get(0))) {
         BoltCursor cursor = file.cursor(bucket.getKey(), start);
@@ -227,6 +229,34 @@ class BoltRoundTripTest {
       try (BoltFile file = BoltFile.open(path)) {
         assertContent(content, file, new Random(SEED));
       }
+    }
+  }
+
+  private static byte[] fileOf(int count, int valueBytes) {
+    NavigableMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
+    for (int i = 0; i < count; i++) {
+      records.put(("key" + i).getBytes(UTF_8), new byte[valueBytes]);
+    }
+    return write(Map.of("key", records));
+  }
+
+  @Test
+  void aFileIsAtMostATenthLargerThanItsLargeValues() {
+    for (int bytes : List.of(1_400, 2_100, 4_100, 9_500, 17_000)) {
+      assertTrue(fileOf(1_000, bytes).length < 1_100 * bytes, "values of " + bytes + " bytes");
+    }
+  }
+
+  @Test
+  void aLargeNodeIsReadOnlyIfItsSizeMatchesItsElements() throws IOException {
+    byte[] bytes = fileOf(3, 1_500_000);
+    Path path = directory.resolve("large.db");
+    try (BoltFile file = BoltFile.open(Files.write(path, bytes))) {
+      assertEquals(Map.of("key", 3L), file.check(pages -> {}));
+    }
+    BoltFormat.littleEndian(bytes).putInt(4 * BoltFormat.PAGE_BYTES + 12, 1_000);
+    try (BoltFile file = BoltFile.open(Files.write(path, bytes))) {
+      assertThrows(BoltDamagedException.class, () -> file.cursor("key", null));
     }
   }
 }

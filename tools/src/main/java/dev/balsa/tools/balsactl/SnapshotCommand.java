@@ -4,8 +4,9 @@ import dev.balsa.client.BalsaException;
 import dev.balsa.tools.output.Sizes;
 import dev.balsa.wal.disk.BackupDisk;
 import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.DiskFile;
+import dev.balsa.wal.disk.DiskOutputStream;
 import dev.balsa.wal.disk.FileDisk;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -38,10 +39,11 @@ final class SnapshotCommand extends CtlCommand {
     Path part = Path.of(arguments.get(0) + ".part");
     Files.deleteIfExists(part);
     // Readable by the owner only: it holds secrets.
-    new FileDisk().open(part, Disk.Access.CREATE).close();
-    try (FileOutputStream out = new FileOutputStream(part.toFile())) {
-      client().maintenance().snapshot(new Counted(out)).await();
-      out.getChannel().force(true);
+    try (DiskFile out = new FileDisk().open(part, Disk.Access.CREATE)) {
+      // It syncs in steps, so that a member on the same disk does not wait for the whole file.
+      Counted counted = new Counted(new DiskOutputStream(out));
+      client().maintenance().snapshot(counted, counted::measured).await();
+      out.sync();
     } catch (BalsaException | UncheckedIOException e) {
       Files.deleteIfExists(part);
       throw new UserError(UserError.FAILED, "failed to save snapshot: " + e.getMessage());
@@ -71,9 +73,17 @@ final class SnapshotCommand extends CtlCommand {
     private final OutputStream out;
     private long bytes;
     private long shown;
+    private long total;
 
     private Counted(OutputStream out) {
       this.out = out;
+    }
+
+    void measured(long totalBytes) {
+      total = totalBytes;
+      if (total >= STEP_BYTES) {
+        terminal().progress(Sizes.text(total) + " measured");
+      }
     }
 
     @Override
@@ -87,7 +97,7 @@ final class SnapshotCommand extends CtlCommand {
       bytes += length;
       if (bytes - shown >= STEP_BYTES) {
         shown = bytes;
-        terminal().progress(Sizes.text(bytes) + " saved");
+        terminal().progress(Sizes.text(bytes) + " of " + Sizes.text(total) + " saved");
       }
     }
   }

@@ -1,8 +1,5 @@
 package dev.balsa.server.api.services;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import dev.balsa.api.SnapshotResponse;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StreamCall;
@@ -25,18 +22,21 @@ final class SnapshotStream {
 
   private static final Log LOG = Log.of(SnapshotStream.class);
 
-  /** The same as in etcd. */
-  private static final int BLOB_BYTES = 32 << 10;
-
   private static final double NANOS_PER_SECOND = 1e9;
   private static final int RECORDS_PER_STEP = 2_000;
-  private static final int BLOBS_PER_STEP = 16;
+
+  /**
+   * Sent at once, because waiting for the transport costs two thread switches. With more, Netty's
+   * pool allocates a new chunk again and again.
+   */
+  private static final int BLOBS_PER_STEP = 8;
 
   private final ApiContext context;
   private final StreamCall call;
   private final StateFile file;
   private final MessageDigest sha256;
-  private final byte[] buffer = new byte[BLOB_BYTES];
+  private final SnapshotResponses responses;
+  private final byte[] buffer = new byte[BLOBS_PER_STEP * SnapshotResponses.BLOB_BYTES];
 
   /** Calls of {@link #proceed} not yet handled; the call that raises it from 0 starts the work. */
   private final AtomicInteger wanted = new AtomicInteger();
@@ -57,13 +57,18 @@ final class SnapshotStream {
 
   private boolean measured;
   private boolean closed;
-  private long remainingBytes;
+
+  /** The bytes in the buffer, which is filled while the transport sends the previous ones. */
+  private int buffered;
 
   private SnapshotStream(ApiContext context, StreamCall call) {
     this.context = context;
     this.call = call;
     this.streamStartNanos = context.clock().nanoTime();
     this.file = new StateFile(context.maintenance().pin(), context.settings().serverVersion());
+    this.responses =
+        new SnapshotResponses(
+            call, context.clock(), context.settings().serverVersion(), file.measuredBytes());
     try {
       this.sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -74,6 +79,7 @@ final class SnapshotStream {
   static SnapshotStream start(ApiContext context, StreamCall call) {
     SnapshotStream flow = new SnapshotStream(context, call);
     call.onEnd(flow::proceed);
+    flow.responses.startTimer();
     flow.proceed();
     return flow;
   }
@@ -138,7 +144,7 @@ final class SnapshotStream {
     if (pauseNanos == 0) {
       return false;
     }
-    paused = true; // set before the event loop can call rested()
+    paused = true; // set before the event loop can call resume()
     if (call.loop().runLater(this::resume, pauseNanos)) {
       return true;
     }
@@ -153,46 +159,27 @@ final class SnapshotStream {
 
   private boolean measure() {
     measured = !file.measure(RECORDS_PER_STEP);
+    responses.measured(file.measuredBytes());
     if (measured) {
-      begin();
+      LOG.info("sending database snapshot to client", "total-bytes", file.sizeBytes());
     }
     return true;
   }
 
   private boolean sendBlobs() {
-    for (int i = 0; i < BLOBS_PER_STEP && call.isReady(); i++) {
-      sendBlob();
+    if (!call.isReady()) {
+      return false;
     }
-    return call.isReady();
-  }
-
-  private void begin() {
-    remainingBytes = file.sizeBytes();
-    LOG.info("sending database snapshot to client", "total-bytes", remainingBytes);
-  }
-
-  private void sendBlob() {
-    int count = file.read(buffer);
-    if (count > 0) {
-      sha256.update(buffer, 0, count);
-      remainingBytes -= count;
-      send(
-          UnsafeByteOperations.unsafeWrap(buffer, 0, count)); // serialized before this call returns
-    } else {
-      send(ByteString.copyFrom(sha256.digest()));
+    responses.sendContent(buffer, buffered);
+    buffered = file.read(buffer);
+    sha256.update(buffer, 0, buffered);
+    if (buffered == 0) {
+      responses.sendChecksum(sha256.digest());
       LOG.info("sent database snapshot to client", "total-bytes", file.sizeBytes());
       double nanos = context.clock().nanoTime() - streamStartNanos;
       context.metrics().disk.backendSnapshotSeconds.observe(nanos / NANOS_PER_SECOND);
       call.end(Status.OK);
     }
-  }
-
-  private void send(ByteString blob) {
-    call.send(
-        SnapshotResponse.newBuilder()
-            .setRemainingBytes(remainingBytes)
-            .setBlob(blob)
-            .setVersion(context.settings().serverVersion())
-            .build());
+    return call.isReady();
   }
 }

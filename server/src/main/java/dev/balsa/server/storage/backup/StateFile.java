@@ -26,6 +26,9 @@ import java.util.Deque;
  */
 public final class StateFile implements AutoCloseable {
 
+  /** Limits a step of the first pass if the records are large. */
+  private static final long MAX_STEP_BYTES = 2L << 20;
+
   private final BackendSnapshot snapshot;
   private final String version;
 
@@ -57,12 +60,18 @@ public final class StateFile implements AutoCloseable {
 
   /** Measures the next records; false when all have been measured and the size is known. */
   public boolean measure(int maxRecords) {
-    for (int i = 0; plan == null && i < maxRecords; i++) {
+    long endBytes = measuredBytes() + MAX_STEP_BYTES;
+    for (int i = 0; plan == null && i < maxRecords && measuredBytes() < endBytes; i++) {
       if (!measuring.step()) {
         plan = layout.finish();
       }
     }
     return plan == null;
+  }
+
+  /** The size of the file as far as it has been measured; never 0. */
+  public long measuredBytes() {
+    return layout.sizeBytes();
   }
 
   /**

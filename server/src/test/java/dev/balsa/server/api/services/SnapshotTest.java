@@ -27,9 +27,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +116,34 @@ class SnapshotTest {
           List.copyOf(meta.keySet()));
       assertEquals("3.7.0", new String(meta.get("storageVersion"), UTF_8));
     }
+  }
+
+  @Test
+  @Tag("extended") // the server lets five seconds pass
+  void aSnapshotThatIsHeldUpIsNotSilentAndStaysIntact() throws Exception {
+    put("key", 100_000);
+    CompletableFuture<Void> heard = new CompletableFuture<>();
+    server.replica.execute(heard::join);
+    server.replica.execute(heard::join); // both background threads are busy
+    Iterator<SnapshotResponse> responses =
+        maintenance
+            .withDeadlineAfter(60, TimeUnit.SECONDS)
+            .snapshot(SnapshotRequest.getDefaultInstance());
+    ByteArrayOutputStream received = new ByteArrayOutputStream();
+    try {
+      SnapshotResponse first = responses.next();
+      assertTrue(first.getRemainingBytes() > 0);
+      assertEquals(1, first.getBlob().size());
+      first.getBlob().writeTo(received);
+    } finally {
+      heard.complete(null);
+    }
+    responses.forEachRemaining(next -> received.writeBytes(next.getBlob().toByteArray()));
+    ByteArrayOutputStream undisturbed = new ByteArrayOutputStream();
+    maintenance
+        .snapshot(SnapshotRequest.getDefaultInstance())
+        .forEachRemaining(next -> undisturbed.writeBytes(next.getBlob().toByteArray()));
+    assertArrayEquals(undisturbed.toByteArray(), received.toByteArray());
   }
 
   @Test

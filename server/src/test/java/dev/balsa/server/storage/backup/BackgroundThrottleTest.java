@@ -11,16 +11,16 @@ class BackgroundThrottleTest {
   private final BackgroundThrottle throttle = new BackgroundThrottle();
 
   @Test
-  void pausesTwiceAsLongAsItWorked() {
-    assertEquals(10 * MILLI, throttle.worked(5 * MILLI));
-    assertEquals(6 * MILLI, throttle.worked(3 * MILLI));
+  void pausesAsLongAsItWorked() {
+    assertEquals(5 * MILLI, throttle.worked(5 * MILLI));
+    assertEquals(3 * MILLI, throttle.worked(3 * MILLI));
   }
 
   @Test
   void accumulatesShortPauses() {
-    assertEquals(0, throttle.worked(MILLI / 4));
-    assertEquals(MILLI, throttle.worked(MILLI / 4));
-    assertEquals(0, throttle.worked(MILLI / 4));
+    assertEquals(0, throttle.worked(MILLI / 2));
+    assertEquals(MILLI, throttle.worked(MILLI / 2));
+    assertEquals(0, throttle.worked(MILLI / 2));
   }
 
   @Test

@@ -358,7 +358,7 @@ class BackupAgentTest {
   }
 
   @Test
-  void aBackupPausesTwiceAsLongAsItWorks() throws Exception {
+  void aBackupPausesAsLongAsItWorks() throws Exception {
     for (int i = 0; i < 1_000; i++) {
       put();
     }
@@ -367,7 +367,7 @@ class BackupAgentTest {
     int rests = 0;
     run(agent);
     while (metrics.taken.get() == 0) {
-      environment.advance(2 * writeNanos - 1);
+      environment.advance(writeNanos - 1);
       assertEquals(0, agent.doWork(environment.clock().nanoTime()), "it still rests");
       environment.advance(1);
       assertEquals(environment.clock().nanoTime(), agent.deadlineNanos());

@@ -1,0 +1,116 @@
+package dev.balsa.server.api.services;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.balsa.api.SnapshotResponse;
+import dev.balsa.mvcc.bolt.BoltWriter;
+import dev.balsa.server.api.calls.StreamCall;
+import dev.balsa.server.api.wire.MessageBatch;
+import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.platform.env.Clock;
+
+/**
+ * Sends the messages of a snapshot, and keeps the call alive. A bbolt file has its size in the
+ * first page, so a large store is read for minutes before that is complete, but proxies close a
+ * call that is silent for 60 s. The bytes before the size are therefore sent one by one meanwhile.
+ * Empty messages are the last resort, because their JSON lacks the field that scripts read.
+ * Thread-safe.
+ */
+final class SnapshotResponses {
+
+  private static final long TIMER_NANOS = 1_000_000_000L;
+  private static final long PROGRESS_NANOS = 5 * TIMER_NANOS;
+  private static final long MAX_SILENCE_NANOS = 45 * TIMER_NANOS;
+
+  /**
+   * Slightly less than etcd's 32 KiB, so that a whole message fits into that size. For a larger
+   * one, Go's gRPC client clears a buffer of 1 MiB.
+   */
+  static final int BLOB_BYTES = 31 << 10;
+
+  private final StreamCall call;
+  private final Clock clock;
+  private final String version;
+  private final byte[] prefix = BoltWriter.commonPrefix();
+
+  // ---- Guarded by this.
+
+  private final MessageBatch batch = new MessageBatch();
+  private long sentNanos;
+
+  private long totalBytes;
+  private long sentBytes;
+
+  /** The bytes that were sent ahead of the first {@link #sendContent}, which skips them. */
+  private int aheadBytes;
+
+  SnapshotResponses(StreamCall call, Clock clock, String version, long minBytes) {
+    this.call = call;
+    this.clock = clock;
+    this.version = version;
+    this.sentNanos = clock.nanoTime();
+    this.totalBytes = minBytes;
+  }
+
+  /** Keeps the call alive from its event loop, if it has one: background threads may be busy. */
+  void startTimer() {
+    if (!call.isEnded()) {
+      call.loop().runLater(this::startTimer, TIMER_NANOS);
+      keepAlive();
+    }
+  }
+
+  /** Sets the size of the file as far as it is known. */
+  synchronized void measured(long bytes) {
+    totalBytes = bytes;
+    keepAlive();
+  }
+
+  private synchronized void keepAlive() {
+    long silence = call.isReady() ? clock.nanoTime() - sentNanos : 0;
+    if (silence >= PROGRESS_NANOS && sentBytes < prefix.length) {
+      sentBytes++;
+      send(ByteString.copyFrom(prefix, aheadBytes++, 1));
+    } else if (silence >= MAX_SILENCE_NANOS && sentBytes < totalBytes) {
+      send(ByteString.EMPTY);
+    }
+  }
+
+  /** Sends the next pages of the file; the caller may reuse the array. */
+  synchronized void sendContent(byte[] bytes, int count) {
+    batch.clear();
+    for (int at = aheadBytes; at < count; at += BLOB_BYTES) {
+      int length = Math.min(BLOB_BYTES, count - at);
+      sentBytes += length;
+      aheadBytes = 0;
+      ByteString blob = UnsafeByteOperations.unsafeWrap(bytes, at, length);
+      if (call.acceptsBatches()) {
+        batch.add(message(blob));
+      } else {
+        send(blob);
+      }
+    }
+    if (batch.messages() > 0) {
+      sentNanos = clock.nanoTime();
+      call.send(batch);
+    }
+  }
+
+  synchronized void sendChecksum(byte[] sha256) {
+    send(ByteString.copyFrom(sha256));
+  }
+
+  private void send(ByteString blob) {
+    sentNanos = clock.nanoTime();
+    call.send(message(blob));
+  }
+
+  private WireMessage message(ByteString blob) {
+    return WireMessage.of(
+        SnapshotResponse.newBuilder()
+            .setRemainingBytes(totalBytes - sentBytes)
+            .setBlob(blob)
+            .setVersion(version)
+            .build());
+  }
+}
