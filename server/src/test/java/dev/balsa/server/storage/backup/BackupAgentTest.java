@@ -374,7 +374,7 @@ class BackupAgentTest {
       run(agent);
       rests++;
     }
-    int writes = (content(backups().get(0)).length - SHA_BYTES) / (256 << 10);
+    int writes = (content(backups().get(0)).length - SHA_BYTES - 1) / (256 << 10) + 1;
     assertEquals(writes, rests, "one after each, but none after the checksum's");
   }
 
