@@ -119,7 +119,7 @@ public final class BoltFile implements Closeable {
   public static BoltFile open(Path path, Source source) throws IOException {
     try {
       return new BoltFile(path, source);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       source.close();
       throw e;
     }

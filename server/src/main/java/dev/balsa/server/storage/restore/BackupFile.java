@@ -106,7 +106,7 @@ public final class BackupFile implements Closeable {
       } else {
         decrypt(path, in, identities, plain);
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       plain.close();
       throw e;
     }

@@ -79,7 +79,7 @@ final class NewMemberDirectory implements AutoCloseable {
     try {
       member.prepare(config.encryption());
       return member;
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       member.close();
       throw e;
     }

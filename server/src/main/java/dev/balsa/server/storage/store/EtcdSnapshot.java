@@ -43,7 +43,7 @@ public record EtcdSnapshot(StateFile file, SnapshotMetadata mark, ClusterSnapsho
         more = file.measure(RECORDS_PER_STEP);
       }
       return new EtcdSnapshot(file, mark, cluster);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       file.close();
       throw e;
     }
