@@ -47,7 +47,7 @@ enum ClientBug {
   LEASE_LEAKED("ownerless-lease", WorkloadKind.REGISTRATION, ClientBug::leakedLease),
   CACHE_HEARS_NOTHING("cache-differs", WorkloadKind.CACHE, ClientBug::lostEvents),
   ENDPOINT_WITHOUT_LEASE("registration", WorkloadKind.REGISTRATION, ClientBug::leaseNotSent),
-  TWO_JOB_LEADERS("two-holders", WorkloadKind.JOB, ClientBug::unseenHolders),
+  TWO_JOB_LEADERS("job-repeat", WorkloadKind.JOB, ClientBug::unseenHolders),
   ATTEMPTS_FORGOTTEN("job-repeat", WorkloadKind.JOB, RecipeBugs::attemptsForgotten),
   RECORD_AHEAD("job-missed", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(12)),
   RECORD_BEHIND("job-order", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(-12)),
@@ -175,7 +175,8 @@ enum ClientBug {
                 queue -> {
                   long own = real.getHeader().getRevision();
                   var keys =
-                      queue.getKvsList().stream().filter(kv -> kv.getCreateRevision() == own);
+                      queue.getKvsList().stream()
+                          .filter(kv -> kv.getLease() == 0 || kv.getCreateRevision() == own);
                   return queue.toBuilder().clearKvs().addAllKvs(keys.toList()).build();
                 }));
   }
