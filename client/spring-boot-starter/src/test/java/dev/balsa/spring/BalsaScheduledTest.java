@@ -154,4 +154,20 @@ class BalsaScheduledTest {
       assertTrue(message.contains("@BalsaScheduled on void") && message.contains(cause), message);
     }
   }
+
+  @Test
+  void jobsKeepTheJvmAliveUntilTheApplicationStops() throws Exception {
+    List<Thread> threads;
+    try (var context = application("", Report.class)) {
+      context.refresh();
+      threads =
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(each -> !each.isDaemon() && each.getName().startsWith("balsa-job"))
+              .toList();
+    }
+    assertFalse(threads.isEmpty());
+    for (Thread each : threads) {
+      each.join();
+    }
+  }
 }

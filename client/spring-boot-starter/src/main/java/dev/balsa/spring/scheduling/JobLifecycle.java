@@ -33,6 +33,8 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle {
   /** Null while this is stopped. */
   private List<ScheduledJob> jobs;
 
+  private CompletableFuture<Void> stopping = new CompletableFuture<>();
+
   JobLifecycle(ConfigurableListableBeanFactory beans, Duration stopTimeout) {
     this.beans = beans;
     this.stopTimeout = stopTimeout;
@@ -97,7 +99,18 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle {
     if (jobs == null) {
       jobs = new ArrayList<>();
       methods.values().forEach(each -> jobs.add(each.start()));
+      if (!jobs.isEmpty()) {
+        keepJvmAlive();
+      }
     }
+  }
+
+  /** As with {@code @Scheduled}, an application that has nothing but jobs must keep running. */
+  private void keepJvmAlive() {
+    stopping = new CompletableFuture<>();
+    Thread thread = new Thread(stopping::join, "balsa-jobs-keep-alive");
+    thread.setDaemon(false);
+    thread.start();
   }
 
   @Override
@@ -119,6 +132,7 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle {
   private synchronized CompletableFuture<Void> closeAll() {
     List<ScheduledJob> open = jobs == null ? List.of() : jobs;
     jobs = null;
+    stopping.complete(null);
     return CompletableFuture.allOf(
         open.stream()
             .map(
