@@ -10,7 +10,7 @@ import dev.balsa.mvcc.KeyValue;
 final class Change {
 
   /** Approximate heap size of an event's objects without its bytes. */
-  private static final int EVENT_OVERHEAD_BYTES = 160;
+  static final int EVENT_OVERHEAD_BYTES = 160;
 
   private static final Object NOTHING = new Object();
 

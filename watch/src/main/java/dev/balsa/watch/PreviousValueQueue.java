@@ -48,13 +48,17 @@ final class PreviousValueQueue implements WatchSink {
 
   @Override
   public boolean isReady() {
-    // Previous values usually double the size.
-    return isEmpty() ? transport.isReady() : 2 * pendingBytes < reader.windowBytes();
+    // Reads go on while the transport is busy. Previous values usually double the size.
+    return 2 * pendingBytes < reader.windowBytes();
+  }
+
+  private boolean canSendDirectly() {
+    return isEmpty() && ended.isEmpty() && transport.isReady();
   }
 
   @Override
   public void send(WatchMessage message) {
-    if (isEmpty() && ended.isEmpty()) {
+    if (canSendDirectly()) {
       transport.send(message);
     } else {
       add(new PendingMessage(message, null, Long.MAX_VALUE));
@@ -63,7 +67,7 @@ final class PreviousValueQueue implements WatchSink {
 
   @Override
   public void sendEvents(long revision, long watchId, EventBatch batch) {
-    if (isEmpty() && ended.isEmpty()) {
+    if (canSendDirectly()) {
       transport.sendEvents(revision, watchId, batch);
     } else {
       WatchSink.super.sendEvents(revision, watchId, batch);

@@ -65,8 +65,12 @@ final class PreviousValueReader {
     }
   }
 
-  /** Delivers the results of a finished round, or throws its failure; returns the work done. */
-  int collect() {
+  /**
+   * Delivers the results of a finished round, or throws its failure; returns the work done.
+   *
+   * @param toleratedLag how many revisions a stream may lose before the writers are slowed down
+   */
+  int collect(long toleratedLag) {
     if (round == null) {
       return 0;
     } else if (round.failure instanceof RuntimeException failure) {
@@ -74,7 +78,7 @@ final class PreviousValueReader {
     } else if (round.failure instanceof Error failure) {
       throw failure;
     } else if (round.results == null) {
-      return assist();
+      return assist(toleratedLag);
     }
     for (int i = 0; i < round.queues.size(); i++) {
       round.queues.get(i).accept(round.requests.get(i), round.results.get(i));
@@ -87,9 +91,9 @@ final class PreviousValueReader {
    * Back pressure: if the background reads are slower than the writes, the hub's thread reads, too.
    * Otherwise a watcher would end as compacted, however fast its client is.
    */
-  private int assist() {
+  private int assist(long toleratedLag) {
     for (PreviousValueQueue queue : waiting) {
-      if (queue.isStarved(config.catchUpRevisions())) {
+      if (queue.isStarved(toleratedLag)) {
         Request request = queue.nextRequest();
         waiting.remove(queue); // the others go first next time
         queue.accept(request, new PreviousValueRead(history, config).complete(request));

@@ -12,7 +12,8 @@ package dev.balsa.watch;
  * @param progressIntervalMillis how often an idle watcher gets a progress message, if it requested
  *     them; each stream adds up to a tenth, so that they are not all sent at once
  * @param catchUpRevisions maximum number of revisions that one call of {@link WatchHub#doWork}
- *     reads
+ *     reads; with {@link WatchHub#readInBackground}, more in proportion to the writes that lagging
+ *     watchers have just missed
  * @param catchUpBytes approximate number of bytes of events that one call of {@link
  *     WatchHub#doWork} reads or sends; a revision is never split, so the last one may exceed it
  * @param messageBytes size at which a message with past events is complete; a revision is never

@@ -23,6 +23,9 @@ public final class WatchHub {
   /** How many watchers of a stream one step checks for progress messages. */
   private static final int PROGRESS_STEP = 64;
 
+  /** Catching up may read and send this many times what was written meanwhile. */
+  private static final int CATCH_UP_FACTOR = 3;
+
   /** A watcher, and its places in the tables of its stream. */
   private static final int WATCHER_BYTES = 84;
 
@@ -49,6 +52,9 @@ public final class WatchHub {
 
   /** Null if previous values are read by the hub's thread. */
   private PreviousValueReader reader;
+
+  /** The heap size of the changes that were published since lagging watchers were last served. */
+  private long missedBytes;
 
   private long streamsOpened;
   private long eventsSent;
@@ -134,6 +140,7 @@ public final class WatchHub {
     registry.syncWaiting(eventsRevision);
     recent.add(change);
     live.publish(change);
+    missedBytes = registry.lagging() == 0 ? 0 : missedBytes + change.heapBytes;
   }
 
   /**
@@ -146,8 +153,10 @@ public final class WatchHub {
    *     method
    */
   public int doWork() {
-    WorkBudget budget = new WorkBudget(config.catchUpRevisions(), config.catchUpBytes());
-    int steps = checkMissedRevisions() + (reader == null ? 0 : reader.collect());
+    int steps =
+        checkMissedRevisions()
+            + (reader == null ? 0 : reader.collect(revision + 1 - recent.first()));
+    WorkBudget budget = nextBudget();
     while (!queue.isEmpty() && budget.isLeft()) {
       WatchStream stream = queue.remove();
       stream.queued = false;
@@ -190,6 +199,21 @@ public final class WatchHub {
       enqueue(stream);
     }
     return 1;
+  }
+
+  /**
+   * Grows with the writes: with a fixed one, watchers could not gain on large transactions. It
+   * stays fixed if this thread also has to read the previous values.
+   */
+  private WorkBudget nextBudget() {
+    long extra = 0;
+    if (reader != null && !queue.isEmpty()) {
+      extra = Math.min(config.recentBytes(), CATCH_UP_FACTOR * missedBytes);
+      missedBytes = 0;
+    }
+    return new WorkBudget(
+        config.catchUpRevisions() + extra / Change.EVENT_OVERHEAD_BYTES,
+        config.catchUpBytes() + extra);
   }
 
   private void step(WatchStream stream, WorkBudget budget) {

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.mvcc.ApplyResult;
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.mvcc.Op;
 import dev.balsa.watch.NaiveHistory.Write;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -124,10 +127,35 @@ class PreviousValuesTest {
 
   @Test
   void aWatcherKeepsUpHoweverSlowTheBackgroundReadsAre() {
-    put(6_000, 2_000);
-    assertTrue(events() > 3_500, events() + " events");
+    put(1_000, 20_000);
+    assertTrue(events() > 500, events() + " events");
     settle();
-    assertEquals(6_000, events());
+    assertEquals(1_000, events());
+  }
+
+  @Test
+  void aWatcherGainsOnBatchesOfLargeTransactions() {
+    long index = source.store.appliedIndex();
+    List<Op> puts = new ArrayList<>();
+    while (puts.size() < 100) {
+      puts.add(Op.Put.of(new byte[] {1, (byte) puts.size()}, new byte[50]));
+    }
+    for (int batch = 0; batch < 30; batch++) {
+      sink.room(batch < 3 ? 0 : 1_000);
+      stream.onReady();
+      source.store.beginBatch();
+      List<ApplyResult> applied = new ArrayList<>();
+      while (applied.size() < 60) {
+        applied.add(source.store.apply(new Op.Txn(List.of(), puts, List.of())));
+      }
+      source.store.commitBatch(++index, 1);
+      applied.forEach(each -> hub.publish(each.events(), each.revision()));
+      hub.doWork();
+      if (!reads.isEmpty()) {
+        reads.remove().run();
+      }
+    }
+    assertTrue(events() >= 28 * 6_000, events() + " events");
   }
 
   @Test
