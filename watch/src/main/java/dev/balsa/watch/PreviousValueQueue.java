@@ -150,11 +150,14 @@ final class PreviousValueQueue implements WatchSink {
   }
 
   /**
-   * Whether the stream has lost so many revisions on the writers, and its client waits for reads.
+   * Whether its client waits for reads, after the stream has lost so many revisions on the writers.
    */
   boolean isStarved(long revisions) {
     long lag = stream.lag();
     leastLag = lag == 0 ? Long.MAX_VALUE : Math.min(leastLag, lag);
+    if (lag - leastLag > revisions) {
+      leastLag = 0; // it needs help until it is nearly current, not only to hold its distance
+    }
     return lag - leastLag > revisions && complete.isEmpty() && !isReady() && transport.isReady();
   }
 

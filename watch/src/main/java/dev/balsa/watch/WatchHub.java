@@ -153,9 +153,8 @@ public final class WatchHub {
    *     method
    */
   public int doWork() {
-    int steps =
-        checkMissedRevisions()
-            + (reader == null ? 0 : reader.collect(revision + 1 - recent.first()));
+    long toleratedLag = (revision + 1 - recent.first()) / 4; // well within what is in memory
+    int steps = checkMissedRevisions() + (reader == null ? 0 : reader.collect(toleratedLag));
     WorkBudget budget = nextBudget();
     while (!queue.isEmpty() && budget.isLeft()) {
       WatchStream stream = queue.remove();
