@@ -138,6 +138,16 @@ class SpaceReclaimerTest {
     deleteAndRestart(Deletion.THE_FEW_LARGE, 12, true);
   }
 
+  @Test
+  void spaceIsFreedInARestoredStore() {
+    try (Backend backend = BulkLoadBackend.open(directory, false, Runnable::run)) {
+      fill(backend, Deletion.NINE_OF_TEN, 2_000);
+    }
+    try (Backend backend = open(false)) {
+      assertFreed(backend, delete(backend, Deletion.NINE_OF_TEN, 2_000));
+    }
+  }
+
   @Tag("extended")
   @ParameterizedTest
   @EnumSource
