@@ -12,6 +12,7 @@ import java.io.IOException;
 final class SimTransfer {
 
   private static final int PART_BYTES = 4 << 10;
+  private static final long WATCH_NANOS = 1_000_000_000L;
 
   private final SimNetwork network;
   private final Machine sender;
@@ -22,6 +23,9 @@ final class SimTransfer {
 
   private int receiverLife;
   private StoreLocation.Incoming receiver;
+
+  /** Whether a step waits for the receiver's process. */
+  private boolean delivered;
 
   SimTransfer(
       SimNetwork network,
@@ -70,12 +74,29 @@ final class SimTransfer {
           if (!connected || !senderLives || target.life() != receiverLife) {
             broken(target, senderLives);
           } else {
+            delivered = true;
             target.after(0, Kind.TASK, () -> take(step));
+            watch(target, senderLife);
+          }
+        });
+  }
+
+  /** A process that ends, for example while it is paused, drops the step that waits for it. */
+  private void watch(Machine target, int senderLife) {
+    sender.world.schedule.after(
+        WATCH_NANOS,
+        () -> {
+          if (delivered && target.life() != receiverLife) {
+            delivered = false;
+            broken(target, sender.life() == senderLife);
+          } else if (delivered) {
+            watch(target, senderLife);
           }
         });
   }
 
   private void take(Step step) {
+    delivered = false;
     try {
       byte[] part = step.take();
       if (part != null) {
