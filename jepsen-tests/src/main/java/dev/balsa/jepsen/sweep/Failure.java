@@ -11,12 +11,15 @@ record Failure(Cause cause, Span span) {
   /** The name of an allocation among the calls. */
   static final String ALLOCATION = "new";
 
+  private static final Set<String> READING = Set.of("open", "stat", "size", "list", "read");
+
   /** An error, with the calls that Linux can answer with it. */
   enum Cause {
     EIO(
         5,
         "input/output error",
-        "open create stat list read write allocate truncate sync close lock mkdir rename link delete"),
+        "open create stat size list read write allocate truncate sync close lock chmod mkdir rename"
+            + " link delete"),
     ENOSPC(28, "no space left on device", "create write allocate sync mkdir rename link"),
     EMFILE(24, "too many open files", "open create"),
     EACCES(13, "permission denied", "open create stat mkdir rename link delete"),
@@ -64,6 +67,13 @@ record Failure(Cause cause, Span span) {
       all.add(new Failure(Cause.EIO, Span.SECTOR));
     }
     return all;
+  }
+
+  /**
+   * Whether data cannot be read if this call fails in this way, which a member takes for damage.
+   */
+  boolean isDamageAt(String call) {
+    return cause == Cause.EIO && (span == Span.LASTING || READING.contains(call));
   }
 
   static Failure parse(String text) {

@@ -106,9 +106,9 @@ final class Injector implements FileHook.Listener {
         case SECTOR -> call.equals(target.call()) && file.equals(failedFile);
         case LASTING -> failure.cause().affects(call);
       };
-    } else if (call.equals(target.call()) && Point.ofCall(call, file).equals(target) && fire()) {
+    } else if (target.isCall(call, file)) {
       failedFile = file;
-      return true;
+      return fire();
     }
     return false;
   }

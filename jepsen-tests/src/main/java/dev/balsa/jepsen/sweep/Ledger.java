@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.sweep;
 
+import com.google.common.primitives.Bytes;
 import dev.balsa.api.KeyValue;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,6 +46,12 @@ final class Ledger {
     acknowledged.put(key, revision);
   }
 
+  /** Whether a snapshot, which is not compressed, has the values of all acknowledged writes. */
+  boolean isContainedIn(byte[] snapshot) {
+    return acknowledged.keySet().stream()
+        .allMatch(key -> Bytes.indexOf(snapshot, valueOf(key)) >= 0);
+  }
+
   /** Returns what is wrong with the result of a linearizable read of all keys. */
   Optional<String> contradiction(List<KeyValue> found) {
     Map<String, Long> missing = new HashMap<>(acknowledged);
@@ -56,6 +63,7 @@ final class Ledger {
       } else if (revision != null && revision != each.getModRevision()) {
         return Optional.of(key + " has revision " + each.getModRevision() + ", not " + revision);
       }
+      acknowledge(key, each.getModRevision()); // a write with an unknown outcome has to stay, too
     }
     return missing.isEmpty()
         ? Optional.empty()

@@ -49,6 +49,11 @@ record Point(String call, String target, String thread, String origin) {
     return new Point(call, withoutNumbers(file), currentThread(), origin);
   }
 
+  /** Whether the current thread is at this point. Looks at its stack last, which is slow. */
+  boolean isCall(String kind, String file) {
+    return call.equals(kind) && target.equals(withoutNumbers(file)) && equals(ofCall(kind, file));
+  }
+
   /** The point of an allocation on the current thread. */
   static Point ofAllocation(String site) {
     List<StackFrame> frames = frames();

@@ -77,6 +77,15 @@ final class Sweep implements AutoCloseable {
     return cases.stream().filter(chosen::contains).toList();
   }
 
+  /** Orders cases so that every point fails in one way before any fails in a further one. */
+  static List<SweepCase> breadthFirst(List<SweepCase> cases) {
+    return cases.stream()
+        .sorted(
+            Comparator.comparingInt(
+                each -> Failure.of(each.point().call()).indexOf(each.failure())))
+        .toList();
+  }
+
   /** Runs the cases; {@code outcomes} is called by one thread at a time. */
   void run(List<SweepCase> cases, Consumer<Outcome> outcomes)
       throws IOException, InterruptedException {

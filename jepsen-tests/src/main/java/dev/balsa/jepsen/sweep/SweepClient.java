@@ -20,6 +20,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -126,13 +127,18 @@ final class SweepClient implements AutoCloseable {
   boolean saveSnapshot() {
     return attempt(
         "snapshot",
-        () ->
-            ClientCalls.blockingServerStreamingCall(
-                    channel,
-                    MaintenanceGrpc.getSnapshotMethod(),
-                    options(),
-                    SnapshotRequest.getDefaultInstance())
-                .forEachRemaining(part -> {}));
+        () -> {
+          ByteArrayOutputStream file = new ByteArrayOutputStream();
+          ClientCalls.blockingServerStreamingCall(
+                  channel,
+                  MaintenanceGrpc.getSnapshotMethod(),
+                  options(),
+                  SnapshotRequest.getDefaultInstance())
+              .forEachRemaining(part -> file.writeBytes(part.getBlob().toByteArray()));
+          if (!ledger.isContainedIn(file.toByteArray())) {
+            findings.add(Kind.DATA, "the snapshot lacks acknowledged writes");
+          }
+        });
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

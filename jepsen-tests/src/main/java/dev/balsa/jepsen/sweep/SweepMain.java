@@ -3,10 +3,13 @@ package dev.balsa.jepsen.sweep;
 import dev.balsa.client.pem.FileErrors;
 import dev.balsa.jepsen.sweep.Sweep.Outcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -58,6 +61,12 @@ public final class SweepMain implements Callable<Integer> {
       description = "Only cases whose line contains a match.")
   private Pattern match;
 
+  @Option(
+      names = "--passed",
+      paramLabel = "FILE",
+      description = "Skip the cases in this file, and add each one that is reached and passes.")
+  private Path passed;
+
   @Option(names = "--sample", paramLabel = "N", description = "Only this many cases.")
   private int sample = Integer.MAX_VALUE;
 
@@ -82,17 +91,13 @@ public final class SweepMain implements Callable<Integer> {
       return 2;
     }
     try (Sweep sweep = new Sweep(workers)) {
-      List<SweepCase> all =
-          file == null
-              ? sweep.cases(scenarios, variants)
-              : Files.readAllLines(file).stream()
-                  .flatMap(line -> SweepCase.parse(line).stream())
-                  .toList();
+      List<SweepCase> all = file == null ? sweep.cases(scenarios, variants) : read(file);
+      Set<SweepCase> done =
+          passed == null || Files.notExists(passed) ? Set.of() : Set.copyOf(read(passed));
       List<SweepCase> chosen =
-          Sweep.sample(
-              all.stream().filter(each -> match.matcher(each.toString()).find()).toList(),
-              sample,
-              seed);
+          Sweep.sample(all.stream().filter(this::isSelected).toList(), sample, seed).stream()
+              .filter(each -> !done.contains(each))
+              .toList();
       long points = all.stream().map(SweepCase::equivalence).distinct().count();
       System.out.printf(
           "%d points, %d cases, %d chosen with seed %d%n", points, all.size(), chosen.size(), seed);
@@ -100,7 +105,7 @@ public final class SweepMain implements Callable<Integer> {
         chosen.forEach(System.out::println);
         return 0;
       }
-      sweep.run(chosen, this::print);
+      sweep.run(Sweep.breadthFirst(chosen), this::print);
     } catch (IOException e) {
       System.err.println("sweep: " + FileErrors.say(e));
       return 2;
@@ -109,8 +114,31 @@ public final class SweepMain implements Callable<Integer> {
     return outcomes.stream().allMatch(each -> each.findings().isEmpty()) ? 0 : 1;
   }
 
+  private static List<SweepCase> read(Path cases) throws IOException {
+    return Files.readAllLines(cases).stream()
+        .flatMap(line -> SweepCase.parse(line).stream())
+        .toList();
+  }
+
+  private boolean isSelected(SweepCase which) {
+    return scenarios.contains(which.scenario())
+        && variants.contains(which.variant())
+        && match.matcher(which.toString()).find();
+  }
+
+  private void recordAsPassed(SweepCase which) {
+    try {
+      Files.writeString(passed, which + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private void print(Outcome outcome) {
     outcomes.add(outcome);
+    if (passed != null && outcome.reached() && outcome.findings().isEmpty()) {
+      recordAsPassed(outcome.which());
+    }
     if (messages || !outcome.findings().isEmpty()) {
       System.out.println(outcome.which());
       outcome.findings().forEach(finding -> System.out.println("  NOT ALLOWED " + finding));

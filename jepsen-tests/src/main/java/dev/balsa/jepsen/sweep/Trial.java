@@ -1,6 +1,5 @@
 package dev.balsa.jepsen.sweep;
 
-import dev.balsa.jepsen.sweep.Failure.Cause;
 import dev.balsa.jepsen.sweep.Failure.Span;
 import dev.balsa.jepsen.sweep.Findings.Kind;
 import dev.balsa.programs.Scratch;
@@ -45,6 +44,9 @@ final class Trial implements AutoCloseable {
   /** Null for a trial without a failure. */
   private final Failure failure;
 
+  /** Whether the failure may be taken for damage, which needs an operator or a rebuild. */
+  private final boolean damage;
+
   private boolean unreadable;
 
   /**
@@ -53,6 +55,7 @@ final class Trial implements AutoCloseable {
   Trial(Path directory, Variant variant, int[] ports, Ledger ledger, Point point, Failure failure) {
     this.variant = variant;
     this.failure = failure;
+    damage = failure != null && failure.isDamageAt(point.call());
     Path own = directory.resolve("m");
     injector = new Injector(own, point, failure);
     member =
@@ -176,7 +179,7 @@ final class Trial implements AutoCloseable {
     String refusal = refusalOf(which).orElse("the start does not end");
     Path marker = which.dataDir().resolve("member/damaged");
     stop(which);
-    if (isDamage() && refusal.contains("delete " + marker)) {
+    if (damage && refusal.contains("delete " + marker)) {
       Scratch.delete(marker);
       return expectStart(which);
     }
@@ -185,11 +188,6 @@ final class Trial implements AutoCloseable {
   }
 
   // ---- Checks
-
-  /** Only a read error may be taken for damage, which needs an operator or a rebuild. */
-  private boolean isDamage() {
-    return failure != null && failure.cause() == Cause.EIO;
-  }
 
   private static Optional<String> refusalOf(TrialMember which) {
     return Optional.ofNullable(which.run())
@@ -229,11 +227,11 @@ final class Trial implements AutoCloseable {
     unreadable = false;
     if (run == null) {
       return;
-    } else if (!Waiting.until(isDamage() ? SETTLING : Waiting.HANG, run.started()::isDone)) {
-      if (!isDamage()) {
-        findings.add(Kind.HANG, "the start does not end");
-      }
+    } else if (!Waiting.until(Waiting.HANG, () -> run.started().isDone() || hasRecordedDamage())) {
+      findings.add(Kind.HANG, "the start does not end");
       return;
+    } else if (!Waiting.until(GRACE, run.started()::isDone)) {
+      return; // it waits for a rebuild
     } else if (!member.hasStarted()) {
       messages.fatal(run.started().handle((ready, error) -> error).join());
       return;
@@ -244,12 +242,22 @@ final class Trial implements AutoCloseable {
           "does not start again by itself: "
               + run.failure().map(Messages::textOf).orElse("no failure"));
     }
-    checkHealth();
+    BooleanSupplier worksOrStops =
+        () ->
+            !isRunning()
+                || member.client.hasHung()
+                || (member.client.read() && member.client.write(1));
+    if (!Waiting.until(Waiting.HANG, worksOrStops)) {
+      findings.add(Kind.RECOVERY, "keeps running, but does not work");
+    }
   }
 
   private boolean isBack() {
-    return member.run().isRunning()
-        || (isDamage() && Files.exists(member.dataDir().resolve("member/damaged")));
+    return member.run().isRunning() || hasRecordedDamage();
+  }
+
+  private boolean hasRecordedDamage() {
+    return damage && Files.exists(member.dataDir().resolve("member/damaged"));
   }
 
   private void checkLeaks() {
