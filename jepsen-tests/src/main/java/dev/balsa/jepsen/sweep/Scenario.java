@@ -160,9 +160,15 @@ enum Scenario {
       return trial.start(trial.peer);
     }
 
-    @Override
+    /** The observer stops first, or the voter would take seconds to hand its vote over. */
+@Override
+void stop(Trial trial) {
+trial.stop(trial.peer);
+super.stop(trial);
+}
+
+@Override
     void checkResult(Trial trial) {
-      trial.stop(trial.peer);
       trial.expectStart(trial.peer);
       trial.expect("a read from the receiver", trial.peer.client::read);
     }
@@ -222,7 +228,12 @@ enum Scenario {
   /** Runs the steps up to the first that fails; returns whether all have succeeded. */
   abstract boolean run(Trial trial) throws IOException;
 
-  /** Checks that the work of the scenario gets done, when the member runs again. */
+  /** Stops the member after the failure has ended. */
+void stop(Trial trial) {
+trial.stop(trial.member);
+}
+
+/** Checks that the work of the scenario gets done, when the member runs again. */
   void checkResult(Trial trial) throws IOException {}
 
   private static void join(TrialMember member, TrialMember voter) {

@@ -94,7 +94,8 @@ final class Trial implements AutoCloseable {
       injector.disarm();
     } else if (!Waiting.until(BACKGROUND, injector::hasFired)) {
       injector.disarm();
-      return;
+scenario.stop(this);
+return;
     }
     injector.awaitHeap();
     checkHealth();
@@ -103,16 +104,16 @@ final class Trial implements AutoCloseable {
     if (failure != null) {
       messages.check(failure.cause(), member.directory, findings);
     }
-    stop(member);
+    scenario.stop(this);
     checkLeaks();
     if (expectStart(member)) {
       expect("a read", member.client::read);
       expect("a write", () -> member.client.write(1));
       scenario.checkResult(this);
     }
-    stop(member);
-    checkLeaks();
-  }
+    scenario.stop(this);
+checkLeaks();
+}
 
   // ---- Steps of scenarios
 
