@@ -161,13 +161,13 @@ enum Scenario {
     }
 
     /** The observer stops first, or the voter would take seconds to hand its vote over. */
-@Override
-void stop(Trial trial) {
-trial.stop(trial.peer);
-super.stop(trial);
-}
+    @Override
+    void stop(Trial trial) {
+      trial.stop(trial.peer);
+      super.stop(trial);
+    }
 
-@Override
+    @Override
     void checkResult(Trial trial) {
       trial.expectStart(trial.peer);
       trial.expect("a read from the receiver", trial.peer.client::read);
@@ -229,11 +229,11 @@ super.stop(trial);
   abstract boolean run(Trial trial) throws IOException;
 
   /** Stops the member after the failure has ended. */
-void stop(Trial trial) {
-trial.stop(trial.member);
-}
+  void stop(Trial trial) {
+    trial.stop(trial.member);
+  }
 
-/** Checks that the work of the scenario gets done, when the member runs again. */
+  /** Checks that the work of the scenario gets done, when the member runs again. */
   void checkResult(Trial trial) throws IOException {}
 
   private static void join(TrialMember member, TrialMember voter) {

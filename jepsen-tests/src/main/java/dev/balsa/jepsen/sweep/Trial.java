@@ -94,8 +94,8 @@ final class Trial implements AutoCloseable {
       injector.disarm();
     } else if (!Waiting.until(BACKGROUND, injector::hasFired)) {
       injector.disarm();
-scenario.stop(this);
-return;
+      scenario.stop(this);
+      return;
     }
     injector.awaitHeap();
     checkHealth();
@@ -112,8 +112,8 @@ return;
       scenario.checkResult(this);
     }
     scenario.stop(this);
-checkLeaks();
-}
+    checkLeaks();
+  }
 
   // ---- Steps of scenarios
 
