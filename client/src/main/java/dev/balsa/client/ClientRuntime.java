@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -33,6 +34,10 @@ final class ClientRuntime {
   private final ImmediateReplies immediateReplies = new ImmediateReplies(this);
   private final RequestQueue requestQueue;
   private final Set<Pause> pauses;
+
+  /** Once is enough, because each waiting callback meets the same failure. */
+  private volatile boolean executorFailureLogged;
+
   private final Executor executor;
   private final CallbackExecutor ownedExecutor;
 
@@ -235,6 +240,11 @@ final class ClientRuntime {
       if (isClosed()) {
         delivery.run();
       } else {
+
+        if (!executorFailureLogged) {
+          executorFailureLogged =
+              Recovery.log(ClientRuntime.class, "the callback executor failed; will retry", e);
+        }
         pause(RESUBMIT_NANOS, () -> submit(delivery));
       }
     }

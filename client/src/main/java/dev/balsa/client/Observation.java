@@ -65,6 +65,7 @@ public final class Observation implements AutoCloseable, WatchListener {
       end(thrown);
     } else {
       calls.pause(RETRY_DELAY_NANOS, this::restart);
+      Recovery.log(Observation.class, "failed to watch an election; will retry", thrown);
     }
   }
 
@@ -130,6 +131,7 @@ public final class Observation implements AutoCloseable, WatchListener {
       refreshing = false;
     }
     calls.pause(RETRY_DELAY_NANOS, this::refresh);
+    Recovery.log(Observation.class, "failed to read the leader; will retry", thrown);
   }
 
   private void seen(Optional<KeyValue> leader, Throwable failure) {

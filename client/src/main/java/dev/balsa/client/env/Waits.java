@@ -34,7 +34,11 @@ public final class Waits {
     if (Thread.currentThread() instanceof ManagedThread thread) {
       thread.stall(nanos);
     } else {
+      boolean interrupted = Thread.interrupted(); // or the thread would not pause
       LockSupport.parkNanos(nanos);
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -16,11 +16,14 @@ import dev.balsa.client.recipes.KeyRangeCache;
 import dev.balsa.client.recipes.LeaderWork;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.server.client.FaultInterceptor.Step;
+import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.LogRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -136,9 +139,10 @@ class ThrowingCallsTest {
           }
           new Thread(task).start();
         };
-    try (BalsaClient own = balsa.clientBuilder().executor(executor).build()) {
+    try (LogTap log = new LogTap("dev.balsa.client.ClientRuntime", LogRecord::getMessage);
+        BalsaClient own = balsa.clientBuilder().executor(executor).build()) {
       assertTrue(own.kv().put("a", "").await(TIMEOUT).revision() > 0);
-      assertTrue(thrown.get());
+      assertEquals(List.of("the callback executor failed; will retry"), log.lines);
     }
   }
 
