@@ -64,6 +64,9 @@ public final class BalsaServer implements AutoCloseable {
   private final Member member;
   private final ClientEndpoints clientEndpoints;
 
+  /** Created in advance, so that {@link #close()} begins without allocating. */
+  private final Runnable handOver = this::handOver;
+
   private final AtomicBoolean closing = new AtomicBoolean();
 
   /** Whether a thread was started that closes the server after its member has failed. */
@@ -327,17 +330,18 @@ public final class BalsaServer implements AutoCloseable {
    */
   @Override
   public void close() {
-    close(
-        () -> {
-          if (member.api().cluster().autopilot().enabled()) {
-            drainWrites(); // first, because a member that has left cannot answer any more
-            retire();
-            transferLeadership();
-          } else {
-            transferLeadership();
-            drainWrites();
-          }
-        });
+    close(handOver);
+  }
+
+  private void handOver() {
+    if (member.api().cluster().autopilot().enabled()) {
+      drainWrites(); // first, because a member that has left cannot answer any more
+      retire();
+      transferLeadership();
+    } else {
+      transferLeadership();
+      drainWrites();
+    }
   }
 
   private void retire() {

@@ -51,7 +51,7 @@ public final class LogContents implements Closeable {
       replay.dropUnfinished();
       replay.end(scanner);
       return new LogContents(segments, WalMetadata.decode(scanner.metadata()), replay);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       LogDirectory.closeAll(segments);
       throw e;
     }

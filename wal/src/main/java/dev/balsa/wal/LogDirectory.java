@@ -106,9 +106,9 @@ final class LogDirectory {
   /** Closes all files, then throws the first exception, if any. */
   static void closeAll(List<? extends Closeable> files) throws IOException {
     Throwable failure = null;
-    for (Closeable file : files) {
+    for (int i = 0; i < files.size(); i++) { // an iterator needs memory
       try {
-        file.close();
+        files.get(i).close();
       } catch (IOException | RuntimeException | Error e) {
         if (failure == null) {
           failure = e;

@@ -10,10 +10,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * The write-ahead log of one member: after {@link #append} has synced a batch, it survives any
@@ -207,15 +204,20 @@ public final class Wal implements Closeable {
           List.copyOf(past.replay().entries()),
           List.copyOf(past.repairs()));
     } catch (IOException | RuntimeException | Error e) {
-      closeAll(segments, past.replaced(), guard);
+      closeAll(segments, null, past.replaced(), guard);
       throw e;
     }
   }
 
-  private static void closeAll(List<Segment> segments, Closeable... others) throws IOException {
-    List<Closeable> all = new ArrayList<>(segments);
-    Stream.of(others).filter(Objects::nonNull).forEach(all::add);
-    LogDirectory.closeAll(all);
+  /** Allocates nothing, so that a full heap leaves no lock behind. The files may be null. */
+  private static void closeAll(
+      List<Segment> segments, Closeable prepared, Closeable replaced, Closeable guard)
+      throws IOException {
+    try (guard;
+        replaced;
+        prepared) {
+      LogDirectory.closeAll(segments);
+    }
   }
 
   /**

@@ -100,7 +100,7 @@ public final class EncryptedBackend implements Backend {
     try {
       StoreDigest digest = StoreDigest.verify(raw, codec);
       return new EncryptedBackend(raw, codec, digest, SmallSpaces.unconverted(codec, digest));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       raw.discard();
       throw e;
     }

@@ -5,9 +5,11 @@ import dev.balsa.mvcc.MvccException.Kind;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.rocksdb.RocksDBException;
 
 /**
  * Recognizes the errors with which a disk reports data that it can no longer read. They are damage,
@@ -44,6 +46,12 @@ final class ReadFailures {
     return message.contains("/LOCK") && !NOT_A_LOCK.matcher(message).find();
   }
 
+  /** The message of RocksDB, with the cause in words where it has only its number. */
+  static String messageOf(RocksDBException e) {
+    String message = e.getMessage() == null ? String.valueOf(e.getStatus()) : e.getMessage();
+    return message.replace("Unexpected error(5) ", "Input/output error while ");
+  }
+
   /** Classifies the failure of code that only opens and reads a file. */
   static MvccException of(Path file, IOException failure) {
     boolean damaged =
@@ -60,6 +68,8 @@ final class ReadFailures {
   static String reasonOf(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return "permission denied";
+    } else if (failure instanceof FileAlreadyExistsException) { // the JDK drops the error of a stat
+      return "it exists but is not a directory, or cannot be examined";
     }
     String reason =
         failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();

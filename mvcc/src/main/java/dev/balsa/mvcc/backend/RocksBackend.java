@@ -195,7 +195,7 @@ public final class RocksBackend implements Backend {
 
   static MvccException toMvccException(String what, RocksDBException e) {
     Status status = e.getStatus();
-    String message = e.getMessage() == null ? String.valueOf(status) : e.getMessage();
+    String message = ReadFailures.messageOf(e);
     boolean corrupt = status != null && status.getCode() == Status.Code.Corruption;
     corrupt |= ReadFailures.isDamage(message);
     if (!corrupt && ReadFailures.isLocked(message)) {

@@ -8,6 +8,7 @@ import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.InProcessPort;
 import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
+import dev.balsa.server.platform.env.HeapProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -66,6 +67,9 @@ public final class ClientEndpoints implements AutoCloseable {
       }
       return new ClientEndpoints(port, inProcess, http, pages);
     } catch (IOException | RuntimeException | Error e) {
+      if (e instanceof OutOfMemoryError) {
+        HeapProbe.awaitRoom();
+      }
       CloseSteps.closeAfter(e, new ClientEndpoints(port, null, http, pages));
       throw e;
     }

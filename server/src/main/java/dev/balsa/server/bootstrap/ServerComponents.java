@@ -3,7 +3,6 @@ package dev.balsa.server.bootstrap;
 import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.mvcc.backend.Reencryption.Progress;
 import dev.balsa.raft.node.AgentHandle;
-import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.audit.AuditLog;
 import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.calls.CallObservers;
@@ -71,6 +70,7 @@ public final class ServerComponents implements AutoCloseable {
   private final MemberPlatform platform;
   private final CompletableFuture<Void> cancelled;
   private final SupervisedEnvironment environment;
+  private final RetryingSteps shutdown = new RetryingSteps(this::closeSteps, HeapProbe::awaitRoom);
 
   /** Whether the start is complete and the stop has not begun. */
   private volatile boolean serving;
@@ -447,8 +447,7 @@ public final class ServerComponents implements AutoCloseable {
 
   @Override
   public void close() {
-    HeapProbe.awaitRoom();
-    CloseSteps.forEach(closeSteps(), HeapProbe::runAndAwaitRoom);
+    shutdown.runAll();
   }
 
   private List<Runnable> closeSteps() {

@@ -33,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -54,7 +53,7 @@ public final class Member implements AutoCloseable {
   private static final Log LOG = Log.of(Member.class);
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
-  private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile boolean closed;
   private final Bootstrap.Start start;
   private final LocalClusterView cluster;
   private final LocalWrites writes;
@@ -454,7 +453,7 @@ public final class Member implements AutoCloseable {
   /** Stops the agents; pending requests are answered with "server stopped". */
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
+    if (closed) {
       return;
     }
     CloseSteps.runAll(
@@ -463,5 +462,6 @@ public final class Member implements AutoCloseable {
         promotions::close,
         damage::close,
         peers::close);
+    closed = true; // last, so that a close that has run out of memory can be repeated
   }
 }

@@ -46,7 +46,7 @@ public final class EncryptedDisk extends ForwardingDisk {
             file, 0, "the file is not encrypted, but the directory is fully encrypted");
       }
       return opened;
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       opened.close();
       throw e;
     }

@@ -1,6 +1,5 @@
 package dev.balsa.raft.node;
 
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,9 +16,18 @@ public final class CloseSteps {
 
   private CloseSteps() {}
 
-  /** Runs the steps in their order. */
+  /** Runs the steps in their order. Allocates nothing. */
   public static void runAll(Runnable... steps) {
-    forEach(Arrays.asList(steps), Runnable::run);
+    Throwable first = null;
+    for (Runnable step : steps) {
+      try {
+        step.run();
+      } catch (RuntimeException | Error e) {
+        first = first == null ? e : first;
+        suppress(first, e);
+      }
+    }
+    throwIfAny(first);
   }
 
   /** Runs a step for a component, unless that is null because it was never started. */
@@ -48,6 +56,10 @@ public final class CloseSteps {
         }
       }
     }
+    throwIfAny(first);
+  }
+
+  private static void throwIfAny(Throwable first) {
     if (first instanceof Error error) {
       throw error;
     } else if (first instanceof RuntimeException exception) {

@@ -42,7 +42,7 @@ record NodeRecovery(Wal wal, RestoredState restored) {
             "the log in " + directory + " belongs to member " + owner + ", not " + memberId);
       }
       return new NodeRecovery(log.wal(), restore(log, recover.apply(log.snapshot().index())));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       log.wal().close();
       throw e;
     }

@@ -1,6 +1,8 @@
 package dev.balsa.server.api.calls;
 
 import dev.balsa.raft.node.RequestSource;
+import dev.balsa.server.platform.env.HeapProbe;
+import dev.balsa.server.platform.logging.Log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -23,6 +26,12 @@ final class LongReads {
 
   /** A connection with more unsent bytes waits. */
   static final int MAX_UNSENT_BYTES = 4 << 20;
+
+  private static final Log LOG = Log.of(LongReads.class);
+
+  @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
+  private static final BiConsumer<Log, Throwable> WARN =
+      (log, error) -> log.warn("cannot start a thread for a long read", error);
 
   /**
    * A read.
@@ -131,8 +140,18 @@ final class LongReads {
       }
       workers++;
     }
-    if (!threads.test(() -> work())) {
+    if (!offerWork()) {
       noWorker().forEach(read -> read.refuse().run());
+    }
+  }
+
+  /** A worker that was counted but has not started would keep its place for ever. */
+  private boolean offerWork() {
+    try {
+      return threads.test(() -> work());
+    } catch (RuntimeException | OutOfMemoryError e) {
+      HeapProbe.handle(WARN, LOG, e);
+      return false;
     }
   }
 
@@ -161,7 +180,7 @@ final class LongReads {
     try {
       while (!continued && runNext()) {
         // A task without a read would wake another thread for nothing.
-        continued = hasReady() && threads.test(() -> work());
+        continued = hasReady() && offerWork();
       }
     } finally {
       if (!continued) {

@@ -84,16 +84,6 @@ public final class StatusMapper {
         "grpc: error unmarshalling request: " + cause.getMessage());
   }
 
-  /**
-   * Logs that a client's transport threw when it was handed a message: in-process because the
-   * client's executor is shut down, over a socket because Netty's buffers are exhausted. The
-   * failure ends that call, which the transport has already aborted. It must not reach the calling
-   * thread, which may be the apply thread or the thread that runs consensus.
-   */
-  static void unreachable(Throwable thrown) {
-    LOG.warn("failed to send to client; call aborted", thrown);
-  }
-
   /** The status for a message beyond the receive limit, with grpc-go's text. */
   public static Status tooLargeToReceive(long bytes, long limit) {
     return Status.RESOURCE_EXHAUSTED.withDescription(

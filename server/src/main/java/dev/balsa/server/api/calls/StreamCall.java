@@ -266,8 +266,13 @@ public final class StreamCall {
   /** Ends the call if the transport threw. Called without the lock. */
   private void checkReached(Throwable thrown) {
     if (thrown != null) {
-      StatusMapper.unreachable(thrown);
-      cancelled();
+      try {
+        cancelled(); // first, so that no other thread sends a later message
+      } finally {
+        synchronized (lock) {
+          CallAbort.abort(call, thrown);
+        }
+      }
     }
   }
 
@@ -291,7 +296,7 @@ public final class StreamCall {
         }
         call.close(status, new Metadata());
       } catch (RuntimeException | OutOfMemoryError e) {
-        StatusMapper.unreachable(e);
+        CallAbort.abort(call, e);
       }
     }
     finish(status.getCode(), action);

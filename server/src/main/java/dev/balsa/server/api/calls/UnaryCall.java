@@ -8,6 +8,7 @@ import dev.balsa.server.api.audit.AuditedRequest;
 import dev.balsa.server.api.audit.MethodAudit;
 import dev.balsa.server.api.top.UsageSample;
 import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StatusNames;
 import dev.balsa.server.platform.tracing.CallTrace;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,6 +33,10 @@ public final class UnaryCall {
 
   private static final AtomicLongFieldUpdater<UnaryCall> UNREAD_BYTES =
       AtomicLongFieldUpdater.newUpdater(UnaryCall.class, "unreadBytes");
+
+  @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
+  private static final BiConsumer<UnaryCall, Throwable> FAIL =
+      (call, error) -> call.fail(Status.INTERNAL.withDescription("the server failed: " + error));
 
   /** The value of {@link #unreadBytes} when the response is no longer in memory. */
   private static final long OVER = -1;
@@ -204,7 +210,7 @@ public final class UnaryCall {
           } catch (RuntimeException e) {
             fail(StatusMapper.of(e));
           } catch (Error e) {
-            fail(Status.INTERNAL.withDescription("the server failed: " + e));
+            HeapProbe.handle(FAIL, this, e);
             throw e;
           } finally {
             stopWork(since);
@@ -276,7 +282,11 @@ public final class UnaryCall {
 
   /** Sends a generated message as the response, and ends the call. */
   public void answer(MessageLite response) {
-    answer(WireMessage.of(response));
+    try {
+      answer(WireMessage.of(response));
+    } catch (OutOfMemoryError e) {
+      HeapProbe.handle(FAIL, this, e);
+    }
   }
 
   /**
@@ -370,7 +380,7 @@ public final class UnaryCall {
       call.sendHeaders(new Metadata());
       call.sendMessage(response);
     } catch (RuntimeException | OutOfMemoryError e) {
-      StatusMapper.unreachable(e);
+      CallAbort.abort(call, e);
       return;
     }
     close(Status.OK);
@@ -380,7 +390,7 @@ public final class UnaryCall {
     try {
       call.close(status, NoEffectTrailer.trailersFor(status));
     } catch (RuntimeException | OutOfMemoryError e) {
-      StatusMapper.unreachable(e);
+      CallAbort.abort(call, e);
     }
   }
 
@@ -439,6 +449,16 @@ public final class UnaryCall {
     if (!ended.compareAndSet(false, true)) {
       return false;
     }
+    try {
+      report(code, error, response, responseBytes);
+    } catch (OutOfMemoryError e) { // nothing else can end the call now
+      CallAbort.abort(call, e);
+      throw e;
+    }
+    return true;
+  }
+
+  private void report(Status.Code code, String error, WireMessage response, long responseBytes) {
     long nanos = meter.ended(code, startedNanos);
     if (meter.slow().shouldLog(nanos, startedNanos + nanos)) {
       List<Object> parts = stages.fields(startedNanos, startedNanos + nanos);
@@ -453,6 +473,5 @@ public final class UnaryCall {
       stages.report(trace, startedNanos, startedNanos + nanos);
       trace.ended(code, nanos);
     }
-    return true;
   }
 }

@@ -122,11 +122,11 @@ public final class ClientPort implements AutoCloseable {
       SocketFiles.clear(Listener.addresses(settings.listeners()));
       GrpcServerFactory factory = new GrpcServerFactory(settings, api, pages, loops, calls, unread);
       for (List<Listener> group : groups(settings.listeners())) {
-        openListeners.add(new OpenListeners(factory.create(group).start(), group));
+        openListeners.add(new OpenListeners(loops.sockets().start(factory.create(group)), group));
       }
       api.serving(true);
       return new ClientPort(settings, openListeners, loops, api);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       openListeners.forEach(listening -> listening.server().shutdownNow());
       loops.close();
       throw e;

@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.platform.env.HeapProbe;
 import io.grpc.Attributes;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalStatus;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * Writes the responses of one connection's calls on the {@link GrpcFastPath}. For the event loop,
@@ -59,6 +61,10 @@ final class FastResponseWriter {
   private static final byte[] HEAD_BLOCK = latin("\u0088\u000f\u0010\u0010application/grpc");
 
   private static final byte[] END_BLOCK = latin("\u0000\u000bgrpc-status\u00010");
+
+  @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
+  private static final BiConsumer<ChannelHandlerContext, Throwable> CLOSE =
+      (ctx, cause) -> ctx.close();
 
   private static final int FRAME_HEADER_BYTES = 9;
 
@@ -175,9 +181,14 @@ final class FastResponseWriter {
     try {
       task.run();
     } catch (OutOfMemoryError e) {
-      ctx.close();
-      throw e;
+      throw disconnect(e);
     }
+  }
+
+  /** Closes the connection, because one of its calls cannot be ended. Any thread. */
+  OutOfMemoryError disconnect(OutOfMemoryError cause) {
+    HeapProbe.handle(CLOSE, ctx, cause);
+    return cause;
   }
 
   void failed(Http2Exception cause) {
@@ -193,10 +204,14 @@ final class FastResponseWriter {
 
   /** Sends the single response of a call, or its error. Any thread. */
   void send(FastUnaryCall<?, ?> call, List<ByteBuf> message, Status status, Metadata trailers) {
-    if (isLoop()) {
-      write(call, message, status, trailers);
-    } else if (!execute(message, () -> write(call, message, status, trailers))) {
-      call.sent();
+    try {
+      if (isLoop()) {
+        write(call, message, status, trailers);
+      } else if (!execute(message, () -> write(call, message, status, trailers))) {
+        call.sent();
+      }
+    } catch (OutOfMemoryError e) {
+      throw disconnect(e);
     }
   }
 
@@ -391,13 +406,13 @@ final class FastResponseWriter {
   /** Flushes soon, together with what other calls write until then. */
   private void flushSoon() {
     if (!reading && !flushScheduled) {
-      flushScheduled = true;
       ctx.executor()
           .execute(
               () -> {
                 flushScheduled = false;
                 connection.flush(ctx);
               });
+      flushScheduled = true; // last, or a lack of memory would end all flushes
     }
   }
 }

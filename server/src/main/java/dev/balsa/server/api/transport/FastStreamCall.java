@@ -204,7 +204,11 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   @Override
   public void close(Status status, Metadata trailers) {
     if (end()) {
-      inOrder(List.of(), () -> responses.end(this, started, status, trailers));
+      try {
+        inOrder(List.of(), () -> responses.end(this, started, status, trailers));
+      } catch (OutOfMemoryError e) {
+        throw responses.disconnect(e);
+      }
     }
   }
 

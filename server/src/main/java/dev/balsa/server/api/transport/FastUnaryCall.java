@@ -61,11 +61,12 @@ final class FastUnaryCall<Q, A> extends FastCall<Q, A> {
 
   @Override
   void refuse(Status status) {
+    Metadata trailers = new Metadata(); // first: a call that has ended cannot be refused again
     if (end()) {
       if (listener() == null) {
         logRefusal(status);
       }
-      responses.send(this, List.of(), status, new Metadata());
+      responses.send(this, List.of(), status, trailers);
     }
   }
 }

@@ -1,11 +1,14 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.platform.env.HeapProbe;
+import dev.balsa.server.platform.logging.Log;
 import io.grpc.netty.shaded.io.netty.buffer.AbstractByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.UnpooledHeapByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.UnpooledUnsafeHeapByteBuf;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+import java.util.function.BiConsumer;
 
 /**
  * Allocates the small buffers of HTTP/2 on the heap and all others from the pool.
@@ -23,7 +26,14 @@ final class FrameAllocator extends AbstractByteBufAllocator {
   /** False from Java 25 on, unless a JVM option enables it. */
   private static final boolean UNSAFE = PlatformDependent.hasUnsafe();
 
+  private static final Log LOG = Log.of(FrameAllocator.class);
+
+  @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
+  private static final BiConsumer<Log, Throwable> WARN =
+      (log, error) -> log.warn("no memory for a buffer of a client's connection", error);
+
   private final ByteBufAllocator pool;
+  private volatile boolean warned;
 
   FrameAllocator(ByteBufAllocator pool) {
     super(true);
@@ -42,6 +52,14 @@ final class FrameAllocator extends AbstractByteBufAllocator {
 
   @Override
   public ByteBuf buffer(int initialBytes, int maxBytes) {
+    try {
+      return allocate(initialBytes, maxBytes);
+    } catch (OutOfMemoryError e) {
+      throw logged(e);
+    }
+  }
+
+  private ByteBuf allocate(int initialBytes, int maxBytes) {
     if (initialBytes > MAX_HEAP_BYTES) {
       return pool.buffer(initialBytes, maxBytes);
     }
@@ -52,12 +70,29 @@ final class FrameAllocator extends AbstractByteBufAllocator {
 
   @Override
   protected ByteBuf newHeapBuffer(int initialBytes, int maxBytes) {
-    return pool.heapBuffer(initialBytes, maxBytes);
+    try {
+      return pool.heapBuffer(initialBytes, maxBytes);
+    } catch (OutOfMemoryError e) {
+      throw logged(e);
+    }
   }
 
   @Override
   protected ByteBuf newDirectBuffer(int initialBytes, int maxBytes) {
-    return pool.directBuffer(initialBytes, maxBytes);
+    try {
+      return pool.directBuffer(initialBytes, maxBytes);
+    } catch (OutOfMemoryError e) {
+      throw logged(e);
+    }
+  }
+
+  /** Netty's frame writer catches the error, and gRPC then closes the connection in silence. */
+  private OutOfMemoryError logged(OutOfMemoryError error) {
+    if (!warned) {
+      warned = true;
+      HeapProbe.handle(WARN, LOG, error);
+    }
+    return error;
   }
 
   @Override

@@ -273,7 +273,15 @@ public final class PeerEventLoops implements AutoCloseable {
       if (deadline != Long.MAX_VALUE) {
         alarmNanos = deadline;
         long left = Math.max(0, deadline - clock.nanoTime());
-        alarm = loop.schedule(this::wake, left, TimeUnit.NANOSECONDS);
+        alarm = loop.schedule(this::onAlarm, left, TimeUnit.NANOSECONDS);
+      }
+    }
+
+    /** Runs the agent here: a wake-up needs memory, and without it no alarm would follow. */
+    private void onAlarm() {
+      alarm = null;
+      if (!due.get()) {
+        turn();
       }
     }
 

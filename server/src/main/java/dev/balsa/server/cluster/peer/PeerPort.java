@@ -1,5 +1,6 @@
 package dev.balsa.server.cluster.peer;
 
+import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.ConnectionLimit;
 import dev.balsa.server.platform.env.GrpcPorts;
@@ -67,8 +68,8 @@ public final class PeerPort implements AutoCloseable {
       port.serve(plain, transport, null);
       port.serve(secure, transport, transport.tls().server());
       port.serve(List.of(transport.inProcessAddress()), transport, null);
-    } catch (IOException e) {
-      port.close();
+    } catch (IOException | RuntimeException | Error e) {
+      CloseSteps.closeAfter(e, port);
       throw e;
     }
     return port;
@@ -81,7 +82,7 @@ public final class PeerPort implements AutoCloseable {
     for (List<? extends SocketAddress> sameKind :
         addresses.stream().collect(Collectors.partitioningBy(ChannelTypes::isFile)).values()) {
       if (!sameKind.isEmpty()) {
-        servers.add(builder(sameKind, transport, tls).build().start());
+        servers.add(sockets.start(builder(sameKind, transport, tls).build()));
       }
     }
   }

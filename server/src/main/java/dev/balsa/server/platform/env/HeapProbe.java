@@ -2,6 +2,7 @@ package dev.balsa.server.platform.env;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 
 /**
  * Finds out whether an {@link OutOfMemoryError} has passed. A server that runs out of memory while
@@ -17,20 +18,32 @@ public final class HeapProbe {
 
   private HeapProbe() {}
 
-  /** Waits until {@link #hasRoom}, for half a minute at most. */
-  public static void awaitRoom() {
-    for (int i = 0; i < MAX_WAIT_SECONDS && !hasRoom(); i++) {
+  /** Waits until {@link #hasRoom}, for half a minute at most; returns whether it has. */
+  public static boolean awaitRoom() {
+    boolean interrupted = false;
+    boolean room = hasRoom();
+    for (int i = 0; i < MAX_WAIT_SECONDS && !room; i++) {
+      interrupted |= Thread.interrupted(); // or the thread would not pause
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      room = hasRoom();
     }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return room;
   }
 
-  /** Runs a step of a shutdown. If it meets a full heap, the steps after it should not. */
-  public static void runAndAwaitRoom(Runnable step) {
+  /**
+   * Runs the handler of a failure, and once more after {@link #awaitRoom} if it runs out of memory.
+   *
+   * @param handler must exist before the failure, because a new lambda needs memory
+   */
+  public static <T> void handle(BiConsumer<T, Throwable> handler, T subject, Throwable failure) {
     try {
-      step.run();
+      handler.accept(subject, failure);
     } catch (OutOfMemoryError full) {
       awaitRoom();
-      throw full;
+      handler.accept(subject, failure);
     }
   }
 

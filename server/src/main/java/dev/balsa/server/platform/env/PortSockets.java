@@ -1,6 +1,8 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.server.platform.errors.Causes;
 import dev.balsa.server.platform.logging.Log;
+import io.grpc.Server;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -24,16 +26,40 @@ public final class PortSockets {
 
   private final Set<Channel> open = ConcurrentHashMap.newKeySet();
 
+  /** Why a listening socket could not be created; null if all could. */
+  private volatile Throwable notCreated;
+
   /** Returns a factory of listening sockets for this kind of address. */
   public ChannelFactory<ServerChannel> listening(SocketAddress address) {
     ChannelFactory<ServerChannel> factory =
         new ReflectiveChannelFactory<>(ChannelTypes.listening(address));
     return () -> {
-      ServerChannel listener = factory.newChannel();
-      listener.pipeline().addFirst(new AcceptedConnections());
-      add(listener);
-      return listener;
+      ServerChannel listener = null;
+      try {
+        listener = factory.newChannel();
+        listener.pipeline().addFirst(new AcceptedConnections());
+        add(listener);
+        return listener;
+      } catch (RuntimeException | OutOfMemoryError e) {
+        notCreated = e;
+        if (listener != null) {
+          listener.unsafe().closeForcibly();
+        }
+        throw e;
+      }
     };
+  }
+
+  /** Starts a server. gRPC alone would not say why a socket cannot be created. */
+  public Server start(Server server) throws IOException {
+    try {
+      return server.start();
+    } catch (IOException | RuntimeException e) {
+      if (notCreated == null) {
+        throw e;
+      }
+      throw new IOException("cannot create a socket: " + Causes.describe(notCreated), notCreated);
+    }
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // returns the same future

@@ -54,10 +54,10 @@ public final class SupervisedEnvironment extends ForwardingEnvironment {
     return world.execute(() -> supervise(task));
   }
 
-  /** A long read that fails concerns only its client. */
+  /** A read that is too large fails its call; an error gets here only if it could not do that. */
   @Override
   public boolean executeLongRead(Runnable task) {
-    return world.executeLongRead(task);
+    return world.executeLongRead(() -> supervise(task));
   }
 
   @Override

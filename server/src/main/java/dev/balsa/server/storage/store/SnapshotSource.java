@@ -41,7 +41,7 @@ final class SnapshotSource {
     try {
       checkpoint(store, generations.path(name));
       return asRecords ? recordsOf(name) : filesOf(name);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       generations.remove(name);
       throw e;
     }
@@ -82,7 +82,7 @@ final class SnapshotSource {
     try {
       index = disk.exists(saved) ? disk.open(saved, Disk.Access.READ) : null;
       return new SnapshotRecordStream(stored, index, directory, () -> generations.remove(name));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       stored.close();
       if (index != null) {
         index.close();

@@ -470,19 +470,16 @@ public final class StoreDirectory implements StoreLocation {
   }
 
   private void closeAll() {
-    Store last;
-    PreparedStore unused;
+    Runnable[] steps;
     synchronized (this) {
       if (closed) {
         return;
       }
-      closed = true;
-      last = store;
-      unused = received;
+      Runnable unused = CloseSteps.ifStarted(received, PreparedStore::close); // unless installed
+      steps = new Runnable[] {unused, CloseSteps.ifStarted(store, StoreDirectory::flushAndClose)};
+      closed = true; // last, so that a close that has run out of memory can be repeated
     }
-    CloseSteps.runAll(
-        CloseSteps.ifStarted(unused, PreparedStore::close), // does nothing if the store uses it
-        CloseSteps.ifStarted(last, StoreDirectory::flushAndClose));
+    CloseSteps.runAll(steps);
   }
 
   private static void flushAndClose(Store store) {

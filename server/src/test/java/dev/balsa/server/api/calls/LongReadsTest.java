@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** Clients that list everything in a loop, next to others. */
@@ -21,9 +22,16 @@ class LongReadsTest {
   private final Map<String, UnreadResponseLimit> unread = new HashMap<>();
   private int maxTasks = 10;
   private long now;
+  private boolean noThreads;
 
-  private final LongReads reads =
-      new LongReads(task -> tasks.size() < maxTasks && tasks.add(task), () -> now, THREADS);
+  private final LongReads reads = new LongReads(this::offer, () -> now, THREADS);
+
+  private boolean offer(Runnable task) {
+    if (noThreads) {
+      throw new CompletionException(new OutOfMemoryError("unable to create native thread"));
+    }
+    return tasks.size() < maxTasks && tasks.add(task);
+  }
 
   private void list(String client, long nanos) {
     RequestSource source = new RequestSource(client, client);
@@ -58,6 +66,17 @@ class LongReadsTest {
     runAll();
     assertTrue(done.indexOf("calm") <= 100 + THREADS, () -> "after " + done.indexOf("calm"));
     assertEquals(1_001, done.size());
+  }
+
+  @Test
+  void listsAreServedAgainAfterThreadsCouldNotBeStarted() {
+    noThreads = true;
+    list("first", 1);
+    list("second", 1);
+    noThreads = false;
+    list("third", 1);
+    runAll();
+    assertEquals(List.of("refused first", "refused second", "third"), done);
   }
 
   @Test

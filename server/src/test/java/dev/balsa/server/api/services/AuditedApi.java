@@ -48,6 +48,9 @@ final class AuditedApi implements AutoCloseable {
   /** Whether the disk of the audit log is full. */
   volatile boolean full;
 
+  /** Whether the responses of calls without a transport run out of memory. */
+  volatile boolean noMemory;
+
   /** Whether the file of the audit log was closed. */
   volatile boolean closed;
 
@@ -197,7 +200,7 @@ final class AuditedApi implements AutoCloseable {
     }
   }
 
-  private static final class Call extends ServerCall<byte[], WireMessage> {
+  private final class Call extends ServerCall<byte[], WireMessage> {
     private final MethodDescriptor<byte[], WireMessage> method;
     private final CompletableFuture<Status> closed = new CompletableFuture<>();
 
@@ -216,7 +219,11 @@ final class AuditedApi implements AutoCloseable {
     public void sendHeaders(Metadata headers) {}
 
     @Override
-    public void sendMessage(WireMessage message) {}
+    public void sendMessage(WireMessage message) {
+      if (noMemory) {
+        throw new OutOfMemoryError("thrown by the test");
+      }
+    }
 
     @Override
     public void close(Status status, Metadata trailers) {

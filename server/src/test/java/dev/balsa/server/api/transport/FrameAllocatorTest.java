@@ -2,8 +2,10 @@ package dev.balsa.server.api.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.platform.logging.LogTap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,24 @@ class FrameAllocatorTest {
     assertTrue(large.isDirect() && socket.isDirect());
     assertEquals(2, pooled());
     assertTrue(large.release() && socket.release());
+  }
+
+  @Test
+  void aLackOfMemoryIsLoggedOnceForAConnection() {
+    FrameAllocator exhausted =
+        new FrameAllocator(
+            new PooledByteBufAllocator(true) {
+              @Override
+              protected ByteBuf newDirectBuffer(int initialBytes, int maxBytes) {
+                throw new OutOfMemoryError("no direct memory");
+              }
+            });
+    try (LogTap log = new LogTap(FrameAllocator.class.getName())) {
+      assertThrows(OutOfMemoryError.class, () -> exhausted.ioBuffer(16));
+      assertThrows(OutOfMemoryError.class, () -> exhausted.buffer(1_000));
+      assertEquals(1, log.lines.size());
+      assertTrue(log.lines.get(0).contains("no direct memory"), log.lines::toString);
+    }
   }
 
   @Test
