@@ -80,13 +80,18 @@ final class Messages extends Handler {
         findings.add(Kind.MESSAGE, "no cause in: " + text);
       }
     }
-    if (!errorsOfCalls.isEmpty() && all().stream().noneMatch(text -> names(text, cause))) {
+    if (!explainFailedCalls(cause)) {
       findings.add(Kind.MESSAGE, "no cause for: " + errorsOfCalls.iterator().next());
     }
     Stream.concat(fatal.stream(), warnings.stream())
         .filter(text -> cause != Cause.OOM && names(text, cause) && !namesFile(text, directory))
         .findFirst()
         .ifPresent(text -> findings.add(Kind.MESSAGE, "no file in: " + text));
+  }
+
+  /** Whether no call has failed, or a message has the cause. It may come after the failure. */
+  boolean explainFailedCalls(Cause cause) {
+    return errorsOfCalls.isEmpty() || all().stream().anyMatch(text -> names(text, cause));
   }
 
   /** A backup is known by its name alone, because it may be in a bucket. */

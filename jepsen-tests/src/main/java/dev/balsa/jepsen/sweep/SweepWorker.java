@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
@@ -32,6 +33,8 @@ public final class SweepWorker implements FileHook.Listener {
   static final String SPENT = "spent";
 
   static final String END = "end";
+
+  private static final Logger MEMBERS = Logger.getLogger("dev.balsa");
 
   private final Path root;
   private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
@@ -108,6 +111,7 @@ public final class SweepWorker implements FileHook.Listener {
   public static void main(String[] arguments) throws IOException {
     Logger log = Logger.getLogger("");
     Arrays.stream(log.getHandlers()).forEach(log::removeHandler);
+    MEMBERS.setLevel(Level.WARNING); // each line costs a walk of the stack
     SweepWorker worker = new SweepWorker(Path.of(arguments[1]).toRealPath());
     System.load(arguments[0]);
     FileHook.install(worker.root.toString(), worker);

@@ -102,6 +102,7 @@ final class Trial implements AutoCloseable {
     injector.disarm();
     checkSelfRecovery();
     if (failure != null) {
+      Waiting.until(SETTLING, () -> messages.explainFailedCalls(failure.cause()));
       messages.check(failure.cause(), member.directory, findings);
     }
     scenario.stop(this);

@@ -39,8 +39,8 @@ final class TrialMember {
     flags.put("advertise-client-urls", Ports.url(clientPort));
     flags.put("listen-peer-urls", Ports.url(peerPort));
     flags.put("initial-advertise-peer-urls", Ports.url(peerPort));
-    flags.put("heartbeat-interval", "50");
-    flags.put("election-timeout", "500");
+    flags.put("heartbeat-interval", "100");
+    flags.put("election-timeout", "1000");
     flags.put("snapshot-count", "10");
     flags.put("snapshot-catchup-entries", "2");
     flags.put("max-wals", "1");

@@ -67,6 +67,7 @@ final class WorkerProcess implements AutoCloseable {
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx512m",
+            "-Xmn192m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:-UsePerfData",
@@ -74,6 +75,7 @@ final class WorkerProcess implements AutoCloseable {
             "-XX:-CreateCoredumpOnCrash",
             "-Djava.io.tmpdir=" + library.getParent(),
             "-Dsweep.hang.seconds=" + Waiting.HANG.toSeconds(),
+            "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled",
             "-javaagent:" + agent,
             "-cp",
             System.getProperty("java.class.path"),

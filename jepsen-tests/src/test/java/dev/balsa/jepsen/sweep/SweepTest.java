@@ -1,14 +1,15 @@
 package dev.balsa.jepsen.sweep;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.jepsen.sweep.Sweep.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -26,17 +27,16 @@ class SweepTest {
 
   private static final long SEED = Long.getLong("sweep.seed", 1);
   private static final int SAMPLE = Integer.getInteger("sweep.sample", 8);
+  private static final int ATTEMPTS = 5;
 
   private Sweep sweep;
 
-  /** Those of a standalone member that writes. */
-  private List<SweepCase> writes;
+  private final Map<String, List<SweepCase>> listed = new HashMap<>();
 
   @BeforeAll
   void start() throws IOException, InterruptedException {
     assumeTrue(FileHook.isAvailable(), "needs Linux, gcc and the JDK's C headers");
     sweep = new Sweep(1);
-    writes = casesOf(Scenario.WRITES, Variant.STANDALONE);
   }
 
   @AfterAll
@@ -49,59 +49,88 @@ class SweepTest {
   @Test
   void aMemberKeepsItsPromisesWhenAFileOperationFails() throws Exception {
     System.out.println("sweep test: -Dsweep.seed=" + SEED + " -Dsweep.sample=" + SAMPLE);
-    List<SweepCase> onFiles = writes.stream().filter(each -> !each.point().isAllocation()).toList();
-    assertNoFindings(sweep, Sweep.sample(onFiles, SAMPLE, SEED));
+    List<SweepCase> onFiles =
+        casesOf(Scenario.WRITES, Variant.STANDALONE).stream()
+            .filter(each -> !each.point().isAllocation())
+            .toList();
+    assertTrue(passes(sweep, Sweep.sample(onFiles, SAMPLE, SEED)) > 0, "no point was reached");
   }
 
   @Test
   void aFailedLogReleasesAllItsFiles() throws Exception {
-    check(writes, "EIO-once sync .*Wal.cut", "EIO-once delete .*wal/N-N.wal");
+    check(
+        Scenario.WRITES,
+        Variant.STANDALONE,
+        "EIO-once sync .*Wal.cut",
+        "EIO-once delete .*wal/N-N.wal");
   }
 
   @Test
   void aFailedFlushNamesTheStore() throws Exception {
-    check(writes, "ENOSPC-once sync \\S+/store rocksdb");
+    check(Scenario.WRITES, Variant.STANDALONE, "ENOSPC-once sync \\S+/store rocksdb");
   }
 
   @Test
   @Tag("extended")
   void aFailedStartNamesTheFileAndTheCause() throws Exception {
     check(
-        casesOf(Scenario.FIRST_START, Variant.STANDALONE_ENCRYPTED),
+        Scenario.FIRST_START,
+        Variant.STANDALONE_ENCRYPTED,
         "EIO-once read ./key",
         "ENOSPC-once create .*cluster-format",
         "ENOSPC-once create .*history-N",
         "EIO-once stat .*balsa.jvm.lock .*DirectoryLock.open");
+    check(
+        Scenario.RESTART_AFTER_CRASH,
+        Variant.STANDALONE,
+        "EIO-once stat \\S+/store .*>RocksBackend.open",
+        "EIO-once stat \\S+/IDENTITY ",
+        "OOM-once new PortSockets.lambda.listening");
   }
 
   @Test
   @Tag("extended")
   void aStartOnAFullHeapReleasesTheDirectory() throws Exception {
+    check(Scenario.RESTART_AFTER_CRASH, Variant.STANDALONE, "OOM-lasting .*GaugeBindings.connect");
     check(
-        casesOf(Scenario.RESTART_AFTER_CRASH, Variant.STANDALONE),
-        "OOM-lasting .*GaugeBindings.connect");
-    check(
-        casesOf(Scenario.RESTART_AFTER_CRASH, Variant.STANDALONE_ENCRYPTED),
+        Scenario.RESTART_AFTER_CRASH,
+        Variant.STANDALONE_ENCRYPTED,
         "OOM-lasting new DataEncryption.begin");
+    check(
+        Scenario.RESTART_AFTER_CRASH,
+        Variant.EMBEDDED,
+        "OOM-lasting .*DirectoryCheck.afterStart>MemberIds");
+  }
+
+  @Test
+  @Tag("extended")
+  void aStopOnAFullHeapReleasesEverything() throws Exception {
+    check(
+        Scenario.SHUTDOWN,
+        Variant.STANDALONE,
+        "OOM-once new ServerComponents.closeSteps",
+        "OOM-once new Member.close",
+        "OOM-lasting new NodeThreads.onClose");
   }
 
   @Test
   @Tag("extended")
   void aServerThatFailsOnAFullHeapEndsItsCalls() throws Exception {
-    check(writes, "OOM-lasting .*CheckpointFlow.applied");
+    check(Scenario.WRITES, Variant.STANDALONE, "OOM-lasting .*CheckpointFlow.applied");
   }
 
   @Test
   @Tag("extended")
   void anEmbeddedMemberStartsAgainAfterAFullHeap() throws Exception {
-    check(casesOf(Scenario.WRITES, Variant.EMBEDDED), "OOM-lasting .*CheckpointFlow.applied");
+    check(Scenario.WRITES, Variant.EMBEDDED, "OOM-lasting .*CheckpointFlow.applied");
   }
 
   @Test
   @Tag("extended")
   void aStartEndsIfItsTaskRunsOutOfMemory() throws Exception {
     check(
-        casesOf(Scenario.RESTORE, Variant.EMBEDDED),
+        Scenario.RESTORE,
+        Variant.EMBEDDED,
         "OOM-lasting new DirectoryCheck.beforeStart",
         "OOM-once new JoinContext.moves .*BackupSearch");
   }
@@ -109,40 +138,41 @@ class SweepTest {
   @Test
   @Tag("extended")
   void anEmbeddedMemberClosesDespiteAFullHeap() throws Exception {
-    check(casesOf(Scenario.SHUTDOWN, Variant.EMBEDDED), "OOM-lasting new EmbeddedMember.stopHere");
+    check(Scenario.SHUTDOWN, Variant.EMBEDDED, "OOM-lasting new EmbeddedMember.stopHere");
   }
 
   @Test
   @Tag("extended")
   void aMemberThatCannotReadIsNotReady() throws Exception {
     check(
-        casesOf(Scenario.READS, Variant.STANDALONE),
+        Scenario.READS,
+        Variant.STANDALONE,
         "EIO-sector read .*getVersions",
         "EIO-sector read .*N-N.wal");
-    check(
-        casesOf(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE),
-        "EACCES-lasting open \\S+/removed-store ");
+    check(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE, "EACCES-lasting open \\S+/removed-store ");
   }
 
   @Test
   @Tag("extended")
   void aCallEndsIfItsTaskRunsOutOfMemory() throws Exception {
     check(
-        casesOf(Scenario.READS, Variant.STANDALONE),
+        Scenario.READS,
+        Variant.STANDALONE,
         "OOM-once .*PortSockets.add",
         "OOM-once .*RocksFileCheck.step",
         "OOM-once .*ReadPath.*UnaryCall.answerRead",
+        "OOM-once new WireMessage.of .*Verifier",
+        "OOM-once new FrameAllocator.buffer",
         "OOM-once new PortSniffer.becomeGrpc");
-    check(
-        casesOf(Scenario.BACKUP, Variant.STANDALONE),
-        "OOM-once .*FastStreamCall.*FastResponseWriter.end");
+    check(Scenario.BACKUP, Variant.STANDALONE, "OOM-once .*FastStreamCall.*FastResponseWriter.end");
   }
 
   @Test
   @Tag("extended")
   void aSnapshotThatCannotBeInstalledIsClosed() throws Exception {
     check(
-        casesOf(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE),
+        Scenario.RECEIVE_SNAPSHOT,
+        Variant.STANDALONE,
         "OOM-once new Store.publish .*KvStateMachine.install");
   }
 
@@ -151,31 +181,49 @@ class SweepTest {
   @Timeout(value = 3, unit = TimeUnit.HOURS)
   void aMemberKeepsItsPromisesWhateverFails() throws Exception {
     try (Sweep all = new Sweep(2 * Runtime.getRuntime().availableProcessors())) {
-      assertNoFindings(all, all.cases(List.of(Scenario.values()), List.of(Variant.values())));
+      List<SweepCase> cases = all.cases(List.of(Scenario.values()), List.of(Variant.values()));
+      long reached = passes(all, cases);
+      assertTrue(reached > 0.9 * cases.size(), reached + " of " + cases.size() + " were reached");
     }
   }
 
-  private List<SweepCase> casesOf(Scenario scenario, Variant variant)
-      throws IOException, InterruptedException {
-    return sweep.cases(List.of(scenario), List.of(variant));
+  /** Lists the cases anew. Those of background work vary from run to run. */
+  private List<SweepCase> list(Scenario scenario, Variant variant) throws Exception {
+    List<SweepCase> cases = sweep.cases(List.of(scenario), List.of(variant));
+    listed.put(scenario + " " + variant, cases);
+    return cases;
   }
 
-  /** Runs the first case that matches, for each of the expressions. */
-  private void check(List<SweepCase> cases, String... expressions) throws Exception {
+  private List<SweepCase> casesOf(Scenario scenario, Variant variant) throws Exception {
+    List<SweepCase> known = listed.get(scenario + " " + variant);
+    return known != null ? known : list(scenario, variant);
+  }
+
+  /** Runs a case for each expression; again if its point was missed, but never after a finding. */
+  private void check(Scenario scenario, Variant variant, String... expressions) throws Exception {
     for (String expression : expressions) {
       Pattern pattern = Pattern.compile(expression);
-      List<SweepCase> first =
-          cases.stream().filter(each -> pattern.matcher(each.toString()).find()).limit(1).toList();
-      assertFalse(first.isEmpty(), "no case matches " + expression);
-      assertNoFindings(sweep, first);
+      boolean reached = false;
+      for (int attempt = 0; attempt < ATTEMPTS && !reached; attempt++) {
+        List<SweepCase> cases = attempt == 0 ? casesOf(scenario, variant) : list(scenario, variant);
+        reached =
+            passes(
+                    sweep,
+                    cases.stream()
+                        .filter(each -> pattern.matcher(each.toString()).find())
+                        .limit(1)
+                        .toList())
+                > 0;
+      }
+      assertTrue(reached, "no point was reached for " + expression);
     }
   }
 
-  private static void assertNoFindings(Sweep sweep, List<SweepCase> cases) throws Exception {
+  /** Asserts that there is no finding, and returns how many cases have reached their point. */
+  private static long passes(Sweep sweep, List<SweepCase> cases) throws Exception {
     List<Outcome> outcomes = new ArrayList<>();
     sweep.run(cases, outcomes::add);
     assertEquals(List.of(), outcomes.stream().filter(each -> !each.findings().isEmpty()).toList());
-    assertTrue(
-        outcomes.stream().anyMatch(Outcome::reached), () -> "nothing has failed in " + cases);
+    return outcomes.stream().filter(Outcome::reached).count();
   }
 }
