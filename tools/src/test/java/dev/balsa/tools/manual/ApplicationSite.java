@@ -1,5 +1,6 @@
 package dev.balsa.tools.manual;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +23,33 @@ final class ApplicationSite implements AutoCloseable {
 
   ApplicationSite(Path jar) {
     this.jar = jar;
+  }
+
+  /** Builds the application, with a class archive from its training run, and returns its jar. */
+  static Path build(Path directory) throws IOException, InterruptedException {
+    Path fat = Tutorial.buildApplication(directory);
+    Path jar = directory.resolve("app").resolve(fat.getFileName());
+    for (ProcessBuilder step :
+        List.of(
+            java("-Djarmode=tools", "-jar", fat.toString(), "extract", "--destination", "app"),
+            java(
+                "-XX:ArchiveClassesAtExit=" + jar + ".jsa",
+                "-Dspring.context.exit=onRefresh",
+                "-jar",
+                jar.toString()))) {
+      Path log = directory.resolve("log");
+      int exit = step.directory(directory.toFile()).redirectOutput(log.toFile()).start().waitFor();
+      assertEquals(0, exit, Files.readString(log));
+    }
+    return jar;
+  }
+
+  private static ProcessBuilder java(String... arguments) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    ProcessBuilder builder =
+        new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    builder.command().addAll(List.of(arguments));
+    return builder.redirectErrorStream(true);
   }
 
   /** Follows a section of the runbook for embedded members. */
@@ -47,10 +75,15 @@ final class ApplicationSite implements AutoCloseable {
   }
 
   private String run(Runbook.Command command) throws Exception {
-    try {
-      return site.run(command);
-    } catch (AssertionError e) {
-      throw new AssertionError(e.getMessage() + logs(), e);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return site.run(command);
+      } catch (AssertionError e) {
+        // On a busy machine, three applications need longer than a site waits for servers.
+        if (attempt == 2 || !command.comment().contains("repeat")) {
+          throw new AssertionError(e.getMessage() + logs(), e);
+        }
+      }
     }
   }
 
@@ -74,14 +107,11 @@ final class ApplicationSite implements AutoCloseable {
     Files.write(
         etc.resolve("application.yaml"),
         own.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue()).toList());
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     assertFalse(running.containsKey(number), "the service is already running");
     running.put(
         number,
-        new ProcessBuilder(
-                java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", jar.toString())
+        java("-XX:SharedArchiveFile=" + jar + ".jsa", "-jar", jar.toString())
             .directory(etc.toFile())
-            .redirectErrorStream(true)
             .redirectOutput(machine.root().resolve("log").toFile())
             .start());
   }

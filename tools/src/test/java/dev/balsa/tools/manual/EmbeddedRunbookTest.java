@@ -31,7 +31,7 @@ class EmbeddedRunbookTest {
   @BeforeAll
   void build(@TempDir Path directory) throws Exception {
     OnPath.assume("mvn", "curl");
-    jar = Tutorial.buildApplication(directory);
+    jar = ApplicationSite.build(directory);
   }
 
   @BeforeEach
