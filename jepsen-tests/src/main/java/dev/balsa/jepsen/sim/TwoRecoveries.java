@@ -14,6 +14,9 @@ record TwoRecoveries(Episode episode) {
     List<ManagedMachine> empty = episode.allBut(survivors);
     episode.write(survivors.get(0));
     episode.loseAllBut(survivors);
+    // A restart that an earlier fault has scheduled would find only one of the clusters.
+    List<Integer> places = empty.stream().map(each -> each.place).toList();
+    world.keptDown.addAll(places);
     if (!episode.random.oneIn(3)) {
       episode.isolate(survivors.subList(0, 1));
     }
@@ -25,6 +28,7 @@ record TwoRecoveries(Episode episode) {
     world.network.heal();
     episode.pass(Episode.SURVEY_NANOS);
     boolean split = survivors.stream().allMatch(Machine::leads);
+    world.keptDown.removeAll(places);
     empty.forEach(Machine::boot);
     episode.pass(Episode.SURVEY_NANOS);
     if (split) {

@@ -86,6 +86,31 @@ class SimulationTest {
         assertClean(3711319354L, 1, List.of("--features=backups,from-etcd", "--mistakes=none"));
   }
 
+  @Test
+  @Tag("extended")
+  void theLastVoterLeadsAlthoughTheRemovedOneWasElectedAgain() {
+    var unused =
+        assertClean(
+            3711319481L,
+            1,
+            List.of(
+                "--features=audit,from-etcd",
+                "--mistakes=changed-flags,second-process",
+                "--voters=1"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aTransferEndsWhenItsPausedReceiverLosesPower() {
+    var unused = assertClean(1766876863L, 1, List.of("--voters=2"));
+  }
+
+  @Test
+  @Tag("extended")
+  void noEmptyMemberStartsBeforeBothRecoveriesAreReachable() {
+    var unused = assertClean(3400842316L, 1, List.of("--self-managing"));
+  }
+
   /** The output names the first seed, and for each failure the command that reproduces it. */
   private static String assertClean(long first, long count, List<String> options) {
     List<String> arguments = new ArrayList<>(options);
