@@ -152,7 +152,7 @@ final class LocalHost implements PeerHost {
       throw new IOException("this member has applied the log up to " + applied + " already");
     }
     if (!services.api().maintenance().damage().snapshots().admits(message)) {
-      throw new IOException("the leader's data are disputed, so this member keeps its own for now");
+      throw new IOException("the leader's data are disputed, so this member keeps its own");
     }
     return snapshots.receive(message, sizeBytes);
   }
