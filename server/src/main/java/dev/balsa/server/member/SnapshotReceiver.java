@@ -80,8 +80,7 @@ final class SnapshotReceiver {
               : location.receive(message.snapshot(), sizeBytes);
       inbound.snapshotArriving();
       return new Receiver(message, incoming);
-    } catch (IOException | RuntimeException e) {
-      busy.set(false);
+    } catch (IOException | RuntimeException | Error e) { busy.set(false);
       throw e;
     }
   }
@@ -107,8 +106,8 @@ final class SnapshotReceiver {
       PreparedStore snapshot = load();
       double nanos = environment.clock().nanoTime() - startNanos;
       metrics.snapDbSaveSeconds.observe(nanos / NANOS_PER_SECOND);
-      SnapshotMetadata mark = message.snapshot();
-      over = true;
+      SnapshotMetadata mark = message.snapshot(); Received received = new Received(mark, snapshot);
+over = true;
       if (snapshot.appliedIndex() != mark.index() || snapshot.appliedTerm() != mark.term()) {
         discard(snapshot);
         throw new IOException(
@@ -121,7 +120,7 @@ final class SnapshotReceiver {
                 + "/"
                 + snapshot.appliedIndex());
       }
-      inbound.receiveSnapshot(message, new Received(mark, snapshot));
+      inbound.receiveSnapshot(message, received);
       return snapshot;
     }
 
@@ -158,8 +157,7 @@ final class SnapshotReceiver {
     public void close() {
       if (!over) {
         over = true;
-        incoming.close();
-        busy.set(false);
+        try {incoming.close();} finally {busy.set(false);}
       }
     }
   }
