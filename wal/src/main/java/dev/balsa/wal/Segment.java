@@ -23,7 +23,8 @@ record Segment(SegmentName name, DiskFile file) implements Closeable {
           throw new WalLockedException(path);
         }
       }
-    } catch (IOException | RuntimeException | Error e) { LogDirectory.closeAll(segments);
+    } catch (IOException | RuntimeException | Error e) {
+      LogDirectory.closeAll(segments);
       throw e;
     }
     return segments;

@@ -65,7 +65,8 @@ public final class WalReader implements Closeable {
         Path path = directory.resolve(name.fileName());
         files.add(new Segment(name, LogDirectory.open(disk, path, Disk.Access.READ)));
       }
-    } catch (IOException | RuntimeException | Error e) { LogDirectory.closeAll(files);
+    } catch (IOException | RuntimeException | Error e) {
+      LogDirectory.closeAll(files);
       throw e;
     }
     return new WalReader(files, recorded, strict, preallocatedBytes);

@@ -16,6 +16,8 @@ import java.util.logging.Logger;
 /** One run of a scenario with at most one failing point, and the checks after it. */
 final class Trial implements AutoCloseable {
 
+  static final String FAILS_BY_ITSELF = "the scenario fails by itself: ";
+
   /** How long a step may be waited for once the failure has begun; it may depend on its end. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
@@ -161,7 +163,7 @@ final class Trial implements AutoCloseable {
   void require(boolean succeeded) {
     if (!succeeded) {
       List.of(member, peer).forEach(each -> refusalOf(each).ifPresent(messages::warning));
-      throw new IllegalStateException("the scenario fails by itself: " + messages.all());
+      throw new IllegalStateException(FAILS_BY_ITSELF + messages.all());
     }
   }
 

@@ -18,14 +18,16 @@ final class Waiting {
   /** Returns whether the condition has held within the limit, less the waits for a processor. */
   static boolean until(Duration limit, BooleanSupplier condition) {
     long deadline = System.nanoTime() + limit.toNanos();
-    for (long pause = 1; !condition.getAsBoolean(); pause = Math.min(pause + 1 + pause / 4, MAX_PAUSE_MILLIS)) {
+    for (long pause = 1;
+        !condition.getAsBoolean();
+        pause = Math.min(pause + 1 + pause / 4, MAX_PAUSE_MILLIS)) {
       if (System.nanoTime() - deadline > 0) {
         return false;
       }
       long nanos = TimeUnit.MILLISECONDS.toNanos(pause);
-long due = System.nanoTime() + nanos;
-LockSupport.parkNanos(nanos);
-deadline += Math.max(0, System.nanoTime() - due);
+      long due = System.nanoTime() + nanos;
+      LockSupport.parkNanos(nanos);
+      deadline += Math.max(0, System.nanoTime() - due);
     }
     return true;
   }

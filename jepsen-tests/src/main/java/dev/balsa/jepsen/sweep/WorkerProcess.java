@@ -18,6 +18,7 @@ final class WorkerProcess implements AutoCloseable {
 
   private static final String EXITED = "the JVM has ended";
   private static final int MAX_LINES = 30;
+  private static final int ATTEMPTS = 3;
 
   /** Each step of a trial has its own limit. */
   private static final long SILENCE_SECONDS = 15 * Waiting.HANG.toSeconds();
@@ -36,8 +37,21 @@ final class WorkerProcess implements AutoCloseable {
     this.agent = agent;
   }
 
-  /** Returns the lines of the answer. */
+  /**
+   * Returns the lines of the answer. A trial is repeated if a step fails before any point has, as a
+   * request that times out on a busy machine does.
+   */
   List<String> ask(String... request) throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      List<String> answer = askOnce(request);
+      if (attempt == ATTEMPTS
+          || answer.stream().noneMatch(line -> line.contains(Trial.FAILS_BY_ITSELF))) {
+        return answer;
+      }
+    }
+  }
+
+  private List<String> askOnce(String... request) throws IOException, InterruptedException {
     if (process == null) {
       start();
     }

@@ -173,12 +173,14 @@ class SweepTest {
     check(
         Scenario.RECEIVE_SNAPSHOT,
         Variant.STANDALONE,
-        "OOM-once new Store.publish .*KvStateMachine.install"); }
+        "OOM-once new Store.publish .*KvStateMachine.install");
+  }
 
-@Test
-@Tag("extended")
-void aSnapshotIsReceivedAfterAnotherHasRunOutOfMemory() throws Exception {
-check(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE, "OOM-once .*LocalHost.receiveSnapshot");}
+  @Test
+  @Tag("extended")
+  void aSnapshotIsReceivedAfterAnotherHasRunOutOfMemory() throws Exception {
+    check(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE, "OOM-once .*LocalHost.receiveSnapshot");
+  }
 
   @Test
   @Tag("extended")

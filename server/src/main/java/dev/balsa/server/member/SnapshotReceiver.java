@@ -80,7 +80,8 @@ final class SnapshotReceiver {
               : location.receive(message.snapshot(), sizeBytes);
       inbound.snapshotArriving();
       return new Receiver(message, incoming);
-    } catch (IOException | RuntimeException | Error e) { busy.set(false);
+    } catch (IOException | RuntimeException | Error e) {
+      busy.set(false);
       throw e;
     }
   }
@@ -106,8 +107,9 @@ final class SnapshotReceiver {
       PreparedStore snapshot = load();
       double nanos = environment.clock().nanoTime() - startNanos;
       metrics.snapDbSaveSeconds.observe(nanos / NANOS_PER_SECOND);
-      SnapshotMetadata mark = message.snapshot(); Received received = new Received(mark, snapshot);
-over = true;
+      SnapshotMetadata mark = message.snapshot();
+      Received received = new Received(mark, snapshot);
+      over = true;
       if (snapshot.appliedIndex() != mark.index() || snapshot.appliedTerm() != mark.term()) {
         discard(snapshot);
         throw new IOException(
@@ -157,7 +159,11 @@ over = true;
     public void close() {
       if (!over) {
         over = true;
-        try {incoming.close();} finally {busy.set(false);}
+        try {
+          incoming.close();
+        } finally {
+          busy.set(false);
+        }
       }
     }
   }

@@ -65,7 +65,8 @@ public final class FileDisk implements Disk {
     try {
       // Only now: an overlay file system gives a file another key when it is opened for writing.
       return new ChannelFile(file, channel, keyOf(file), locked);
-    } catch (IOException | RuntimeException | Error e) { channel.close();
+    } catch (IOException | RuntimeException | Error e) {
+      channel.close();
       throw e;
     }
   }

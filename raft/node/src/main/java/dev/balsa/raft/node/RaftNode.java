@@ -291,17 +291,19 @@ public final class RaftNode<R, V> implements AutoCloseable {
   /** Stops the threads and closes the log; pending requests fail with {@link Failure#STOPPED}. */
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
+    // Created first, so that a close that runs out of memory here can be repeated.
+    Runnable[] steps = {
+      CloseSteps.ifStarted(threads, AgentHandle::close),
+      CloseSteps.ifStarted(agents, NodeThreads::finishClose),
+      context.inbox()::closeReads,
+      wal::closeLog,
+      context.environment() instanceof DefaultEnvironment own ? own::close : () -> {},
+      () -> pending.failAll(Failure.STOPPED)
+    };
+    if (closed.compareAndSet(false, true)) {
+      stopped = true;
+      CloseSteps.runAll(steps);
     }
-    stopped = true;
-    CloseSteps.runAll(
-        CloseSteps.ifStarted(threads, AgentHandle::close),
-        CloseSteps.ifStarted(agents, NodeThreads::finishClose),
-        context.inbox()::closeReads,
-        wal::closeLog,
-        context.environment() instanceof DefaultEnvironment own ? own::close : () -> {},
-        () -> pending.failAll(Failure.STOPPED));
   }
 
   /** The settings of a node. Every one has a default. */

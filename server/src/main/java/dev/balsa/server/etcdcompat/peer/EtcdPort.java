@@ -54,7 +54,8 @@ public final class EtcdPort implements AutoCloseable {
       for (SocketAddress address : secure) {
         port.listen(address, link.tls().server());
       }
-    } catch (IOException | RuntimeException | Error e) { port.close();
+    } catch (IOException | RuntimeException | Error e) {
+      port.close();
       throw e;
     }
     return port;
