@@ -94,6 +94,12 @@ final class Messages extends Handler {
     return errorsOfCalls.isEmpty() || all().stream().anyMatch(text -> names(text, cause));
   }
 
+  /** Whether a member that joins has said that it waits because of damage. */
+  boolean reportsWaitForRebuild() {
+    return warnings.stream()
+        .anyMatch(text -> text.contains("yet: this member has stopped because"));
+  }
+
   /** A backup is known by its name alone, because it may be in a bucket. */
   private static boolean namesFile(String text, Path directory) {
     return text.contains(directory.toString()) || text.matches("(?s).*balsa-\\S+\\.db.*");

@@ -176,12 +176,16 @@ final class Trial implements AutoCloseable {
 
   /** Starts a member after the failure has ended. */
   boolean expectStart(TrialMember which) {
+    Path marker = which.dataDir().resolve("member/damaged");
+    if (damage && which.flags.containsKey("balsa-join") && peer.run() == null) {
+      Scratch.delete(marker); // the only voter would wait for a rebuild for ever
+    }
     Waiting.until(Waiting.HANG, which.launch().started()::isDone);
     if (which.hasStarted()) {
       return true;
     }
     String refusal = refusalOf(which).orElse("the start does not end");
-    Path marker = which.dataDir().resolve("member/damaged");
+
     stop(which);
     if (damage && refusal.contains("delete " + marker)) {
       Scratch.delete(marker);
@@ -231,10 +235,12 @@ final class Trial implements AutoCloseable {
     unreadable = false;
     if (run == null) {
       return;
-    } else if (!Waiting.until(Waiting.HANG, () -> run.started().isDone() || hasRecordedDamage())) {
+    } else if (!Waiting.until(
+        Waiting.HANG,
+        () -> run.started().isDone() || (damage && messages.reportsWaitForRebuild()))) {
       findings.add(Kind.HANG, "the start does not end");
       return;
-    } else if (!Waiting.until(GRACE, run.started()::isDone)) {
+    } else if (!run.started().isDone()) {
       return; // it waits for a rebuild
     } else if (!member.hasStarted()) {
       messages.fatal(run.started().handle((ready, error) -> error).join());
@@ -261,7 +267,9 @@ final class Trial implements AutoCloseable {
   }
 
   private boolean hasRecordedDamage() {
-    return damage && Files.exists(member.dataDir().resolve("member/damaged"));
+    return damage
+        && (messages.reportsWaitForRebuild()
+            || Files.exists(member.dataDir().resolve("member/damaged")));
   }
 
   private void checkLeaks() {

@@ -184,6 +184,15 @@ class SweepTest {
 
   @Test
   @Tag("extended")
+  void aSnapshotThatCannotBeSentIsExplainedAndClosed() throws Exception {
+    check(
+        Scenario.SEND_SNAPSHOT,
+        Variant.STANDALONE_ENCRYPTED,
+        "EIO-once read .*>SnapshotRecordStream");
+  }
+
+  @Test
+  @Tag("extended")
   @Timeout(value = 3, unit = TimeUnit.HOURS)
   void aMemberKeepsItsPromisesWhateverFails() throws Exception {
     try (Sweep all = new Sweep(2 * Runtime.getRuntime().availableProcessors())) {

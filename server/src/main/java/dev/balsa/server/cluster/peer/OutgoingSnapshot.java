@@ -143,6 +143,9 @@ final class OutgoingSnapshot {
 
   void cancel(String reason) {
     call.cancel(reason, null);
+    if (end != null) {
+      var unused = background.wake(); // the wake-up at its end may have run out of memory
+    }
   }
 
   private void wake() {
@@ -191,9 +194,9 @@ final class OutgoingSnapshot {
 
   private void finish(Status status) {
     long nanos = environment.clock().nanoTime() - startNanos;
-    clearProgress();
-    snapshot.close();
     channel.shutdownNow();
+    snapshot.close();
+    clearProgress();
     metrics.snapshotSendInflights.labels(to).dec();
     if (status.isOk()) {
       metrics.snapshotSendSuccess.labels(to).inc();

@@ -32,11 +32,15 @@ public final class SerialBackgroundWork {
 
   /** Schedules a run; false if the background executor is full. */
   public boolean wake() {
-    if (wakes.getAndIncrement() > 0 || environment.execute(this::run)) {
-      return true;
+    boolean scheduled = wakes.getAndIncrement() > 0;
+    try {
+      scheduled = scheduled || environment.execute(this::run);
+      return scheduled;
+    } finally {
+      if (!scheduled) { // also for lack of memory or threads
+        wakes.set(0);
+      }
     }
-    wakes.set(0);
-    return false;
   }
 
   private void run() {

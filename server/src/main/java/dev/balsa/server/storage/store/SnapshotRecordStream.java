@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.client.pem.FileErrors;
 import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.ContentLog;
@@ -92,7 +93,7 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
       if (name.endsWith(".log")) {
         log = file; // the last one is the newest
       } else if (NOT_SENT.stream().noneMatch(name::startsWith)) {
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes = contentOf(file);
         waiting.add(SnapshotFileStream.header(name, bytes.length).array());
         waiting.add(bytes);
       }
@@ -102,6 +103,14 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
     }
     String name = log.getFileName().toString();
     waiting.add(SnapshotFileStream.header(name, content.sizeBytes()).array());
+  }
+
+  private static byte[] contentOf(Path file) throws IOException {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw new IOException("cannot read " + FileErrors.say(file, e), e);
+    }
   }
 
   @Override
