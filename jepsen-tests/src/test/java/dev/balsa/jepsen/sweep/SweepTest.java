@@ -28,6 +28,7 @@ class SweepTest {
   private static final long SEED = Long.getLong("sweep.seed", 1);
   private static final int SAMPLE = Integer.getInteger("sweep.sample", 8);
   private static final int ATTEMPTS = 5;
+  private static final int MAX_MATCHES = 2;
 
   private Sweep sweep;
 
@@ -66,6 +67,14 @@ class SweepTest {
   }
 
   @Test
+  void aStoreThatCannotBeLookedUpIsNotReplaced() throws Exception {
+    check(
+        Scenario.RESTART_AFTER_CRASH,
+        Variant.STANDALONE,
+        "EACCES-once stat \\S+/store/CURRENT .*>RocksBackend.open");
+  }
+
+  @Test
   void aFailedFlushNamesTheStore() throws Exception {
     check(Scenario.WRITES, Variant.STANDALONE, "ENOSPC-once sync \\S+/store rocksdb");
   }
@@ -85,6 +94,7 @@ class SweepTest {
         Variant.STANDALONE,
         "EIO-once stat \\S+/store .*>RocksBackend.open",
         "EIO-once stat \\S+/IDENTITY ",
+        "EACCES-once .*>DirectoryIdentity.of",
         "OOM-once new PortSockets.lambda.listening");
   }
 
@@ -100,6 +110,13 @@ class SweepTest {
         Scenario.RESTART_AFTER_CRASH,
         Variant.EMBEDDED,
         "OOM-lasting .*DirectoryCheck.afterStart>MemberIds");
+    check(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE, "OOM-lasting new PeerEventLoops.start");
+  }
+
+  @Test
+  @Tag("extended")
+  void aFailedRestoreClosesTheBackup() throws Exception {
+    check(Scenario.RESTORE, Variant.STANDALONE, "EIO-once size .*>BackupFile.<init>");
   }
 
   @Test
@@ -184,7 +201,7 @@ class SweepTest {
 
   @Test
   @Tag("extended")
-  void aSnapshotThatCannotBeSentIsExplainedAndClosed() throws Exception {
+  void aSnapshotThatCannotBeCreatedNamesTheFile() throws Exception {
     check(
         Scenario.SEND_SNAPSHOT,
         Variant.STANDALONE_ENCRYPTED,
@@ -214,7 +231,7 @@ class SweepTest {
     return known != null ? known : list(scenario, variant);
   }
 
-  /** Runs a case for each expression; again if its point was missed, but never after a finding. */
+  /** Runs cases for each expression; again if they miss their point, never after a finding. */
   private void check(Scenario scenario, Variant variant, String... expressions) throws Exception {
     for (String expression : expressions) {
       Pattern pattern = Pattern.compile(expression);
@@ -226,7 +243,7 @@ class SweepTest {
                     sweep,
                     cases.stream()
                         .filter(each -> pattern.matcher(each.toString()).find())
-                        .limit(1)
+                        .limit(MAX_MATCHES)
                         .toList())
                 > 0;
       }

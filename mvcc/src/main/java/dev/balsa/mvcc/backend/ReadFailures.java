@@ -46,10 +46,13 @@ final class ReadFailures {
     return message.contains("/LOCK") && !NOT_A_LOCK.matcher(message).find();
   }
 
-  /** The message of RocksDB, with the cause in words where it has only its number. */
+  /** The message of RocksDB, with the cause in words where it has only a number or a guess. */
   static String messageOf(RocksDBException e) {
     String message = e.getMessage() == null ? String.valueOf(e.getStatus()) : e.getMessage();
-    return message.replace("Unexpected error(5) ", "Input/output error while ");
+    return message
+        .replace("Unexpected error(5) ", "Input/output error while ")
+        .replace(
+            "does not exist (create_if_missing is false)", "permission denied, or just deleted");
   }
 
   /** Classifies the failure of code that only opens and reads a file. */

@@ -16,7 +16,6 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Env;
-import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -135,16 +134,19 @@ public final class RocksBackend implements Backend {
   private static RocksBackend open(
       Path directory, RocksConfig config, boolean readOnly, ScratchSpace.Factory scratch) {
     ManifestCheck.check(directory);
-    checkFamilies(directory);
+    FamilyCheck.check(directory, HISTORY_FAMILY);
     EnginePath path = EnginePath.of(directory, !readOnly);
     RocksOptions options = new RocksOptions(config);
+    // RocksDB takes a file that it may not look up for missing, and would replace the database.
+    options.database.setCreateIfMissing(Files.notExists(directory.resolve("CURRENT")));
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     List<ColumnFamilyDescriptor> families =
         List.of(
             new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.small),
             new ColumnFamilyDescriptor(HISTORY_FAMILY, options.history));
+    RocksDB db = null;
     try {
-      RocksDB db =
+      db =
           readOnly
               ? RocksDB.openReadOnly(options.database, path.toString(), families, handles)
               : RocksDB.open(options.database, path.toString(), families, handles);
@@ -156,29 +158,13 @@ public final class RocksBackend implements Backend {
       options.close();
       path.close();
       throw TableCheck.blame(directory, toMvccException("open " + directory, e));
-    }
-  }
-
-  /** Rejects unknown column families: a newer version has created them. */
-  private static void checkFamilies(Path directory) {
-    if (Files.notExists(directory.resolve("CURRENT"))) {
-      return;
-    }
-    try (EnginePath path = EnginePath.of(directory);
-        Options plain = new Options()) {
-      for (byte[] name : RocksDB.listColumnFamilies(plain, path.toString())) {
-        if (!Arrays.equals(name, RocksDB.DEFAULT_COLUMN_FAMILY)
-            && !Arrays.equals(name, HISTORY_FAMILY)) {
-          throw new MvccException(
-              Kind.NEWER_FORMAT,
-              directory
-                  + " contains the unknown column family "
-                  + new String(name, StandardCharsets.UTF_8)
-                  + ": it was written by a newer version");
-        }
+    } catch (OutOfMemoryError e) {
+      if (db != null) {
+        db.close(); // with its handles and its lock
       }
-    } catch (RocksDBException e) {
-      throw TableCheck.blame(directory, toMvccException("open " + directory, e));
+      options.close();
+      path.close();
+      throw e;
     }
   }
 

@@ -11,6 +11,7 @@ import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.storage.archive.ArchiveAgent;
@@ -64,6 +65,7 @@ public final class BackupSetup implements AutoCloseable {
     try {
       return start(config, environment, metrics, memberApi, agents);
     } catch (RuntimeException | Error e) {
+      HeapProbe.awaitRoomAfter(e);
       CloseSteps.closeAfter(e, () -> CloseSteps.forEach(agents, AgentHandle::close));
       throw e;
     }

@@ -67,9 +67,7 @@ public final class ClientEndpoints implements AutoCloseable {
       }
       return new ClientEndpoints(port, inProcess, http, pages);
     } catch (IOException | RuntimeException | Error e) {
-      if (e instanceof OutOfMemoryError) {
-        HeapProbe.awaitRoom();
-      }
+      HeapProbe.awaitRoomAfter(e);
       CloseSteps.closeAfter(e, new ClientEndpoints(port, null, http, pages));
       throw e;
     }

@@ -13,6 +13,7 @@ import dev.balsa.server.member.membership.MembershipEntries;
 import dev.balsa.server.member.membership.MembershipPolicy;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
@@ -132,6 +133,7 @@ public final class Member implements AutoCloseable {
       member.startNode(config, environment, metrics, periodicTasks);
       return member;
     } catch (Throwable e) {
+      HeapProbe.awaitRoomAfter(e);
       CloseSteps.closeAfter(e, member != null ? member : start.wal());
       throw e;
     }

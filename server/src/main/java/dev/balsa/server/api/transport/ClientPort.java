@@ -4,6 +4,7 @@ import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
 import io.grpc.Server;
@@ -122,11 +123,14 @@ public final class ClientPort implements AutoCloseable {
       SocketFiles.clear(Listener.addresses(settings.listeners()));
       GrpcServerFactory factory = new GrpcServerFactory(settings, api, pages, loops, calls, unread);
       for (List<Listener> group : groups(settings.listeners())) {
-        openListeners.add(new OpenListeners(loops.sockets().start(factory.create(group)), group));
+        Server server = factory.create(group);
+        openListeners.add(new OpenListeners(server, group));
+        loops.sockets().start(server);
       }
       api.serving(true);
       return new ClientPort(settings, openListeners, loops, api);
     } catch (IOException | RuntimeException | Error e) {
+      HeapProbe.awaitRoomAfter(e);
       openListeners.forEach(listening -> listening.server().shutdownNow());
       loops.close();
       throw e;

@@ -4,6 +4,7 @@ import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.ConnectionLimit;
 import dev.balsa.server.platform.env.GrpcPorts;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.PortSockets;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.tls.HandshakeHandler;
@@ -69,6 +70,7 @@ public final class PeerPort implements AutoCloseable {
       port.serve(secure, transport, transport.tls().server());
       port.serve(List.of(transport.inProcessAddress()), transport, null);
     } catch (IOException | RuntimeException | Error e) {
+      HeapProbe.awaitRoomAfter(e);
       CloseSteps.closeAfter(e, port);
       throw e;
     }

@@ -2,6 +2,7 @@ package dev.balsa.server.etcdcompat.peer;
 
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.ConnectionLimit;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.PortSockets;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.tls.HandshakeHandler;
@@ -55,6 +56,7 @@ public final class EtcdPort implements AutoCloseable {
         port.listen(address, link.tls().server());
       }
     } catch (IOException | RuntimeException | Error e) {
+      HeapProbe.awaitRoomAfter(e);
       port.close();
       throw e;
     }

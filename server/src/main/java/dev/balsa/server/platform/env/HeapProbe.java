@@ -47,6 +47,13 @@ public final class HeapProbe {
     }
   }
 
+  /** Precedes the cleanup after a failed start, which needs memory, too. */
+  public static void awaitRoomAfter(Throwable failure) {
+    if (failure instanceof OutOfMemoryError) {
+      awaitRoom();
+    }
+  }
+
   /** Whether a few megabytes can be allocated. The JVM's own figures count garbage as used. */
   public static boolean hasRoom() {
     try {

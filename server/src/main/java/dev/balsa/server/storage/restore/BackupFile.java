@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.restore;
 
+import dev.balsa.client.pem.FileErrors;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
@@ -39,8 +40,13 @@ public final class BackupFile implements Closeable {
   private BackupFile(Path path, FileChannel plain) throws IOException {
     this.path = path;
     this.plain = plain;
+    try {
+      this.sizeBytes = plain.size();
+    } catch (IOException e) {
+      plain.close();
+      throw new IOException(FileErrors.say(path, e), e);
+    }
     this.bolt = BoltFile.open(path, plain);
-    this.sizeBytes = plain.size();
   }
 
   /** Opens a backup that is not encrypted. */

@@ -20,8 +20,12 @@ public record DirectoryIdentity(Path path, Object key) {
 
   /** The directory that has this name now. */
   public static DirectoryIdentity of(Path path) throws IOException {
-    return new DirectoryIdentity(
-        path, Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+    try {
+      return new DirectoryIdentity(
+          path, Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+    } catch (AccessDeniedException withoutReason) {
+      throw new AccessDeniedException(path.toString(), null, "permission denied");
+    }
   }
 
   /**

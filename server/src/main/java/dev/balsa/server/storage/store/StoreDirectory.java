@@ -11,6 +11,7 @@ import dev.balsa.mvcc.backend.Reencryption;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.storage.encryption.DataEncryption;
@@ -175,8 +176,8 @@ public final class StoreDirectory implements StoreLocation {
     if (!disk.exists(directory.resolve("CURRENT"))) {
       Directories.createDurably(disk, directory);
     }
-    Backend raw = backends.open(directory);
     IndexFile saved = indexIn(StoreGenerations.STORE);
+    Backend raw = backends.open(directory);
     Store opened;
     try {
       if (raw instanceof EncryptedBackend encrypted) {
@@ -184,7 +185,8 @@ public final class StoreDirectory implements StoreLocation {
       }
       opened = loader.open(raw, saved);
       saved.opened(opened.view());
-    } catch (RuntimeException | StartException e) {
+    } catch (RuntimeException | StartException | Error e) {
+      HeapProbe.awaitRoomAfter(e);
       raw.close();
       throw e;
     }
