@@ -8,6 +8,7 @@ import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.List;
@@ -376,8 +377,8 @@ public final class Wal implements Closeable {
     try {
       sync();
     } catch (IOException e) {
-      last().file().resize(end);
-      last().file().resize(Math.max(end, config.segmentBytes()));
+      // Not by truncating: a full disk may refuse to restore the length, which looks like damage.
+      last().file().write(ByteBuffer.allocate(Math.toIntExact(writer.position() - end)), end);
       throw e;
     }
   }

@@ -100,6 +100,11 @@ final class Messages extends Handler {
         .anyMatch(text -> text.contains("yet: this member has stopped because"));
   }
 
+  /** Whether a member stays up so that its data can be saved, as the only voter does. */
+  boolean reportsRunningWithDamage() {
+    return warnings.stream().anyMatch(text -> text.contains("keeps running despite its damage"));
+  }
+
   /** A backup is known by its name alone, because it may be in a bucket. */
   private static boolean namesFile(String text, Path directory) {
     return text.contains(directory.toString()) || text.matches("(?s).*balsa-\\S+\\.db.*");

@@ -252,10 +252,12 @@ final class Trial implements AutoCloseable {
           "does not start again by itself: "
               + run.failure().map(Messages::textOf).orElse("no failure"));
     }
+
     BooleanSupplier worksOrStops =
         () ->
             !isRunning()
                 || member.client.hasHung()
+                || (damage && messages.reportsRunningWithDamage() && !member.client.isReady())
                 || (member.client.read() && member.client.write(1));
     if (!Waiting.until(Waiting.HANG, worksOrStops)) {
       findings.add(Kind.RECOVERY, "keeps running, but does not work");

@@ -75,6 +75,11 @@ class SweepTest {
   }
 
   @Test
+  void aStopOnAFullDiskLeavesALogThatOpens() throws Exception {
+    check(Scenario.SHUTDOWN, Variant.STANDALONE, "ENOSPC-lasting sync .*WalAgent.close>Wal.sync");
+  }
+
+  @Test
   void aFailedFlushNamesTheStore() throws Exception {
     check(Scenario.WRITES, Variant.STANDALONE, "ENOSPC-once sync \\S+/store rocksdb");
   }
@@ -191,6 +196,10 @@ class SweepTest {
         Scenario.RECEIVE_SNAPSHOT,
         Variant.STANDALONE,
         "OOM-once new Store.publish .*KvStateMachine.install");
+    check(
+        Scenario.RECEIVE_SNAPSHOT,
+        Variant.STANDALONE_ENCRYPTED,
+        "EIO-lasting write \\S+/incoming-N/key-index ");
   }
 
   @Test

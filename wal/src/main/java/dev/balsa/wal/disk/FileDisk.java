@@ -56,7 +56,12 @@ public final class FileDisk implements Disk {
       Object key = keyOf(file);
       FileChannel idle = locked.reuse(key);
       FileChannel channel = idle != null ? idle : FileChannel.open(file, StandardOpenOption.READ);
-      return new ChannelFile(file, channel, key, locked);
+      try {
+        return new ChannelFile(file, channel, key, locked);
+      } catch (OutOfMemoryError e) {
+        locked.close(key, channel);
+        throw e;
+      }
     }
     FileChannel channel =
         access == Access.CREATE

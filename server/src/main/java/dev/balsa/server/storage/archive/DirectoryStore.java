@@ -36,6 +36,15 @@ public record DirectoryStore(Disk disk, Path directory) implements BackupStore {
     disk.createDirectories(directory);
     delete(temporaryName); // left by an interrupted attempt
     DiskFile file = disk.open(path(temporaryName), Disk.Access.CREATE);
+    try {
+      return upload(file, name, temporaryName);
+    } catch (OutOfMemoryError e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  private Upload upload(DiskFile file, String name, String temporaryName) {
     DiskOutputStream out = new DiskOutputStream(file);
     return new Upload() {
       @Override

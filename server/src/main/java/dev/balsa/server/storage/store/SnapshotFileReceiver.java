@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.PreparedStore;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.disk.Disk;
@@ -153,14 +154,17 @@ final class SnapshotFileReceiver implements StoreLocation.Incoming {
     }
     closed = true;
     try {
-      if (file != null) {
-        file.close();
+      try {
+        if (file != null) {
+          file.close();
+        }
+      } finally {
+        if (!finished) {
+          files.close();
+          generations.remove(directory);
+        }
       }
-      if (!finished) {
-        files.close();
-        generations.remove(directory);
-      }
-    } catch (IOException e) {
+    } catch (IOException | MvccException e) {
       LOG.warn("failed to delete incomplete snapshot; will retry at next start", e);
     }
   }
