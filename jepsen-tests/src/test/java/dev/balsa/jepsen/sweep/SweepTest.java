@@ -100,6 +100,7 @@ class SweepTest {
         "EIO-once stat \\S+/store .*>RocksBackend.open",
         "EIO-once stat \\S+/IDENTITY ",
         "EACCES-once .*>DirectoryIdentity.of",
+        "EACCES-once open .*>DataDirectories.check",
         "OOM-once new PortSockets.lambda.listening");
   }
 

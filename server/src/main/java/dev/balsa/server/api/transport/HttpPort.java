@@ -4,6 +4,7 @@ import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.env.ChannelTypes;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.tls.TlsServer;
@@ -70,6 +71,17 @@ public final class HttpPort implements AutoCloseable {
       throws IOException {
     SocketFiles.clear(Listener.addresses(listeners));
     HttpPort port = new HttpPort(listeners);
+    try {
+      port.bind(tls, http);
+      return port;
+    } catch (IOException | RuntimeException | Error e) {
+      HeapProbe.awaitRoomAfter(e);
+      CloseSteps.closeAfter(e, port);
+      throw e;
+    }
+  }
+
+  private void bind(TlsServer tls, Http1Settings http) throws IOException {
     Connections count = new Connections();
     for (Listener listener : listeners) {
       PortRules rules =
@@ -77,18 +89,16 @@ public final class HttpPort implements AutoCloseable {
               false, listener.plain(), listener.secure() ? tls : null, http, count, null, null);
       ChannelFuture bound =
           new ServerBootstrap()
-              .group(port.loops.group())
-              .channelFactory(port.loops.sockets().listening(listener.address()))
-              .childHandler(port.connection(rules))
+              .group(loops.group())
+              .channelFactory(loops.sockets().listening(listener.address()))
+              .childHandler(connection(rules))
               .bind(ChannelTypes.forChannel(listener.address()))
               .awaitUninterruptibly();
       if (!bound.isSuccess()) {
-        port.close();
         throw new IOException(bound.cause().getMessage(), bound.cause());
       }
-      port.sockets.add(bound.channel());
+      sockets.add(bound.channel());
     }
-    return port;
   }
 
   private ChannelInitializer<Channel> connection(PortRules rules) {

@@ -9,7 +9,6 @@ import dev.balsa.server.storage.aside.SetAsideData;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,16 +70,14 @@ public final class DataDirectories {
               + " migrate");
     }
     List<String> others = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(dataDir)) {
-      for (Path entry : entries) {
-        String name = entry.getFileName().toString();
-        if (SetAsideData.isCopy(name)) {
-          LOG.info("former data of this member take up space until you delete them", "path", entry);
-        } else if (!EXPECTED_NAMES.contains(name)
-            && !name.startsWith(".")
-            && !leadsToOneOf(expected, entry)) {
-          others.add(name);
-        }
+    for (String name : new FileDisk().list(dataDir)) {
+      Path entry = dataDir.resolve(name);
+      if (SetAsideData.isCopy(name)) {
+        LOG.info("former data of this member take up space until you delete them", "path", entry);
+      } else if (!EXPECTED_NAMES.contains(name)
+          && !name.startsWith(".")
+          && !leadsToOneOf(expected, entry)) {
+        others.add(name);
       }
     }
     if (!others.isEmpty()) {
