@@ -15,6 +15,9 @@ final class Injector implements FileHook.Listener {
   /** A member cannot answer while the heap is full, so that has to end by itself. */
   private static final Duration FULL_HEAP = Duration.ofMillis(500);
 
+  /** Expects to fail, and would hide the first real allocation of its task. */
+  private static final String HEAP_PROBE = "HeapProbe.hasRoom";
+
   private final String directory;
 
   /** Null to record the points, as is {@link #failure}. */
@@ -123,7 +126,9 @@ final class Injector implements FileHook.Listener {
     if (!armed) {
       return;
     } else if (target == null) {
-      if (seenSites.add(Thread.currentThread().getName() + site) && !initializesClass()) {
+      if (!site.equals(HEAP_PROBE)
+          && seenSites.add(Thread.currentThread().getName() + site)
+          && !initializesClass()) {
         record(Point.ofAllocation(site));
       }
     } else if (target.isAllocation() && isHeapFull(site)) {

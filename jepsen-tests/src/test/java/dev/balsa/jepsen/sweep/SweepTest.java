@@ -185,7 +185,7 @@ class SweepTest {
         "OOM-once .*RocksFileCheck.step",
         "OOM-once .*ReadPath.*UnaryCall.answerRead",
         "OOM-once new WireMessage.of .*Verifier",
-        "OOM-once new FrameAllocator.buffer",
+        "OOM-once new FrameAllocator.allocate",
         "OOM-once new PortSniffer.becomeGrpc");
     check(Scenario.BACKUP, Variant.STANDALONE, "OOM-once .*FastStreamCall.*FastResponseWriter.end");
   }

@@ -7,6 +7,7 @@ import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
+import dev.balsa.server.platform.logging.Log;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import java.util.function.Consumer;
 
 /** The open sockets for clients, which serve gRPC and HTTP. Thread-safe. */
 public final class ClientPort implements AutoCloseable {
+
+  private static final Log LOG = Log.of(ClientPort.class);
 
   /** Threads that serve all connections. */
   private static final int MAX_THREADS = 8;
@@ -55,7 +58,16 @@ public final class ClientPort implements AutoCloseable {
         loops
             .group()
             .next()
-            .scheduleAtFixedRate(api::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+            .scheduleAtFixedRate(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+  }
+
+  private void tick() {
+    try {
+      api.tick();
+    } catch (RuntimeException | OutOfMemoryError e) { // Netty would end the timer in silence
+      HeapProbe.awaitRoomAfter(e);
+      LOG.error("the timer of the services has failed; it will run again", e);
+    }
   }
 
   /** Whether an event loop has ended, or the timer of the services, as they do after an error. */

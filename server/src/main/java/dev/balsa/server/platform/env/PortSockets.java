@@ -29,11 +29,17 @@ public final class PortSockets {
   /** Why a listening socket could not be created; null if all could. */
   private volatile Throwable notCreated;
 
+  /** An event loop whose thread could not start still has the task that would bind a socket. */
+  private volatile boolean abandoned;
+
   /** Returns a factory of listening sockets for this kind of address. */
   public ChannelFactory<ServerChannel> listening(SocketAddress address) {
     ChannelFactory<ServerChannel> factory =
         new ReflectiveChannelFactory<>(ChannelTypes.listening(address));
     return () -> {
+      if (abandoned) {
+        throw new IllegalStateException("the port has failed to open");
+      }
       ServerChannel listener = null;
       try {
         listener = factory.newChannel();
@@ -54,6 +60,9 @@ public final class PortSockets {
   public Server start(Server server) throws IOException {
     try {
       return server.start();
+    } catch (OutOfMemoryError e) {
+      abandoned = true;
+      throw e;
     } catch (IOException | RuntimeException e) {
       if (notCreated == null) {
         throw e;
