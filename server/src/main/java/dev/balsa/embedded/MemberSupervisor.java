@@ -2,6 +2,7 @@ package dev.balsa.embedded;
 
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.logging.Log;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -69,9 +70,9 @@ final class MemberSupervisor implements Runnable {
       restarts = 0;
     }
     Duration delay = delay(restarts);
-    log.log(
+    Log.write(
+        log,
         System.Logger.Level.WARNING,
-        "{0}",
         "member "
             + member.name()
             + " has failed; starting it again in "

@@ -73,7 +73,19 @@ public final class Log {
     if (target.isLoggable(level)) {
       // The event is a parameter, not the format, so none of its characters is interpreted as a
       // pattern.
-      target.log(level, "{0}", new LogEvent(caller(), message, cause, fields));
+      write(target, level, new LogEvent(caller(), message, cause, fields));
+    }
+  }
+
+  /**
+   * Logs a line, on standard error if the logger is broken. The JVM never repeats the
+   * initialization of a class that has run out of memory, and a member has to recover all the same.
+   */
+  public static void write(Logger target, Level level, Object line) {
+    try {
+      target.log(level, "{0}", line);
+    } catch (LinkageError broken) {
+      System.err.println(level + ": " + line + " (the logger has failed: " + broken + ")");
     }
   }
 
