@@ -172,7 +172,7 @@ final class LocalWrites implements WriteApi {
   }
 
   /** Proposes an entry that all members can apply. */
-  private void submit(Proposal proposal, CommandReply reply) {
+  void submit(Proposal proposal, CommandReply reply) {
     if (!cluster.etcdMode().rules().permits(proposal.type(), proposal.data())) {
       throw new IllegalStateException("etcd members cannot apply this entry");
     }

@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.raft.EntryType;
+import dev.balsa.raft.node.Proposal;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.command.AutopilotProto.Change;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -48,9 +52,26 @@ class SingleVoterReadsTest {
     cluster.machine(member).environment.stalledAgent = agent;
   }
 
-  /** Without moving leadership first, as if it had moved back before the commit. */
   private void remove(int member) {
     cluster.proposeDirectly(leader, new MemberChange.Remove(cluster.ids.get(member)));
+  }
+
+  /**
+   * Has the leader commit its own removal, as etcd and older releases do. This release leaves an
+   * operator's removal to the other voter, but not an eviction.
+   */
+  private void evictLeader() {
+    LocalWrites writes = (LocalWrites) cluster.replica(leader).writes();
+    long requestId = writes.nextRequestId();
+    Change eviction =
+        Change.newBuilder()
+            .setKind(Change.Kind.EVICT)
+            .setMember(cluster.ids.get(leader))
+            .setRequestId(requestId)
+            .build();
+    writes.submit(
+        new Proposal(requestId, EntryType.CONF_CHANGE_V2, AutopilotCodec.encode(eviction)),
+        outcome -> {});
   }
 
   private void put(int at) {
@@ -127,7 +148,7 @@ class SingleVoterReadsTest {
     formed(seed, 2);
     hold(0, APPLY);
     hold(1, APPLY);
-    remove(leader);
+    evictLeader();
     knowsCommitted(other, 1);
     put(leader);
     knowsCommitted(leader, 2);
