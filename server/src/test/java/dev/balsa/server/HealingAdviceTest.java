@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -150,6 +151,24 @@ class HealingAdviceTest extends HealingCluster {
   @Tag("extended")
   void aMemberThatFallsBehindDuringATieCatchesUpFromTheLog() {
     fallBehindDuringATie();
+    startAgain("c");
+    assertNotEquals("falsified", firstValue("c"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aMemberThatIsAbsentDuringATieIsNotRemovedAndReturnsWithItsData() {
+    flags.addAll(List.of("--balsa-voter-timeout=2s", "--balsa-observer-timeout=2s"));
+    spreadAWrongValue();
+    awaitStatus("c", TIE);
+    long id = cluster("c").memberId();
+    kill("c");
+    start("d", 3);
+    BooleanSupplier isMember = () -> cluster("a").members().stream().anyMatch(it -> it.id() == id);
+    await(
+        "the observer timeout",
+        () -> !isMember.getAsBoolean() || status("a").contains("the tie of hashes to end"));
+    assertTrue(isMember.getAsBoolean(), "the member with the only right value was removed");
     startAgain("c");
     assertNotEquals("falsified", firstValue("c"));
   }

@@ -139,6 +139,7 @@ final class HealthMonitor implements PeriodicTask {
             cluster.memberId(),
             now.autopilot(),
             assessor.members(now),
+            now.alarms(),
             config.voterTimeoutNanos(),
             node.maintenance().observerTimeoutNanos()));
   }

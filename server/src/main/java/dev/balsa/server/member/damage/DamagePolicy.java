@@ -195,6 +195,14 @@ public final class DamagePolicy {
     return byLeader || (rest < voters.size() && rest <= voters.size() / 2);
   }
 
+  /**
+   * Whether absent members stay in the cluster beyond their timeout. A removed one joins anew with
+   * the leader's data, and its own may be the last right ones.
+   */
+  public static boolean keepsAbsentMembers(List<Alarm> alarms) {
+    return alarms.contains(TIE);
+  }
+
   /** What damage means for a member that keeps running, from the mildest to the worst. */
   public enum Effect {
     /** Checksums protect its clients. */

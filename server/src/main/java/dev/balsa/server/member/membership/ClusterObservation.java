@@ -2,6 +2,7 @@ package dev.balsa.server.member.membership;
 
 import dev.balsa.server.member.health.Condition;
 import dev.balsa.server.member.health.MemberHealth;
+import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
@@ -18,11 +19,13 @@ public record ClusterObservation(
     long leaderId,
     AutopilotState state,
     List<Observed> members,
+    List<Alarm> alarms,
     long voterTimeoutNanos,
     long observerTimeoutNanos) {
 
   public ClusterObservation {
     members = List.copyOf(members);
+    alarms = List.copyOf(alarms);
   }
 
   /** How well a member follows the leader, from worst to best. */

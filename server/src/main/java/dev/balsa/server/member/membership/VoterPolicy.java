@@ -1,5 +1,6 @@
 package dev.balsa.server.member.membership;
 
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.health.Condition;
 import dev.balsa.server.member.membership.ClusterObservation.Health;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
@@ -144,13 +145,19 @@ public enum VoterPolicy implements AutopilotPolicy {
     }
 
     private String reasonToRemove(Observed learner) {
-      long timeout = cluster.observerTimeoutNanos();
       if (isReplaced(learner)) {
         return "it does not respond, and a new member has its name or address";
-      } else if (!cluster.state().isObserver(learner.info())) {
-        return null; // an operator's learner
-      } else if (isLeaving(learner)) {
+      } else if (cluster.state().isObserver(learner.info()) && isLeaving(learner)) {
         return "it is stopping, and its data are temporary";
+      }
+      return DamagePolicy.keepsAbsentMembers(cluster.alarms()) ? null : absenceOf(learner);
+    }
+
+    /** The timeout that an observer's absence has exceeded; null for none. */
+    private String absenceOf(Observed learner) {
+      long timeout = cluster.observerTimeoutNanos();
+      if (!cluster.state().isObserver(learner.info())) {
+        return null; // an operator's learner
       } else if (profile(learner).ephemeral() && isSilentFor(learner, voterTimeout())) {
         return "it was unreachable for --balsa-voter-timeout, and its data are temporary";
       } else if (timeout > 0 && isSilentFor(learner, timeout)) {
@@ -244,6 +251,10 @@ public enum VoterPolicy implements AutopilotPolicy {
       Optional<Observed> unfit = followers().filter(Observed::isLost).findFirst();
       if (unfit.isPresent()) {
         return "voter " + unfit.get().info().label() + " to recover within --balsa-voter-timeout";
+      }
+      Optional<Observed> kept = first(cluster.learners(), learner -> absenceOf(learner) != null);
+      if (kept.isPresent()) {
+        return "the tie of hashes to end before it removes observer " + kept.get().info().label();
       }
       return cluster.voters().size() > cluster.state().voters()
           ? "an operator to remove a voter that runs without --balsa-join: " + count()

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.health.Condition;
 import dev.balsa.server.member.health.MemberHealth;
 import dev.balsa.server.member.membership.ClusterObservation.Health;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
+import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberProfile;
@@ -132,6 +134,12 @@ class VoterPolicyTest {
           3 | A B C d:gone                         | remove d
           3 | A B C d:down:replaced                | remove d
           3 | A B C d:gone:manual                  | nothing
+          # a tie of hashes
+          3 | A:tied B C d:gone                    | wait: the tie of hashes to end before it removes observer d (d)
+          3 | A:tied B C d:lost:ephemeral          | wait: the tie of hashes to end before it removes observer d (d)
+          3 | A:tied B C d:down:replaced           | remove d
+          3 | A:tied B C d:stopping:ephemeral      | remove d
+          3 | A:tied B C:lost d                    | swap c for d
           # operators
           3 | A:paused B C:lost d e:gone           | wait: an operator to run balsactl cluster resume
           3 | A:manual B:manual C                  | nothing
@@ -160,7 +168,8 @@ class VoterPolicyTest {
   @Test
   void anObserverTimeoutOfZeroKeepsAbsentObservers() {
     ClusterObservation seen = observe(3, "A B C d:gone");
-    var keeping = new ClusterObservation(0xa, seen.state(), seen.members(), VOTER_TIMEOUT, 0);
+    var keeping =
+        new ClusterObservation(0xa, seen.state(), seen.members(), List.of(), VOTER_TIMEOUT, 0);
     assertEquals(Step.NONE, VoterPolicy.INSTANCE.next(keeping));
   }
 
@@ -170,7 +179,7 @@ class VoterPolicyTest {
     var state =
         new AutopilotState(
             true, 3, false, seen.state().profiles(), new AutopilotState.Swap(0xd, 0xc), Set.of());
-    var swapping = new ClusterObservation(0xa, state, seen.members(), VOTER_TIMEOUT, 0);
+    var swapping = new ClusterObservation(0xa, state, seen.members(), List.of(), VOTER_TIMEOUT, 0);
     assertEquals(Step.NONE, VoterPolicy.INSTANCE.next(swapping));
   }
 
@@ -253,7 +262,8 @@ class VoterPolicyTest {
     var state =
         new AutopilotState(
             true, voters, text.contains(":paused"), profiles, AutopilotState.Swap.NONE, Set.of());
-    return new ClusterObservation(0xa, state, members, VOTER_TIMEOUT, OBSERVER_TIMEOUT);
+    List<Alarm> alarms = text.contains(":tied") ? List.of(DamagePolicy.TIE) : List.of();
+    return new ClusterObservation(0xa, state, members, alarms, VOTER_TIMEOUT, OBSERVER_TIMEOUT);
   }
 
   private static String attribute(String word, String prefix, String otherwise) {
