@@ -38,12 +38,12 @@ final class BoltNode {
     return firstKey;
   }
 
-  /** Whether one more element belongs into this node; an empty node takes any element. */
+  /** Whether one more element belongs into this node; a leaf takes at least one, a branch two. */
   boolean hasRoom(int keyBytes, int valueBytes) {
     long needed = BoltFormat.ELEMENT_BYTES + (long) keyBytes + valueBytes;
     long size = (long) pages() * BoltFormat.PAGE_BYTES;
     long unused = size - usedBytes;
-    return count == 0 || needed <= unused || (leaf && unused > size / UNUSED_DIVISOR);
+    return count < (leaf ? 1 : 2) || needed <= unused || (leaf && unused > size / UNUSED_DIVISOR);
   }
 
   void add(byte[] key, byte[] value, int valueBytes) {

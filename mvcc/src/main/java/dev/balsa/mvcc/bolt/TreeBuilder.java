@@ -60,7 +60,7 @@ final class TreeBuilder {
     lastKey = key;
     BoltNode leaf = levels.get(0);
     if (!leaf.hasRoom(key.length, valueBytes)) {
-      close(0);
+      close(0, false);
     }
     leaf.add(key, value, valueBytes);
   }
@@ -81,7 +81,7 @@ final class TreeBuilder {
       return;
     }
     for (int level = 0; level < levels.size() - 1; level++) {
-      close(level);
+      close(level, true);
     }
     // The top level is not closed, because its node is the root: closing it would add a branch with
     // a single child above it.
@@ -89,8 +89,11 @@ final class TreeBuilder {
     buckets.add(new BoltPlan.Bucket(bucketName, leave(top)));
   }
 
-  /** Writes the open node of a level and adds it to the level above. */
-  private void close(int level) {
+  /**
+   * Writes the open node of a level and adds it to the level above. The last node stays with its
+   * siblings even if their parent is full: etcd panics when it deletes from an only child.
+   */
+  private void close(int level, boolean isLast) {
     BoltNode node = levels.get(level);
     byte[] firstKey = node.firstKey();
     long page = leave(node);
@@ -98,8 +101,8 @@ final class TreeBuilder {
       levels.add(node(false));
     }
     BoltNode parent = levels.get(level + 1);
-    if (!parent.hasRoom(firstKey.length, 0)) {
-      close(level + 1);
+    if (!isLast && !parent.hasRoom(firstKey.length, 0)) {
+      close(level + 1, false);
     }
     parent.add(firstKey, page);
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -139,6 +140,24 @@ class BoltRoundTripTest {
     Files.write(path, write(content));
     try (BoltFile file = BoltFile.open(path)) {
       assertContent(content, file, new Random(SEED));
+    }
+  }
+
+  /** etcd panics when it deletes from the only child of a branch. */
+  @Test
+  void everyBranchHasAtLeastTwoChildren() {
+    for (int keyBytes : List.of(1_000, 3_000)) {
+      NavigableMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
+      while (records.size() < 70) {
+        records.put(Arrays.copyOf(new byte[] {(byte) records.size()}, keyBytes), new byte[3_000]);
+        ByteBuffer file = BoltFormat.littleEndian(write(Map.of("key", records)));
+        for (int at = 0; at < file.limit(); ) {
+          if (file.getShort(at + 8) == BoltFormat.BRANCH) {
+            assertTrue(file.getShort(at + 10) > 1, records.size() + " keys of " + keyBytes);
+          }
+          at += (1 + file.getInt(at + 12)) * BoltFormat.PAGE_BYTES;
+        }
+      }
     }
   }
 
