@@ -128,7 +128,7 @@ final class PreviousValueReader {
     Round(List<PreviousValueQueue> queues) {
       this.queues = queues;
       requests = queues.stream().map(PreviousValueQueue::nextRequest).toList();
-      long least = Long.MAX_VALUE;
+      long least = history.compactRevision(); // for the messages that are queued during the round
       for (Request request : requests) {
         for (PendingMessage message : request.messages()) {
           least = Math.min(least, message.compactRevision());

@@ -92,6 +92,25 @@ class PreviousValuesTest {
   }
 
   @Test
+  void aCompactionWaitsForEventsThatAreQueuedBehindAProgressMessage() {
+    sink.room(0);
+    stream.requestProgress();
+    hub.doWork();
+    sink.room(1_000);
+    stream.onReady();
+    put(3, 2);
+    source.compact(hub.revision());
+    while (hub.readsCompactedVersions()) {
+      reads.remove().run();
+      hub.doWork();
+    }
+    source.compactStep(1_000);
+    settle();
+    assertEquals(3, events());
+    assertEquals(1, stream.watchers());
+  }
+
+  @Test
   void aStalledClientDelaysNoCompactionAndEndsWithoutAGap() {
     put(1, 100_000);
     sink.room(0);
