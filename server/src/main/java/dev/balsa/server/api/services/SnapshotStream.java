@@ -124,7 +124,7 @@ final class SnapshotStream {
     boolean more = false;
     try {
       more = !call.isEnded() && (measured ? sendBlobs() : measure());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       call.end(StatusMapper.of(e));
     }
     if (call.isEnded()) {

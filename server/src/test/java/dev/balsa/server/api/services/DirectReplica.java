@@ -111,6 +111,7 @@ public class DirectReplica
   public volatile EtcdError leaseFailure;
   public volatile EtcdError writeFailure;
   public volatile RuntimeException defragmentFailure;
+  public volatile Error pinReadFailure;
 
   /** How much older tokens are than by the clock. */
   public volatile long tokensAgedNanos;
@@ -358,6 +359,9 @@ public class DirectReplica
 
     @Override
     public Cursor cursor(Space space, byte[] from) {
+      if (pinReadFailure != null) {
+        throw pinReadFailure;
+      }
       return pinned.cursor(space, from);
     }
 

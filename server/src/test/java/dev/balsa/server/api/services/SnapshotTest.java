@@ -4,6 +4,7 @@ import static dev.balsa.server.api.services.Calls.putOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.KVGrpc;
@@ -15,6 +16,8 @@ import dev.balsa.mvcc.bolt.BoltCursor;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.api.transport.ServerFixture;
 import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -230,6 +233,19 @@ class SnapshotTest {
     Calls.fails(
         dev.balsa.server.platform.errors.EtcdError.REQUEST_TOO_MANY_REQUESTS,
         () -> maintenance.snapshot(SnapshotRequest.getDefaultInstance()).next());
+    awaitNoPins();
+  }
+
+  @Test
+  void aFullHeapEndsTheCallAndReleasesTheSnapshot() {
+    server.replica.pinReadFailure = new OutOfMemoryError("planted");
+    Iterator<SnapshotResponse> responses =
+        maintenance
+            .withDeadlineAfter(TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
+            .snapshot(SnapshotRequest.getDefaultInstance());
+    StatusRuntimeException failure =
+        assertThrows(StatusRuntimeException.class, () -> responses.forEachRemaining(next -> {}));
+    assertEquals(Status.Code.INTERNAL, failure.getStatus().getCode());
     awaitNoPins();
   }
 
