@@ -11,7 +11,8 @@ import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import java.util.function.BiConsumer;
 
 /**
- * Allocates the small buffers of HTTP/2 on the heap and all others from the pool.
+ * Allocates the small buffers of HTTP/2 on the heap, and all others from the pool or from the
+ * {@link SpareBuffers}.
  *
  * <p>Each response needs half a dozen buffers of a few dozen bytes: the heads of its frames, its
  * header blocks and often its message. {@link FrameGatherer} copies and releases them before the
@@ -33,11 +34,13 @@ final class FrameAllocator extends AbstractByteBufAllocator {
       (log, error) -> log.warn("no memory for a buffer of a client's connection", error);
 
   private final ByteBufAllocator pool;
+  private final SpareBuffers spares;
   private volatile boolean warned;
 
-  FrameAllocator(ByteBufAllocator pool) {
+  FrameAllocator(ByteBufAllocator pool, SpareBuffers spares) {
     super(true);
     this.pool = pool;
+    this.spares = spares;
   }
 
   @Override
@@ -61,7 +64,8 @@ final class FrameAllocator extends AbstractByteBufAllocator {
 
   private ByteBuf allocate(int initialBytes, int maxBytes) {
     if (initialBytes > MAX_HEAP_BYTES) {
-      return pool.buffer(initialBytes, maxBytes);
+      ByteBuf spare = initialBytes == maxBytes ? spares.borrow(maxBytes) : null;
+      return spare != null ? spare : pool.buffer(initialBytes, maxBytes);
     }
     return UNSAFE
         ? new UnpooledUnsafeHeapByteBuf(this, initialBytes, maxBytes)

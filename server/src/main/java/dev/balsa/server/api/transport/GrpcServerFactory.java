@@ -60,6 +60,7 @@ final class GrpcServerFactory {
   private final Connections connections = new Connections();
   private final UnreadResponseLimit.Total unread;
   private final FastMethodRegistry shortMethods;
+  private final SpareBuffers spares = new SpareBuffers(Runtime.getRuntime().maxMemory());
 
   /**
    * @param pages null to serve only gRPC
@@ -140,7 +141,8 @@ final class GrpcServerFactory {
         http,
         connections,
         unread,
-        shortMethods);
+        shortMethods,
+        spares);
   }
 
   /**

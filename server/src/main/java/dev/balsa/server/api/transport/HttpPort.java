@@ -86,7 +86,14 @@ public final class HttpPort implements AutoCloseable {
     for (Listener listener : listeners) {
       PortRules rules =
           new PortRules(
-              false, listener.plain(), listener.secure() ? tls : null, http, count, null, null);
+              false,
+              listener.plain(),
+              listener.secure() ? tls : null,
+              http,
+              count,
+              null,
+              null,
+              null);
       ChannelFuture bound =
           new ServerBootstrap()
               .group(loops.group())

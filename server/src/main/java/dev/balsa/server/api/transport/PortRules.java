@@ -14,6 +14,7 @@ import dev.balsa.server.platform.tls.TlsServer;
  * @param unread the unread gRPC responses of all clients, including those of other ports; null if
  *     gRPC is not served
  * @param fastMethods the methods that the {@link GrpcFastPath} serves; null for none
+ * @param spares for large responses; null if gRPC is not served
  */
 record PortRules(
     boolean grpc,
@@ -22,4 +23,5 @@ record PortRules(
     Http1Settings http,
     Connections connections,
     UnreadResponseLimit.Total unread,
-    FastMethodRegistry fastMethods) {}
+    FastMethodRegistry fastMethods,
+    SpareBuffers spares) {}

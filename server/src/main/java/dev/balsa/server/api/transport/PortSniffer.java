@@ -185,7 +185,7 @@ final class PortSniffer extends ByteToMessageDecoder {
   }
 
   private void becomeGrpc(ChannelHandlerContext ctx) {
-    ctx.channel().config().setAllocator(new FrameAllocator(ctx.alloc()));
+    ctx.channel().config().setAllocator(new FrameAllocator(ctx.alloc(), rules.spares()));
     Attributes known = security.attributes(rules, ctx.executor());
     ctx.pipeline().addAfter(ctx.name(), null, grpcHandlers.create(ctx.channel(), security, known));
     ctx.pipeline().addAfter(ctx.name(), null, new FrameGatherer());

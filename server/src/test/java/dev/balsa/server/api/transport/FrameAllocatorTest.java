@@ -8,12 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.server.platform.logging.LogTap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FrameAllocatorTest {
 
   private final PooledByteBufAllocator pool = new PooledByteBufAllocator(true);
-  private final FrameAllocator frames = new FrameAllocator(pool);
+  private final FrameAllocator frames = new FrameAllocator(pool, new SpareBuffers(64 << 20));
 
   private long pooled() {
     return pool.metric().directArenas().stream().mapToLong(arena -> arena.numAllocations()).sum();
@@ -38,6 +39,28 @@ class FrameAllocatorTest {
   }
 
   @Test
+  void aSpareBufferIsLentAgainOnlyWhenAllItsSlicesAreReleased() {
+    int bytes = LargeResponse.CHUNK_BYTES + 1;
+    ByteBuf first = frames.buffer(bytes, bytes).writeByte(1);
+    ByteBuf unsent = first.readRetainedSlice(1);
+    first.release();
+    ByteBuf second = frames.buffer(bytes, bytes).writeByte(2);
+    assertEquals(0, pooled());
+    ByteBuf third = frames.buffer(bytes, bytes).writeByte(3);
+    assertEquals(1, pooled(), "a heap of 64 MiB allows two spare buffers");
+    assertEquals(1, unsent.getByte(0));
+
+    unsent.release();
+    ByteBuf fourth = frames.buffer(bytes, bytes);
+    assertEquals(1, pooled());
+    assertEquals(0, fourth.readableBytes());
+    assertEquals(bytes, fourth.maxWritableBytes());
+    fourth.writeByte(4);
+    assertEquals(2, second.getByte(0));
+    List.of(second, third, fourth).forEach(ByteBuf::release);
+  }
+
+  @Test
   void aLackOfMemoryIsLoggedOnceForAConnection() {
     FrameAllocator exhausted =
         new FrameAllocator(
@@ -46,7 +69,8 @@ class FrameAllocatorTest {
               protected ByteBuf newDirectBuffer(int initialBytes, int maxBytes) {
                 throw new OutOfMemoryError("no direct memory");
               }
-            });
+            },
+            new SpareBuffers(0));
     try (LogTap log = new LogTap(FrameAllocator.class.getName())) {
       assertThrows(OutOfMemoryError.class, () -> exhausted.ioBuffer(16));
       assertThrows(OutOfMemoryError.class, () -> exhausted.buffer(1_000));

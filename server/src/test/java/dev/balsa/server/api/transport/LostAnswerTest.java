@@ -119,7 +119,8 @@ class LostAnswerTest {
             null,
             new Connections(),
             UnreadResponseLimit.Total.forThisJvm(),
-            new FastMethodRegistry(List.of(service), Optional.empty(), 1 << 20));
+            new FastMethodRegistry(List.of(service), Optional.empty(), 1 << 20),
+            new SpareBuffers(0));
     try {
       return NettyServerBuilder.forAddress(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
