@@ -2,6 +2,7 @@ package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +25,8 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -57,6 +60,16 @@ class BalsaScheduledTest {
   static class Report {
     @BalsaScheduled(name = "report", cron = "* * * * * *")
     void print() {}
+  }
+
+  static class Cleanup implements Runnable {
+    final CompletableFuture<Void> ran = new CompletableFuture<>();
+
+    @Override
+    @BalsaScheduled(name = "cleanup", cron = "* * * * * *")
+    public void run() {
+      ran.complete(null);
+    }
   }
 
   static class WrongParameter {
@@ -128,6 +141,16 @@ class BalsaScheduledTest {
   }
 
   @Test
+  void aJobBehindAProxyOfItsInterfaceRuns() throws Exception {
+    Cleanup cleanup = new Cleanup();
+    try (var context = application("")) {
+      context.registerBean(Runnable.class, () -> (Runnable) new ProxyFactory(cleanup).getProxy());
+      context.refresh();
+      assertNull(cleanup.ran.get(60, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
   void aDisabledJobNeedsNoClient() {
     try (var context = application("--cron=-", Billing.class)) {
       context.removeBeanDefinition("balsaClient");
@@ -155,8 +178,10 @@ class BalsaScheduledTest {
     }
   }
 
-  @Test
-  void jobsKeepTheJvmAliveUntilTheApplicationStops() throws Exception {
+  /** Older releases of Spring 6.2 destroy the beans of a failed start without stopping them. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void jobsKeepTheJvmAliveUntilTheApplicationStopsOrItsStartFails(boolean fails) throws Exception {
     List<Thread> threads;
     try (var context = application("", Report.class)) {
       context.refresh();
@@ -164,6 +189,9 @@ class BalsaScheduledTest {
           Thread.getAllStackTraces().keySet().stream()
               .filter(each -> !each.isDaemon() && each.getName().startsWith("balsa-job"))
               .toList();
+      if (fails) {
+        context.getBeanFactory().destroySingletons();
+      }
     }
     assertFalse(threads.isEmpty());
     for (Thread each : threads) {

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -24,7 +26,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /**
  * Finds the methods with {@link BalsaScheduled}, and runs their jobs while the application runs.
  */
-final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle {
+final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
 
   private final ConfigurableListableBeanFactory beans;
   private final Duration stopTimeout;
@@ -55,8 +57,7 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle {
         method -> AnnotatedElementUtils.findMergedAnnotation(method, BalsaScheduled.class);
     try {
       String target = ScopedProxyUtils.getTargetBeanName(bean);
-      Class<?> type =
-          AutoProxyUtils.determineTargetClass(beans, beans.containsBean(target) ? target : bean);
+      Class<?> type = targetClass(beans.containsBean(target) ? target : bean);
       return type == null || !AnnotationUtils.isCandidateClass(type, BalsaScheduled.class)
           ? Map.of()
           : MethodIntrospector.selectMethods(type, lookup);
@@ -66,6 +67,13 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle {
           .log(System.Logger.Level.DEBUG, "cannot look for jobs in the bean " + bean, e);
       return Map.of();
     }
+  }
+
+  /** Only the instance knows the target of a proxy that the application has made itself. */
+  private Class<?> targetClass(String bean) {
+    return beans.containsSingleton(bean) && !beans.isFactoryBean(bean)
+        ? AopProxyUtils.ultimateTargetClass(beans.getSingleton(bean))
+        : AutoProxyUtils.determineTargetClass(beans, bean);
   }
 
   private void add(String bean, Method method, BalsaScheduled settings) {
@@ -126,6 +134,12 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle {
   @Override
   public void stop(Runnable callback) {
     var unused = closeAll().whenComplete((closed, failure) -> callback.run());
+  }
+
+  /** Older releases of Spring do not stop the beans of an application whose start has failed. */
+  @Override
+  public void destroy() {
+    stop();
   }
 
   /** Closes the jobs side by side, so that none begins a run while another one finishes. */
