@@ -1,5 +1,6 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
@@ -49,16 +50,24 @@ record GroupKeys(String name, int partitions) {
   /** Throws if one of these keys keeps an instance from joining. */
   void checkAgreement(List<KeyValue> found) {
     for (KeyValue each : found) {
-      if (each.lease() == 0) {
-        throw new IllegalStateException(
-            "the key %s belongs to no instance of the group %s; delete it"
-                .formatted(each.keyText(), name));
+      if (isStray(each)) {
+        throw strayKey(each.key());
       } else if (!each.valueText().equals(value())) {
         throw new IllegalStateException(
             "the live instances of the group %s have %s partitions, but this one has %s; it joins when they have all left"
                 .formatted(name, each.valueText(), value()));
       }
     }
+  }
+
+  /** Whether no instance has written this key, as with a copy that has lost its lease. */
+  static boolean isStray(KeyValue kv) {
+    return kv.lease() == 0 || !kv.keyText().endsWith("/" + Long.toHexString(kv.lease()));
+  }
+
+  IllegalStateException strayKey(Bytes key) {
+    return new IllegalStateException(
+        "the key %s belongs to no instance of the group %s; delete it".formatted(key.utf8(), name));
   }
 
   Txn leave(long lease) {

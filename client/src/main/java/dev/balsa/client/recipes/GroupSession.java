@@ -99,6 +99,7 @@ final class GroupSession {
       keys.checkAgreement(thread.await(client.kv().get(Get.prefix(keys.prefix()))).kvs());
       return;
     }
+    thread.succeeded();
     cache = KeyRangeCache.follow(client, KeyRange.prefix(keys.prefix()));
     try {
       cache.listen(table);
@@ -155,12 +156,17 @@ final class GroupSession {
     }
     List<Txn> changes = changes(plan, leaving);
     if (mayWrite && changes.isEmpty()) {
-      thread.succeeded();
+      reportSuccess();
     } else if (mayWrite && (checksum != sentChecksum || now() - resendNanos >= 0)) {
       sentChecksum = checksum;
       write(changes);
     }
     return true;
+  }
+
+  /** A claim that a stray key defeats looks like one that another instance has won. */
+  private void reportSuccess() {
+    table.stray().map(keys::strayKey).ifPresentOrElse(thread::failed, thread::succeeded);
   }
 
   private void updateClaims(NavigableMap<Integer, Long> owned) {
@@ -253,7 +259,7 @@ final class GroupSession {
     if (writing != null && writing.isDone()) {
       try {
         writing.join();
-        thread.succeeded();
+        reportSuccess();
       } catch (CompletionException e) {
         if (e.getCause() instanceof NotAllowedException) {
           throw e; // an instance that cannot claim its share must leave it to the others

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,6 +35,7 @@ final class GroupTable implements KeyRangeCache.Listener {
   private final long[] owners;
   private final long[] fences;
 
+  private final Set<Bytes> strays = new TreeSet<>();
   private long checksum;
 
   /**
@@ -53,13 +56,17 @@ final class GroupTable implements KeyRangeCache.Listener {
 
   @Override
   public synchronized void changed(Bytes key, Optional<KeyValue> before, Optional<KeyValue> after) {
+    strays.remove(key);
+    after.filter(GroupKeys::isStray).ifPresent(kv -> strays.add(key));
+    Optional<KeyValue> was = before.filter(kv -> !GroupKeys.isStray(kv));
+    Optional<KeyValue> is = after.filter(kv -> !GroupKeys.isStray(kv));
     Matcher parts = KEY.matcher(key.from(prefixBytes).utf8());
-    if (parts.matches()) {
+    if (parts.matches() && (was.isPresent() || is.isPresent())) {
       if (parts.group(1) == null) {
-        before.ifPresent(kv -> instances.remove(kv.createRevision()));
-        after.ifPresent(kv -> instances.put(kv.createRevision(), kv.lease()));
+        was.ifPresent(kv -> instances.remove(kv.createRevision()));
+        is.ifPresent(kv -> instances.put(kv.createRevision(), kv.lease()));
       } else {
-        setOwner(Integer.parseInt(parts.group(1)), after);
+        setOwner(Integer.parseInt(parts.group(1)), is);
       }
     }
     checksum += after.map(GroupTable::hash).orElse(0L) - before.map(GroupTable::hash).orElse(0L);
@@ -84,6 +91,11 @@ final class GroupTable implements KeyRangeCache.Listener {
 
   synchronized long checksum() {
     return checksum;
+  }
+
+  /** Returns a key of no instance, which may keep a partition free or an instance from joining. */
+  synchronized Optional<Bytes> stray() {
+    return strays.stream().findFirst();
   }
 
   synchronized boolean isOwner(int partition, long lease, long fence) {

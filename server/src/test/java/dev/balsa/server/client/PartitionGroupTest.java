@@ -13,6 +13,7 @@ import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.Partition;
 import dev.balsa.client.recipes.PartitionGroup;
+import dev.balsa.server.platform.logging.LogTap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,6 +25,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.logging.LogRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -133,6 +137,46 @@ class PartitionGroupTest extends OnEachServer {
         .await();
     owners.awaitStarts(10);
     assertTrue(mayWrite(owners.latest(1)));
+  }
+
+  @Test
+  void keysOfNoInstanceAreReportedAndTakeNoPartitionAway() throws Exception {
+    join(4, "a");
+    owners.awaitBalance(4, 1);
+    CompletableFuture<String> logged = new CompletableFuture<>();
+    Function<LogRecord, String> note =
+        entry -> {
+          logged.complete(entry.getMessage());
+          return entry.getMessage();
+        };
+    try (LogTap log = new LogTap(PartitionGroup.class.getName(), note)) {
+      client.kv().put("größe/#group/instances/abc", "4").await();
+      String message = logged.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertTrue(message.contains("instances/abc belongs to no instance"), log.lines::toString);
+      client.kv().put("größe/#group/0/abc", "4").await();
+      client.kv().delete("größe/#group/0/abc").await();
+      join(4, "b");
+      owners.awaitBalance(4, 2);
+      assertEquals(6, owners.starts());
+    }
+  }
+
+  @Test
+  void anInstanceIsReadyBeforeItsFirstPartitionStarts() throws Exception {
+    CompletableFuture<PartitionGroup> group = new CompletableFuture<>();
+    CompletableFuture<Boolean> wasReady = new CompletableFuture<>();
+    group.complete(
+        join(
+            client,
+            50,
+            owners.new Instance("a") {
+              @Override
+              public void start(Partition partition) throws Exception {
+                wasReady.complete(group.get().ready().toCompletableFuture().isDone());
+                super.start(partition);
+              }
+            }));
+    assertTrue(wasReady.get());
   }
 
   @Test
