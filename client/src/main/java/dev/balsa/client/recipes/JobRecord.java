@@ -62,7 +62,11 @@ record JobRecord(Instant after, Instant due, int attempts) {
     return new JobRecord(after, due, attempts + 1);
   }
 
+  String dueText() {
+    return due == null ? NEVER : due.toString();
+  }
+
   String text() {
-    return "after=" + after + " due=" + (due == null ? NEVER : due) + " attempts=" + attempts;
+    return "after=" + after + " due=" + dueText() + " attempts=" + attempts;
   }
 }

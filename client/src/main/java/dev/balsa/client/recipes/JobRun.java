@@ -15,7 +15,10 @@ public interface JobRun {
   /** Returns whether an earlier run for this time may have done some or all of the work. */
   boolean isRepeat();
 
-  /** Returns a condition for transactions that is true while this instance leads the job. */
+  /**
+   * Returns a condition for transactions that is true while this instance leads the job and has
+   * begun no later run.
+   */
   Compare held();
 
   /** Returns the fencing token: a number that is greater for every later leader of the job. */

@@ -2,10 +2,13 @@ package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Get;
+import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Leadership;
+import dev.balsa.client.Lease;
 import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Put;
 import dev.balsa.client.RetryLaterException;
@@ -15,7 +18,9 @@ import dev.balsa.client.UnavailableException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -82,6 +87,9 @@ final class JobRunner {
     Put create = Put.of(key, (initial == null ? following(now()) : initial).text());
     Txn register = Txn.when(Compare.absent(key)).then(create).orElse(Get.key(key)).idempotent();
     TxnResult registered = thread.await(client.kv().commit(register));
+    if (registered.succeeded() && initial == null) {
+      thread.log(Level.WARNING, "has lost its record, and omits all times up to now", null);
+    }
     initial = null;
     if (!registered.succeeded()) { // so that every instance reports a damaged record
       registered.get(0).kvs().forEach(JobRecord::parse);
@@ -91,7 +99,7 @@ final class JobRunner {
         ttl,
         lease -> {
           thread.succeeded();
-          new Term(thread.await(client.elections().campaign(election, lease, ""))).lead();
+          new Term(thread.await(client.elections().campaign(election, lease, "")), lease).lead();
         });
   }
 
@@ -106,6 +114,9 @@ final class JobRunner {
   private final class Term {
     private final Leadership leadership;
 
+    /** Gives the leader's key the revision at which a run begins; see {@link Run#held}. */
+    private final Put rewriteKey;
+
     /** The revision of the record when it was last read or written. */
     private long revision;
 
@@ -115,8 +126,9 @@ final class JobRunner {
     private boolean scheduleChecked;
     private boolean resigning;
 
-    Term(Leadership leadership) {
+    Term(Leadership leadership, Lease lease) {
       this.leadership = leadership;
+      rewriteKey = Put.of(leadership.key(), Bytes.of("")).withLease(lease);
     }
 
     void lead() {
@@ -155,15 +167,26 @@ final class JobRunner {
       if (record.isDue(now)) {
         catchUp(record, now);
       } else if (!scheduleChecked) {
-        // A changed schedule applies from now on: its earlier times were never due.
-        scheduleChecked =
-            record.equals(following(record.after()))
-                || write(following(now.isAfter(record.after()) ? now : record.after()));
+        scheduleChecked = record.equals(following(record.after())) || reschedule(record, now);
       } else {
         thread.succeeded();
         checkClock(record, now);
         waitUntil(record.due(), REREAD_INTERVAL);
       }
+    }
+
+    /** A changed schedule applies from now on: its earlier times were never due. */
+    private boolean reschedule(JobRecord record, Instant now) {
+      JobRecord changed = following(now.isAfter(record.after()) ? now : record.after());
+      boolean written = write(changed);
+      if (written && !Objects.equals(changed.due(), record.due())) {
+        thread.log(
+            Level.WARNING,
+            "has another schedule or time zone here, and is next due at %s instead of %s"
+                .formatted(changed.dueText(), record.dueText()),
+            null);
+      }
+      return written;
     }
 
     private void checkClock(JobRecord record, Instant now) {
@@ -206,14 +229,21 @@ final class JobRunner {
       }
       if (mayDrop && missed == MissedRuns.SKIP && chosen.due().isBefore(idleSince.minus(GRACE))) {
         if (write(next)) {
-          thread.log(
-              Level.INFO,
-              "skips the missed times from " + oldest.due() + " to " + chosen.due(),
-              null);
+          logSkipped(oldest, next);
         }
       } else if (write(chosen.begun())) {
+        logSkipped(oldest, chosen);
         run(chosen.begun(), next);
         idleSince = now();
+      }
+    }
+
+    private void logSkipped(JobRecord oldest, JobRecord kept) {
+      if (!kept.equals(oldest)) {
+        thread.log(
+            Level.INFO,
+            "skips the missed times from " + oldest.due() + " to " + kept.after(),
+            null);
       }
     }
 
@@ -221,8 +251,13 @@ final class JobRunner {
       noteRestores();
       Run run =
           new Run(
-              leadership, begun.due(), begun.attempts() > 1 || !begun.due().isAfter(restoredAt));
+              leadership,
+              revision,
+              begun.due(),
+              begun.attempts() > 1 || !begun.due().isAfter(restoredAt));
+      CompletableFuture<Void> call = thread.warnIfSlow(() -> overrun(run, next));
       Throwable failure = run.isHeld() ? thread.call(() -> task.run(run), this::isLost) : null;
+      call.complete(null);
       boolean cutShort = run.over || isLost() || thread.isAborted();
       run.over = true;
       if (cutShort) {
@@ -243,6 +278,12 @@ final class JobRunner {
       resigning = true;
     }
 
+    private Optional<String> overrun(Run run, JobRecord next) {
+      return next.isDue(now())
+          ? Optional.of("is still running for " + run.due + ", although " + next.due() + " is due")
+          : Optional.empty();
+    }
+
     /** Keeps trying, even while the job is closing, because the run would be repeated otherwise. */
     private void finish(JobRecord next) {
       while (!isLost() && !thread.isAborted() && !client.isClosed()) {
@@ -259,7 +300,11 @@ final class JobRunner {
     /** Returns whether this instance still leads and the store now has this record. */
     private boolean write(JobRecord record) {
       String text = record.text();
-      Txn replace = Txn.when(Compare.modRevision(key).equalTo(revision)).then(Put.of(key, text));
+      Txn unchanged = Txn.when(Compare.modRevision(key).equalTo(revision));
+      Txn replace =
+          record.attempts() == 0
+              ? unchanged.then(Put.of(key, text))
+              : unchanged.then(Put.of(key, text), rewriteKey);
       TxnResult result =
           client
               .kv()
@@ -278,12 +323,14 @@ final class JobRunner {
 
   private final class Run implements JobRun {
     private final Leadership leadership;
+    private final long begunRevision;
     private final Instant due;
     private final boolean repeat;
     private volatile boolean over;
 
-    Run(Leadership leadership, Instant due, boolean repeat) {
+    Run(Leadership leadership, long begunRevision, Instant due, boolean repeat) {
       this.leadership = leadership;
+      this.begunRevision = begunRevision;
       this.due = due;
       this.repeat = repeat;
     }
@@ -298,9 +345,13 @@ final class JobRunner {
       return repeat;
     }
 
+    /**
+     * The leadership's own condition would be true during later runs, and in a backup from before
+     * this one.
+     */
     @Override
     public Compare held() {
-      return leadership.held();
+      return Compare.modRevision(KeyRange.key(leadership.key())).equalTo(begunRevision);
     }
 
     @Override

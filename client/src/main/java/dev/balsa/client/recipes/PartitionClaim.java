@@ -2,8 +2,8 @@ package dev.balsa.client.recipes;
 
 import dev.balsa.client.Compare;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -11,8 +11,6 @@ import java.util.function.BooleanSupplier;
  * group's thread.
  */
 final class PartitionClaim {
-
-  private static final long SLOW_CALL_SECONDS = 30;
 
   final int number;
   final long fence;
@@ -104,25 +102,12 @@ final class PartitionClaim {
     }
   }
 
-  /** Logs a warning unless the caller completes the result in time. */
   private CompletableFuture<Void> warnIfSlow(String method) {
-    CompletableFuture<Void> call = new CompletableFuture<>();
-    try {
-      thread.environment.runLater(
-          TimeUnit.SECONDS.toNanos(SLOW_CALL_SECONDS),
-          () -> {
-            if (!call.isDone()) {
-              thread.log(
-                  Level.WARNING,
-                  "has waited %s s for its listener to %s partition %s; no other partition starts or stops here meanwhile"
-                      .formatted(SLOW_CALL_SECONDS, method, number),
-                  null);
-            }
-          });
-    } catch (OutOfMemoryError noTimer) {
-      call.complete(null); // the call matters more than the warning
-    }
-    return call;
+    return thread.warnIfSlow(
+        () ->
+            Optional.of(
+                "has waited %s s for its listener to %s partition %s; no other partition starts or stops here meanwhile"
+                    .formatted(RecipeThread.SLOW_CALL_SECONDS, method, number)));
   }
 
   private final class Ownership implements Partition {

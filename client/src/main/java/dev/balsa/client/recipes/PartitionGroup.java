@@ -132,7 +132,8 @@ public final class PartitionGroup implements AutoCloseable {
   /**
    * Leaves the group, and hands each partition over once the listener has stopped it. After the
    * timeout, that continues in the background, and a {@link Listener#start} that has not returned
-   * is interrupted. Close the group before its client.
+   * is interrupted. An interrupt of the caller has the effect of the timeout. Close the group
+   * before its client.
    *
    * @return whether this instance has left; false, without waiting, if the listener calls this
    */

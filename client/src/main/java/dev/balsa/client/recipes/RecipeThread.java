@@ -11,6 +11,7 @@ import dev.balsa.client.env.Recovery;
 import dev.balsa.client.env.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ final class RecipeThread {
 
   /** The longest wait before the thread looks at the clocks and its lease again. */
   static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  static final long SLOW_CALL_SECONDS = 30;
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -223,8 +227,43 @@ final class RecipeThread {
 
   // --- Reporting. ---
 
+  /** The application's callbacks get a thread of their own, because they may block. */
   CompletionStage<@Nullable Void> ready() {
-    return ready.copy();
+    CompletableFuture<Void> attempt = ready;
+    return attempt.isDone()
+        ? attempt.copy()
+        : attempt.whenCompleteAsync(
+            (result, failure) -> {}, task -> environment.newThread("balsa-ready", task).start());
+  }
+
+  /**
+   * Logs a warning unless the caller completes the result in time.
+   *
+   * @param warning asked after each interval, on another thread; empty if the delay does no harm
+   *     yet
+   */
+  CompletableFuture<Void> warnIfSlow(Supplier<Optional<String>> warning) {
+    CompletableFuture<Void> call = new CompletableFuture<>();
+    checkLater(call, warning);
+    return call;
+  }
+
+  private void checkLater(CompletableFuture<Void> call, Supplier<Optional<String>> warning) {
+    try {
+      environment.runLater(
+          TimeUnit.SECONDS.toNanos(SLOW_CALL_SECONDS),
+          () -> {
+            if (!call.isDone()) {
+              warning
+                  .get()
+                  .ifPresentOrElse(
+                      message -> log(Level.WARNING, message, null),
+                      () -> checkLater(call, warning));
+            }
+          });
+    } catch (OutOfMemoryError noTimer) {
+      call.complete(null); // the call matters more than the warning
+    }
   }
 
   void succeeded() {

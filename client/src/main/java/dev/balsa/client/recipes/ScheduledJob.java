@@ -124,8 +124,8 @@ public final class ScheduledJob implements AutoCloseable {
 
   /**
    * Lets the current run finish, and then hands the job over to another instance. A run that
-   * outlasts the timeout is interrupted, and another instance repeats it once it has ended. Close
-   * the job before its client.
+   * outlasts the timeout is interrupted, and another instance repeats it once it has ended. An
+   * interrupt of the caller has the effect of the timeout. Close the job before its client.
    *
    * @return whether the job has ended on this instance; false, without waiting, if its own task
    *     calls this

@@ -155,17 +155,12 @@ final class JobWorkload implements Workload {
     if (after != null && after.key().equals(RESULT)) {
       Instant due = Instant.parse(after.value());
       written.add(due);
-      if (before != null && isOutOfOrder(Instant.parse(before.value()), due)) {
+      if (before != null && due.isBefore(Instant.parse(before.value()))) {
         run.violated("job-order", "the run for " + due + " writes after " + before.value());
       }
     } else if (before != null && after != null && after.key().equals(RECORD)) {
       checkProgress(Progress.of(before), Progress.of(after));
     }
-  }
-
-  /** A run from before a restore may write to the restored store, whose record has gone back. */
-  private boolean isOutOfOrder(Instant previous, Instant due) {
-    return due.isBefore(previous) && begun.get(previous) > run.nemesis.restoredNanos();
   }
 
   private void checkProgress(Progress before, Progress after) {

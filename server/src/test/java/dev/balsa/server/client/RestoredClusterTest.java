@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Bytes;
 import dev.balsa.client.ClusterRestoredException;
 import dev.balsa.client.Get;
 import dev.balsa.client.HeldLock;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
+import dev.balsa.client.Txn;
 import dev.balsa.client.Watch;
 import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.KeyRangeCache;
@@ -296,5 +298,22 @@ class RestoredClusterTest {
     JobRun second = runs.take();
     assertEquals(first.due(), second.due());
     assertTrue(second.isRepeat());
+  }
+
+  @Test
+  @Timeout(120)
+  void aRunCannotWriteToABackupFromBeforeItBeganEvenIfThatHasItsLeader() throws Exception {
+    BalsaClient client = connect();
+    BalsaClient restored = fromBackup().client();
+    String record = "after=2020-01-01T00:00:00Z due=2020-01-02T00:00:00Z attempts=0";
+    client.kv().put("job/#job/record", record).await();
+    restored.kv().put("job/#job/record", record).await();
+    BlockingQueue<JobRun> runs = new LinkedBlockingQueue<>();
+    closeLater(ScheduledJob.builder(client, "job", after -> null).start(runs::add));
+    JobRun run = runs.take();
+    Bytes leader = client.elections().leader("job/#job/leader").await().orElseThrow().key();
+    assertEquals(run.fence(), restored.kv().put(Put.of(leader, Bytes.of(""))).await().revision());
+
+    assertFalse(restored.kv().commit(Txn.when(run.held())).await().succeeded());
   }
 }

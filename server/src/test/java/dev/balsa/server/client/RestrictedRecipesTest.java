@@ -58,6 +58,11 @@ class RestrictedRecipesTest {
     return PartitionGroup.builder(client, "g", 6).start(owners.new Instance(instance));
   }
 
+  private void addIfHeld(BalsaClient client, JobRun run) {
+    assertTrue(client.kv().commit(Txn.when(run.held())).await().succeeded());
+    runs.add(run);
+  }
+
   private static Throwable failureOf(CompletionStage<?> ready) {
     return assertThrows(CompletionException.class, ready.toCompletableFuture()::join).getCause();
   }
@@ -86,7 +91,9 @@ class RestrictedRecipesTest {
     try (BalsaClient root = builder.copy().user("root", "secret").build();
         BalsaClient ada = builder.copy().user("ada", "secret").namespace("shop/").build();
         ScheduledJob job =
-            ScheduledJob.builder(ada, "j", OFTEN).missed(MissedRuns.ALL).start(runs::add);
+            ScheduledJob.builder(ada, "j", OFTEN)
+                .missed(MissedRuns.ALL)
+                .start(run -> addIfHeld(ada, run));
         PartitionGroup group = join(ada, "first")) {
       Instant firstDue = OFTEN.next(Instant.now());
       assertInstanceOf(NotAllowedException.class, failureOf(job.ready()));

@@ -3,6 +3,7 @@ package dev.balsa.server.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.ScheduledJob;
+import dev.balsa.server.platform.logging.LogTap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -26,6 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.LogRecord;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,12 +47,15 @@ class ScheduledJobTest extends OnEachServer {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final BlockingQueue<JobRun> runs = new LinkedBlockingQueue<>();
   private final FaultInterceptor faults = new FaultInterceptor();
+  private final BlockingQueue<String> logged = new LinkedBlockingQueue<>();
   private RequestTap tap;
 
   /** The job was first started at 00:30. */
   @BeforeEach
   void record() {
     runs.clear();
+    logged.clear();
+    opened.push(new LogTap(ScheduledJob.class.getName(), this::note));
     tap = new RequestTap();
     start(at("00:30"), run -> {}).close();
   }
@@ -59,6 +67,23 @@ class ScheduledJobTest extends OnEachServer {
     }
   }
 
+  private String note(LogRecord entry) {
+    logged.add(entry.getMessage());
+    return entry.getMessage();
+  }
+
+  /**
+   * @param times replace the placeholders of the message
+   */
+  private void assertLogs(String message, String... times) throws InterruptedException {
+    String expected = message.formatted(Stream.of(times).map(ScheduledJobTest::time).toArray());
+    String line;
+    do {
+      line = logged.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertNotNull(line, expected);
+    } while (!line.contains(expected));
+  }
+
   private static Instant time(String time) {
     return Instant.parse("2030-01-01T" + time + ":00Z");
   }
@@ -68,12 +93,16 @@ class ScheduledJobTest extends OnEachServer {
   }
 
   private ScheduledJob.Builder at(String time, JobSchedule schedule) {
+    return with(new ShiftedClock(time(time)), schedule);
+  }
+
+  private ScheduledJob.Builder with(ShiftedClock clock, JobSchedule schedule) {
     BalsaClient.Builder builder =
         BalsaClient.builder()
             .endpoints(server.endpoints())
             .requestTimeout(MAX_REQUEST)
             .interceptors(tap, faults);
-    new ShiftedClock(time(time)).applyTo(builder);
+    clock.applyTo(builder);
     BalsaClient own = builder.build();
     opened.push(own);
     return ScheduledJob.builder(own, "job", schedule).ttl(Duration.ofMinutes(10));
@@ -119,9 +148,10 @@ class ScheduledJobTest extends OnEachServer {
   }
 
   @Test
-  void missedTimesRunOnceByDefault() {
+  void missedTimesRunOnceByDefault() throws Exception {
     start(at("03:30"), run -> {});
     assertEquals(List.of("03:00"), runsUntilDueAt("04:00"));
+    assertLogs("skips the missed times from %s to %s", "01:00", "02:00");
   }
 
   @Test
@@ -132,9 +162,10 @@ class ScheduledJobTest extends OnEachServer {
   }
 
   @Test
-  void missedTimesCanBeSkipped() {
+  void missedTimesCanBeSkipped() throws Exception {
     start(at("03:30").missed(MissedRuns.SKIP), run -> {});
     assertEquals(List.of(), runsUntilDueAt("04:00"));
+    assertLogs("skips the missed times from %s to %s", "01:00", "03:00");
   }
 
   @Test
@@ -161,9 +192,50 @@ class ScheduledJobTest extends OnEachServer {
   }
 
   @Test
-  void aChangedScheduleHasNoMissedTimes() {
+  void aChangedScheduleHasNoMissedTimes() throws Exception {
     start(at("00:52", JobSchedule.every(Duration.ofMinutes(5))).missed(MissedRuns.ALL), run -> {});
     assertEquals(List.of(), runsUntilDueAt("00:55"));
+    assertLogs("is next due at %s instead of %s", "00:55", "01:00");
+  }
+
+  @Test
+  void aJobThatHasLostItsRecordSaysSo() throws Exception {
+    start(at("01:30"), run -> client.kv().delete(RECORD).await());
+    assertLogs("has lost its record");
+    assertEquals(List.of("01:00"), runsUntilDueAt("02:00"));
+  }
+
+  @Test
+  void aRunThatHoldsUpTheNextOneIsReported() throws Exception {
+    ShiftedClock clock = new ShiftedClock(time("02:30"));
+    ScheduledJob job = start(with(clock, HOURLY).missed(MissedRuns.ALL), run -> block());
+    runs.take();
+    clock.runDelayedTasks();
+    job.close(Duration.ZERO);
+    assertLogs("is still running for %s, although %s is due", "01:00", "02:00");
+  }
+
+  @Test
+  void aLateWriteOfARunFailsOnceTheNextRunHasBegun() throws Exception {
+    start(at("02:30").missed(MissedRuns.ALL), run -> assertTrue(mayWrite(run)));
+    assertEquals(List.of("01:00", "02:00"), runsUntilDueAt("03:00"));
+    assertFalse(mayWrite(runs.take()));
+  }
+
+  @Test
+  @Tag("extended")
+  void aCallbackOfReadyThatBlocksDoesNotHoldUpTheJob() {
+    client.kv().put(RECORD, "not readable until the callback is in place").await();
+    ScheduledJob job = at("01:30").start(runs::add);
+    opened.push(job);
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    opened.push(() -> end.complete(null));
+    var unused = job.ready().handle((ready, failure) -> end.join());
+    client
+        .kv()
+        .put(RECORD, "after=%s due=%s attempts=0".formatted(time("00:30"), time("01:00")))
+        .await();
+    assertEquals(List.of("01:00"), runsUntilDueAt("02:00"));
   }
 
   @Test
