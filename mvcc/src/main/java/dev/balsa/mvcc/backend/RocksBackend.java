@@ -67,7 +67,7 @@ public final class RocksBackend implements Backend {
     this.db = db;
     this.small = families.get(0);
     this.history = families.get(1);
-    this.sizes = new RocksSizes(db, small, history, options);
+    this.sizes = new RocksSizes(db, small, history, options, this::hasSnapshot);
   }
 
   /**
@@ -346,6 +346,12 @@ public final class RocksBackend implements Backend {
       return moment;
     } finally {
       nativeGuard.leave();
+    }
+  }
+
+  private boolean hasSnapshot(long from, long to) {
+    synchronized (pinned) {
+      return pinned.stream().anyMatch(each -> from <= each.sequence && each.sequence < to);
     }
   }
 

@@ -40,13 +40,17 @@ final class RocksSizes {
   private final Map<String, Long> oldFiles = new ConcurrentHashMap<>();
 
   RocksSizes(
-      RocksDB db, ColumnFamilyHandle small, ColumnFamilyHandle history, RocksOptions options) {
+      RocksDB db,
+      ColumnFamilyHandle small,
+      ColumnFamilyHandle history,
+      RocksOptions options,
+      SpaceReclaimer.Snapshots snapshots) {
     this.db = db;
     this.small = small;
     this.history = history;
     this.flush = options.flush;
     this.merges = new ColumnFamilyCompaction(db);
-    this.reclaimer = new SpaceReclaimer(db, history, options, merges);
+    this.reclaimer = new SpaceReclaimer(db, history, options, merges, snapshots);
     this.unflushed = new UnflushedBytes(options.maxWaitingBytes);
   }
 

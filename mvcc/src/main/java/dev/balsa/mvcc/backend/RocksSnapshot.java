@@ -19,6 +19,9 @@ final class RocksSnapshot implements BackendSnapshot {
 
   private static final long READAHEAD_BYTES = 1L << 20;
 
+  /** That of the last record which it sees. */
+  final long sequence;
+
   private final RocksBackend backend;
   private final RocksDB db;
   private final NativeMemoryGuard nativeGuard;
@@ -33,6 +36,7 @@ final class RocksSnapshot implements BackendSnapshot {
     this.db = db;
     this.nativeGuard = gate;
     this.snapshot = db.getSnapshot();
+    this.sequence = snapshot.getSequenceNumber();
     this.options =
         new ReadOptions()
             .setSnapshot(snapshot)

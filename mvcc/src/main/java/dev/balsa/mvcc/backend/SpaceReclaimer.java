@@ -77,6 +77,12 @@ final class SpaceReclaimer {
     }
   }
 
+  /** The open snapshots of the database. */
+  interface Snapshots {
+    /** Whether one has a sequence number of at least {@code from} and less than {@code to}. */
+    boolean hasBetween(long from, long to);
+  }
+
   private interface TableRead<T> {
     T from(SstFileReader reader) throws RocksDBException;
   }
@@ -85,16 +91,22 @@ final class SpaceReclaimer {
   private final ColumnFamilyHandle history;
   private final RocksOptions options;
   private final ColumnFamilyCompaction merges;
+  private final Snapshots snapshots;
 
   /** By file name; replaced as a whole. */
   private volatile Map<String, Table> tables = Map.of();
 
   SpaceReclaimer(
-      RocksDB db, ColumnFamilyHandle history, RocksOptions options, ColumnFamilyCompaction merges) {
+      RocksDB db,
+      ColumnFamilyHandle history,
+      RocksOptions options,
+      ColumnFamilyCompaction merges,
+      Snapshots snapshots) {
     this.db = db;
     this.history = history;
     this.options = options;
     this.merges = merges;
+    this.snapshots = snapshots;
   }
 
   /** The bytes of deleted records that the steps so far have found and left in the files. */
@@ -135,7 +147,7 @@ final class SpaceReclaimer {
       }
       if (table.wasteful != null) {
         unfinished = true;
-        if (!hasSnapshotBefore(table.examinedAt) && exists(table.file)) {
+        if (!isPinned(table, table.examinedAt) && exists(table.file)) {
           merges.rewrite(history, table.wasteful.first, table.wasteful.last);
           table.wasteful = null;
         }
@@ -158,7 +170,7 @@ final class SpaceReclaimer {
       long written = table.file.largestSeqno();
       if (table.deletions > 0
           && written <= sequence
-          && !hasSnapshotBefore(written)
+          && !isPinned(table, written)
           && exists(table.file)) {
         merges.rewrite(history, table.file.smallestKey(), table.file.largestKey());
       }
@@ -170,9 +182,9 @@ final class SpaceReclaimer {
         && deleting.keys().overlaps(table.keys());
   }
 
-  private boolean hasSnapshotBefore(long sequence) throws RocksDBException {
-    long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
-    return oldest != 0 && oldest < sequence;
+  /** Whether a snapshot sees records of the file, but not all deletions up to {@code sequence}. */
+  private boolean isPinned(Table table, long sequence) {
+    return snapshots.hasBetween(table.file.smallestSeqno(), sequence);
   }
 
   /** The current files; those that have waited longest for an examination come first. */

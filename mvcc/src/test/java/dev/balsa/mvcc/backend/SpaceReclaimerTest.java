@@ -175,6 +175,22 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  void aSnapshotKeepsNothingThatWasWrittenAfterIt() {
+    try (Backend backend = open(false)) {
+      Batch batch = new Batch();
+      batch.put(Space.KEY, key(0), new byte[1]);
+      backend.write(batch);
+      backend.flush();
+      try (BackendSnapshot snapshot = backend.snapshot()) {
+        fill(backend, Deletion.NINE_OF_TEN, 2_000);
+        backend.defragment(0);
+        assertFreed(backend, 1 + delete(backend, Deletion.NINE_OF_TEN, 2_000));
+        assertEquals(1, snapshot.get(Space.KEY, key(0)).length);
+      }
+    }
+  }
+
+  @Test
   void defragmentingFreesEvenALittleThatASnapshotKept() {
     try (RocksBackend backend = RocksBackend.open(directory)) {
       fill(backend, Deletion.ALL, 100);
