@@ -24,6 +24,7 @@ class SpaceReclaimerTest {
     ALL(100),
     THE_FEW_LARGE(1_000),
     THE_INCOMPRESSIBLE(300),
+    THE_INCOMPRESSIBLE_IN_EACH_BLOCK(300),
     TINY_RECORDS(10_000);
 
     final int recordsPerMegabyte;
@@ -40,6 +41,7 @@ class SpaceReclaimerTest {
         case ALL -> true;
         case THE_FEW_LARGE -> number % 100 == 0;
         case THE_INCOMPRESSIBLE -> number % 3 == 0;
+        case THE_INCOMPRESSIBLE_IN_EACH_BLOCK -> number % 2 == 1;
       };
     }
 
@@ -47,10 +49,13 @@ class SpaceReclaimerTest {
       byte[] value =
           switch (this) {
             case THE_FEW_LARGE -> new byte[deletes(number) ? 90_000 : 100];
+            case THE_INCOMPRESSIBLE_IN_EACH_BLOCK -> new byte[deletes(number) ? 3_000 : 10_000];
             case TINY_RECORDS -> new byte[20];
             default -> new byte[10_000];
           };
-      if (this != THE_INCOMPRESSIBLE || deletes(number)) {
+      boolean restCompresses =
+          this == THE_INCOMPRESSIBLE || this == THE_INCOMPRESSIBLE_IN_EACH_BLOCK;
+      if (!restCompresses || deletes(number)) {
         new SplittableRandom(number).nextBytes(value);
       }
       value[0] = 10; // as in a stored version, which encryption relies on
