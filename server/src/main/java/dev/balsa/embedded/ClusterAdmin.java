@@ -39,9 +39,9 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Saves a member's store as {@code balsactl snapshot save} does, also without a quorum. The file
-   * gets its name when it is complete and synced. It is not encrypted, and only its owner can read
-   * it.
+   * Saves a member's store as {@code balsactl snapshot save} does. Only a login needs a quorum. The
+   * file gets its name when it is complete and synced. It is not encrypted, and only its owner can
+   * read it.
    *
    * @return its size in bytes
    * @throws FileAlreadyExistsException instead of replacing a file

@@ -62,8 +62,14 @@ public record ClusterReport(
   private static List<String> notices(ClusterStatus status, boolean alarms) {
     return status.getNoticesList().stream()
         .filter(notice -> notice.getAlarm() == alarms)
-        .map(notice -> notice.getKind() + ": " + notice.getText())
+        .map(ClusterReport::withKind)
         .toList();
+  }
+
+  /** The texts of etcd's alarms begin with their kind already. */
+  private static String withKind(ClusterStatus.Notice notice) {
+    String kind = notice.getKind() + ": ";
+    return notice.getText().startsWith(kind) ? notice.getText() : kind + notice.getText();
   }
 
   private static MemberReport member(ClusterStatus.Member member, long leader) {

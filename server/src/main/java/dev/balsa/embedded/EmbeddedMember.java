@@ -13,11 +13,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -121,15 +119,7 @@ public final class EmbeddedMember {
    * Takes milliseconds.
    */
   public Map<String, Double> metrics() {
-    BalsaServer running = serving().orElse(null);
-    Map<String, Double> values = new TreeMap<>();
-    if (running != null) {
-      Collections.list(running.metrics().registry().metricFamilySamples()).stream()
-          .flatMap(family -> family.samples.stream())
-          .filter(sample -> sample.labelNames.isEmpty())
-          .forEach(sample -> values.put(sample.name, sample.value));
-    }
-    return Collections.unmodifiableMap(values);
+    return monitor().valuesWithoutLabels();
   }
 
   /** Returns the cluster's status and all metrics, for the application's own monitoring. */
@@ -137,7 +127,7 @@ public final class EmbeddedMember {
     return new MemberMonitor(this::serving);
   }
 
-  private Optional<BalsaServer> serving() {
+  Optional<BalsaServer> serving() {
     return Optional.ofNullable(server).filter(any -> !ending && state() == EmbeddedState.RUNNING);
   }
 

@@ -1,16 +1,21 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.BalsaServer;
+import io.prometheus.client.Collector.MetricFamilySamples;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -34,9 +39,7 @@ public final class MemberMonitor {
 
   /** Returns what the member knows of its cluster, at once; empty unless it is running. */
   public Optional<ClusterReport> status() {
-    return serving
-        .get()
-        .map(server -> ClusterReport.of(server.memberApi().membership().clusterStatus()));
+    return read(server -> ClusterReport.of(server.memberApi().membership().clusterStatus()));
   }
 
   /**
@@ -66,24 +69,55 @@ public final class MemberMonitor {
    * etcd_server_has_leader}, which is 0. Takes milliseconds.
    */
   public List<MetricFamily> metrics() {
-    Optional<BalsaServer> server = serving.get();
-    if (server.isEmpty()) {
-      var none = new MetricFamily.MetricSample(HAS_LEADER, Map.of(), 0);
-      return List.of(
-          new MetricFamily(HAS_LEADER, "gauge", "Whether a leader exists.", List.of(none)));
-    }
-    return Collections.list(server.get().metrics().registry().metricFamilySamples()).stream()
-        .map(MetricFamily::of)
-        .toList();
+    var none = new MetricFamily.MetricSample(HAS_LEADER, Map.of(), 0);
+    return read(MemberMonitor::families)
+        .map(families -> families.stream().map(MetricFamily::of).toList())
+        .orElse(
+            List.of(
+                new MetricFamily(HAS_LEADER, "gauge", "Whether a leader exists.", List.of(none))));
+  }
+
+  /** See {@link EmbeddedMember#metrics}. */
+  Map<String, Double> valuesWithoutLabels() {
+    Map<String, Double> values = new TreeMap<>();
+    read(MemberMonitor::families).orElse(List.of()).stream()
+        .flatMap(family -> family.samples.stream())
+        .filter(sample -> sample.labelNames.isEmpty())
+        .forEach(sample -> values.put(sample.name, sample.value));
+    return Collections.unmodifiableMap(values);
   }
 
   /** Writes the {@link #metrics} in Prometheus' text format 0.0.4. */
   public void writeMetrics(Writer out) throws IOException {
+    out.write(
+        read(MemberMonitor::page)
+            .orElse("# TYPE " + HAS_LEADER + " gauge\n" + HAS_LEADER + " 0\n"));
+  }
+
+  /** Returns empty if the member is not running, or closes its store during the call. */
+  private <T> Optional<T> read(Function<BalsaServer, T> reader) {
     Optional<BalsaServer> server = serving.get();
-    if (server.isPresent()) {
-      server.get().metrics().write(out);
-    } else {
-      out.write("# TYPE " + HAS_LEADER + " gauge\n" + HAS_LEADER + " 0\n");
+    try {
+      return server.map(reader);
+    } catch (RuntimeException e) {
+      if (serving.get().equals(server)) {
+        throw e;
+      }
+      return Optional.empty();
     }
+  }
+
+  private static List<MetricFamilySamples> families(BalsaServer server) {
+    return Collections.list(server.metrics().registry().metricFamilySamples());
+  }
+
+  private static String page(BalsaServer server) {
+    StringWriter page = new StringWriter();
+    try {
+      server.metrics().write(page);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return page.toString();
   }
 }
