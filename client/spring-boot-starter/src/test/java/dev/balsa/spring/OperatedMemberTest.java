@@ -219,6 +219,19 @@ public class OperatedMemberTest {
 
   @Test
   @Tag("extended")
+  void withoutAQuorumABackupSucceedsAndTheOutcomeOfSettingTheVotersIsUnknown() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 2)) {
+      EmbeddedBalsa peer = instances.startPeer(1);
+      var app =
+          instances.run(EXPOSED, WRITABLE, "--balsa.embedded.snapshot-directory=" + directory);
+      peer.ready().get().close();
+      assertMatches("200 .*", post(app, "backup", "a.db"));
+      assertMatches("503 .*(may still take effect|no leader).*", post(app, "voters", "1"));
+    }
+  }
+
+  @Test
+  @Tag("extended")
   void withUsersAndEncryptionOnlyTheCommandsNeedTheRootRole() throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     Path key = Files.writeString(directory.resolve("key"), "Balsa".repeat(8) + "AAA=");

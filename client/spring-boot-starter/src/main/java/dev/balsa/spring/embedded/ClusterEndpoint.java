@@ -4,6 +4,7 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.NotAllowedException;
+import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.embedded.ClusterAdmin;
 import dev.balsa.embedded.EmbeddedMember;
 import java.io.IOException;
@@ -69,6 +70,8 @@ final class ClusterEndpoint {
       return error(403, "balsa.user needs the role root: " + e.getMessage());
     } catch (InvalidRequestException e) {
       return error(400, e.getMessage());
+    } catch (OutcomeUnknownException e) {
+      return error(503, "the command may still take effect: " + e.getMessage());
     } catch (BalsaException e) {
       return error(503, e.getMessage());
     } catch (FileAlreadyExistsException e) {
