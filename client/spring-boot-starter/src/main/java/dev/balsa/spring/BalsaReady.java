@@ -5,7 +5,7 @@ package dev.balsa.spring;
  * has one, serves requests. With {@code balsa.embedded.async}, send your first requests from a
  * listener of this event, because the member may still wait for others while beans are created.
  *
- * <p>If a listener throws, the start fails. If the start is over by then, the application's
- * liveness state becomes {@code BROKEN} instead.
+ * <p>If the member cannot start or a listener throws, the application's start fails. If that is
+ * over by then, its liveness state becomes {@code BROKEN} instead.
  */
 public record BalsaReady() {}

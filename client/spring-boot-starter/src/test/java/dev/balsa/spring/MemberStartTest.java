@@ -133,6 +133,17 @@ public class MemberStartTest {
   }
 
   @Test
+  void aMemberThatWillNeverStartFailsTheLivenessProbe() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 2)) {
+      var availability =
+          instances
+              .run(ASYNC, "--balsa.embedded.start-timeout=1ms")
+              .getBean(ApplicationAvailability.class);
+      LocalInstances.await("BROKEN", () -> availability.getLivenessState().name());
+    }
+  }
+
+  @Test
   @Tag("extended")
   void aBeanThatDoesNotWaitIsToldHowTo() throws Exception {
     PrintStream out = System.out;

@@ -6,31 +6,39 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Publishes {@link BalsaReady} in an application that has started. */
+/**
+ * Publishes {@link BalsaReady} in an application that has started. What would have failed the start
+ * without {@code async} fails the liveness probe instead, because only a restart helps.
+ */
 record ReadyPublisher(ConfigurableApplicationContext context) {
 
   private static final System.Logger LOG = System.getLogger(ReadyPublisher.class.getName());
 
-  /** A member that cannot start reports that itself, in the log and in its health. */
   void publishAfter(CompletableFuture<?> memberStart) {
     if (memberStart.isDone() && !memberStart.isCompletedExceptionally()) {
       context.publishEvent(new BalsaReady());
       return;
     }
     // Created here, so that listeners have the application's context class loader.
-    Thread publisher = new Thread(this::publishLate, "balsa-ready");
+    Thread publisher = new Thread(() -> publishLate(memberStart), "balsa-ready");
     publisher.setDaemon(true);
-    var unused = memberStart.thenRun(publisher::start);
+    var unused = memberStart.whenComplete((member, failure) -> publisher.start());
   }
 
-  private void publishLate() {
+  private void publishLate(CompletableFuture<?> memberStart) {
+    if (context.isClosed()) { // which also cancels the member's start
+      return;
+    }
     try {
-      if (context.isActive()) {
-        context.publishEvent(new BalsaReady());
-      }
+      var unused = memberStart.join();
+      context.publishEvent(new BalsaReady());
     } catch (RuntimeException | Error e) {
-      LOG.log(System.Logger.Level.ERROR, "a listener of BalsaReady failed", e);
-      if (context.isActive()) {
+      String failed = memberStart.isCompletedExceptionally() ? "member" : "listener of BalsaReady";
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "the application needs a restart: its " + failed + " failed",
+          e);
+      if (!context.isClosed()) {
         AvailabilityChangeEvent.publish(context, e, LivenessState.BROKEN);
       }
     }
