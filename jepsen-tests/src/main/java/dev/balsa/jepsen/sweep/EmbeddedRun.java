@@ -13,6 +13,7 @@ final class EmbeddedRun implements MemberRun {
   private final MemberThreads threads;
   private final CompletableFuture<EmbeddedBalsa> balsa;
   private final CompletableFuture<?> started;
+  private volatile EmbeddedState announced;
 
   EmbeddedRun(Map<String, String> flags, MemberThreads threads) {
     this.threads = threads;
@@ -21,6 +22,8 @@ final class EmbeddedRun implements MemberRun {
     builder.listen(URI.create(flags.get("listen-client-urls")).getPort());
     balsa = threads.call(builder::startAsync);
     started = balsa.thenCompose(EmbeddedBalsa::ready);
+    Optional.ofNullable(balsa.exceptionally(refused -> null).join())
+        .ifPresent(each -> each.onStateChange(change -> announced = change.state()));
   }
 
   private Optional<EmbeddedBalsa> created() {
@@ -40,6 +43,11 @@ final class EmbeddedRun implements MemberRun {
   @Override
   public boolean isRunning() {
     return created().filter(each -> each.state() == EmbeddedState.RUNNING).isPresent();
+  }
+
+  @Override
+  public boolean hasAnnouncedItsState() {
+    return created().filter(each -> each.state() != announced).isEmpty();
   }
 
   @Override

@@ -28,21 +28,35 @@ final class Leaks {
 
   /** Returns the open files. */
   static List<String> filesIn(Path directory) {
-    try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-      return descriptors
-          .flatMap(Leaks::targetOf)
-          .filter(file -> file.startsWith(directory))
-          .map(Path::toString)
-          .sorted()
-          .toList();
+    return descriptors().stream()
+        .map(Descriptor::target)
+        .filter(file -> file.startsWith(directory))
+        .map(Path::toString)
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the sockets of this JVM, and the descriptors of its event loops. */
+  static List<String> sockets() {
+    return descriptors().stream()
+        .filter(each -> each.target().toString().matches("(socket|anon_inode):.*"))
+        .map(each -> each.target() + " " + each.number())
+        .toList();
+  }
+
+  private record Descriptor(Path number, Path target) {}
+
+  private static List<Descriptor> descriptors() {
+    try (Stream<Path> links = Files.list(Path.of("/proc/self/fd"))) {
+      return links.flatMap(Leaks::follow).toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static Stream<Path> targetOf(Path descriptor) {
+  private static Stream<Descriptor> follow(Path link) {
     try {
-      return Stream.of(Files.readSymbolicLink(descriptor));
+      return Stream.of(new Descriptor(link.getFileName(), Files.readSymbolicLink(link)));
     } catch (IOException closedMeanwhile) {
       return Stream.empty();
     }

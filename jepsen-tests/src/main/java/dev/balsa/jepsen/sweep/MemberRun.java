@@ -15,6 +15,11 @@ interface MemberRun {
   /** Whether the member tells the application that it is running. */
   boolean isRunning();
 
+  /** Whether the application's listener, if it can have one, knows the current state. */
+  default boolean hasAnnouncedItsState() {
+    return true;
+  }
+
   /** Stops the member, or cancels its start. */
   CompletableFuture<?> stop();
 }

@@ -68,6 +68,33 @@ enum Scenario {
     }
   },
 
+  /** A watch catches up with the history and follows new writes, and a lease expires. */
+  WATCH_AND_LEASE {
+    @Override
+    boolean run(Trial trial) {
+      trial.startAndArm();
+      SweepClient client = trial.member.client;
+      client.watch();
+      return client.write(1)
+          && trial.await(client::isWatchDone)
+          && client.putWithLease()
+          && trial.await(client::hasLeaseExpired)
+          && client.write(1)
+          && trial.await(client::isWatchDone);
+    }
+
+    @Override
+    void checkRunning(Trial trial) {
+      trial.expectWhileRunning("a watch is silent", trial.member.client::isWatchDone);
+      trial.expectWhileRunning("a lease does not expire", trial.member.client::hasLeaseExpired);
+    }
+
+    @Override
+    void checkResult(Trial trial) {
+      trial.expect("the expiry of a lease", trial.member.client::hasLeaseExpired);
+    }
+  },
+
   COMPACTION {
     @Override
     boolean run(Trial trial) {
@@ -227,6 +254,9 @@ enum Scenario {
 
   /** Runs the steps up to the first that fails; returns whether all have succeeded. */
   abstract boolean run(Trial trial) throws IOException;
+
+  /** Checks the work that has outlasted the failure, before the member is stopped. */
+  void checkRunning(Trial trial) {}
 
   /** Stops the member after the failure has ended. */
   void stop(Trial trial) {

@@ -5,6 +5,9 @@ import com.google.protobuf.Empty;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.DefragmentRequest;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.api.LeaseGrpc;
+import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
@@ -16,6 +19,7 @@ import dev.balsa.server.api.wire.AutopilotMethods;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -23,8 +27,10 @@ import io.grpc.stub.ClientCalls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +45,8 @@ final class SweepClient implements AutoCloseable {
           .setRangeEnd(ByteString.copyFromUtf8("key0"))
           .build();
 
+  private static final ByteString LEASED = ByteString.copyFromUtf8("leased");
+
   private final int port;
   private final Ledger ledger;
   private final Findings findings;
@@ -46,6 +54,9 @@ final class SweepClient implements AutoCloseable {
 
   /** Null before the first call and after a failed one, so that no call waits for a backoff. */
   private ManagedChannel channel;
+
+  /** Null unless a scenario has opened one. */
+  private SweepWatch watch;
 
   private long revision;
   private boolean hung;
@@ -98,6 +109,46 @@ final class SweepClient implements AutoCloseable {
               .contradiction(response.getKvsList())
               .ifPresent(what -> findings.add(Kind.DATA, what));
         });
+  }
+
+  /** Watches all keys from their first revision on, with a connection of its own. */
+  void watch() {
+    watch = new SweepWatch(connect(), errors);
+  }
+
+  /** Whether the watch has ended, or has delivered this client's last write. */
+  boolean isWatchDone() {
+    watch.contradiction().ifPresent(what -> findings.add(Kind.DATA, what));
+    return watch.hasEndedOrReached(revision);
+  }
+
+  /** Puts a key with a short lease, and renews that once. */
+  boolean putWithLease() {
+    return attempt(
+        "lease",
+        () -> {
+          LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(1).build();
+          long id = call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
+          try {
+            call(
+                KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(LEASED).setLease(id).build());
+          } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.NOT_FOUND) { // a busy machine is too slow
+              throw e;
+            }
+          }
+          call(
+              LeaseGrpc.getLeaseKeepAliveMethod().toBuilder().setType(MethodType.UNARY).build(),
+              LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        });
+  }
+
+  /** Whether a read shows that the key of {@link #putWithLease} is gone. */
+  boolean hasLeaseExpired() {
+    RangeRequest request = RangeRequest.newBuilder().setKey(LEASED).build();
+    AtomicBoolean gone = new AtomicBoolean();
+    return attempt("range", () -> gone.set(call(KVGrpc.getRangeMethod(), request).getCount() == 0))
+        && gone.get();
   }
 
   /** Compacts up to this client's last write. */
@@ -153,8 +204,7 @@ final class SweepClient implements AutoCloseable {
     if (hung) {
       return false; // one finding is enough
     } else if (channel == null) {
-      channel =
-          NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().build();
+      channel = connect();
     }
     try {
       calls.run();
@@ -168,6 +218,13 @@ final class SweepClient implements AutoCloseable {
       disconnect();
       return false;
     }
+  }
+
+  private ManagedChannel connect() {
+    return NettyChannelBuilder.forAddress("127.0.0.1", port)
+        .usePlaintext()
+        .directExecutor()
+        .build();
   }
 
   boolean hasHung() {
@@ -185,6 +242,9 @@ final class SweepClient implements AutoCloseable {
       } finally {
         http.disconnect();
       }
+    } catch (SocketTimeoutException silent) {
+      findings.add(Kind.HANG, "/readyz is not answered");
+      return false;
     } catch (IOException unreachable) {
       return false;
     }
@@ -201,6 +261,9 @@ final class SweepClient implements AutoCloseable {
   @Override
   public void close() {
     hung = false;
+    if (watch != null) {
+      watch.close();
+    }
     disconnect();
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.jepsen.sweep;
 
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -96,7 +97,7 @@ public final class SweepWorker implements FileHook.Listener {
     if (point != null && !trial.injector.hasFired()) {
       out.println(UNREACHED);
     }
-    if (trial.hasLeftThreads()) {
+    if (trial.hasLeaked()) {
       out.println(SPENT);
     }
     Scratch.delete(directory);
@@ -115,6 +116,9 @@ public final class SweepWorker implements FileHook.Listener {
     SweepWorker worker = new SweepWorker(Path.of(arguments[1]).toRealPath());
     System.load(arguments[0]);
     FileHook.install(worker.root.toString(), worker);
+    // Keeps gRPC's shared event loops open, whose descriptors would count as a trial's otherwise.
+    var unused =
+        NettyChannelBuilder.forAddress("127.0.0.1", worker.ports[1]).usePlaintext().build();
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try {

@@ -49,6 +49,8 @@ final class Trial implements AutoCloseable {
   /** Whether the failure may be taken for damage, which needs an operator or a rebuild. */
   private final boolean damage;
 
+  private final List<String> earlierSockets = Leaks.sockets();
+
   private boolean unreadable;
 
   /**
@@ -103,6 +105,9 @@ final class Trial implements AutoCloseable {
     checkHealth();
     injector.disarm();
     checkSelfRecovery();
+    if (member.hasStarted()) {
+      scenario.checkRunning(this);
+    }
     if (failure != null) {
       Waiting.until(SETTLING, () -> messages.explainFailedCalls(failure.cause()));
       messages.check(failure.cause(), member.directory, findings);
@@ -116,6 +121,10 @@ final class Trial implements AutoCloseable {
     }
     scenario.stop(this);
     checkLeaks();
+    stop(peer);
+    if (!Waiting.until(SETTLING, () -> newSockets().isEmpty())) {
+      findings.add(Kind.LEAK, String.join(", ", newSockets()));
+    }
   }
 
   // ---- Steps of scenarios
@@ -174,6 +183,13 @@ final class Trial implements AutoCloseable {
     }
   }
 
+  /** For work that a member has to finish after the failure has ended, unless it cannot go on. */
+  void expectWhileRunning(String what, BooleanSupplier done) {
+    if (!Waiting.until(Waiting.HANG, () -> done.getAsBoolean() || !isExpectedToWork())) {
+      findings.add(Kind.HANG, "keeps running, but " + what);
+    }
+  }
+
   /** Starts a member after the failure has ended. */
   boolean expectStart(TrialMember which) {
     Path marker = which.dataDir().resolve("member/damaged");
@@ -220,9 +236,8 @@ final class Trial implements AutoCloseable {
   private void requireUnlessUnhealthy(String problem, BooleanSupplier works) {
     BooleanSupplier honest =
         () ->
-            !isRunning()
-                || member.client.hasHung()
-                || works.getAsBoolean()
+            member.client.hasHung()
+                || (isRunning() && works.getAsBoolean())
                 || !member.client.isReady();
     if (!Waiting.until(SETTLING, honest)) {
       findings.add(Kind.HEALTH, "ready although " + problem);
@@ -254,14 +269,19 @@ final class Trial implements AutoCloseable {
     }
 
     BooleanSupplier worksOrStops =
-        () ->
-            !isRunning()
-                || member.client.hasHung()
-                || (damage && messages.reportsRunningWithDamage() && !member.client.isReady())
-                || (member.client.read() && member.client.write(1));
+        () -> !isExpectedToWork() || (member.client.read() && member.client.write(1));
     if (!Waiting.until(Waiting.HANG, worksOrStops)) {
       findings.add(Kind.RECOVERY, "keeps running, but does not work");
     }
+    if (!Waiting.until(SETTLING, run::hasAnnouncedItsState)) {
+      findings.add(Kind.HEALTH, "the application's listener has missed a change of state");
+    }
+  }
+
+  private boolean isExpectedToWork() {
+    return isRunning()
+        && !member.client.hasHung()
+        && !(damage && messages.reportsRunningWithDamage() && !member.client.isReady());
   }
 
   private boolean isBack() {
@@ -283,9 +303,14 @@ final class Trial implements AutoCloseable {
     }
   }
 
-  /** Whether threads are left that could disturb the next trial. */
-  boolean hasLeftThreads() {
-    return !Waiting.until(GRACE, () -> Leaks.threadsOf(member.threads).isEmpty());
+  private List<String> newSockets() {
+    return Leaks.sockets().stream().filter(each -> !earlierSockets.contains(each)).toList();
+  }
+
+  /** Whether threads or sockets are left that could disturb the next trial. */
+  boolean hasLeaked() {
+    return !Waiting.until(
+        GRACE, () -> Leaks.threadsOf(member.threads).isEmpty() && newSockets().isEmpty());
   }
 
   @Override
