@@ -195,6 +195,8 @@ public final class LeaderElection implements SmartLifecycle {
         lead(lease, current);
       } catch (RuntimeException | Error e) {
         log(System.Logger.Level.WARNING, "cannot campaign, and will retry", e);
+        // After an interrupt, such as by a listener, every wait would end at once.
+        boolean unused = Thread.interrupted();
         // Needs no memory, in case a lack of it was the cause.
         for (int i = 0; i < PAUSE_STEPS && !end.isDone(); i++) {
           LockSupport.parkNanos(PAUSE_NANOS / PAUSE_STEPS);

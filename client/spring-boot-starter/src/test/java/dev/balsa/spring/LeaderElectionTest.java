@@ -2,6 +2,7 @@ package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
@@ -9,8 +10,11 @@ import dev.balsa.testkit.BalsaTest;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A former leader knows that it is none, before any event has been delivered. */
 @BalsaTest
@@ -59,6 +63,42 @@ class LeaderElectionTest {
       assertFalse(election.isLeader());
       callbacks.hold(false);
       election.stop();
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(60)
+  void aListenerThatInterruptsItsThreadSpoilsOneAttemptOnly(EmbeddedBalsa balsa) throws Exception {
+    Logger logger = Logger.getLogger(LeaderElection.class.getName());
+    AtomicInteger spoilt = new AtomicInteger();
+    logger.setFilter(
+        entry -> {
+          if (entry.getThrown().getCause() instanceof InterruptedException) {
+            spoilt.incrementAndGet();
+          }
+          return false;
+        });
+    BlockingQueue<LeadershipChanged> events = new LinkedBlockingQueue<>();
+    LeaderElection election =
+        new LeaderElection(
+            balsa.client(),
+            new BalsaProperties.Leader("interrupted", "me", LEASE),
+            event -> {
+              events.add((LeadershipChanged) event);
+              Thread.currentThread().interrupt();
+            });
+    try {
+      election.start();
+      assertTrue(events.take().leads());
+      long lease = balsa.client().elections().leader("interrupted").await().orElseThrow().lease();
+      balsa.client().leases().revoke(lease).await();
+      assertFalse(events.take().leads());
+      assertTrue(events.take().leads());
+      assertTrue(spoilt.get() <= 1, spoilt + " attempts were interrupted");
+    } finally {
+      election.stop();
+      logger.setFilter(null);
     }
   }
 
