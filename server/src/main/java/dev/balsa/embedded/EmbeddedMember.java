@@ -7,6 +7,7 @@ import dev.balsa.server.member.ConsensusStatus;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.Wal;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -327,7 +328,7 @@ public final class EmbeddedMember {
         states.updateClients();
       } else {
         failed(e);
-        settings.log().log(System.Logger.Level.ERROR, name() + " cannot start again", e);
+        Log.writeError(settings.log(), name() + " cannot start again", e);
       }
     }
   }

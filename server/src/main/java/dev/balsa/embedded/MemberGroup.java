@@ -2,6 +2,7 @@ package dev.balsa.embedded;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.platform.env.HeapProbe;
+import dev.balsa.server.platform.logging.Log;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ record MemberGroup(
               }
             }
             if (!states.isClosed()) { // the application may not look at the outcome
-              settings.log().log(System.Logger.Level.ERROR, "the embedded member cannot start", e);
+              Log.writeError(settings.log(), "the embedded member cannot start", e);
             }
             onFailure.accept(e);
           }

@@ -1,6 +1,7 @@
 package dev.balsa.embedded;
 
 import dev.balsa.client.LocalChannelFactory.Outage;
+import dev.balsa.server.platform.logging.Log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -80,7 +81,7 @@ final class MemberStates {
       try {
         client.run();
       } catch (RuntimeException e) { // such as an unreadable certificate
-        settings.log().log(System.Logger.Level.ERROR, "a client cannot use the other members", e);
+        Log.writeError(settings.log(), "a client cannot use the other members", e);
       }
     }
   }
@@ -118,7 +119,7 @@ final class MemberStates {
       try {
         next.run();
       } catch (RuntimeException | Error e) {
-        settings.log().log(System.Logger.Level.ERROR, "a listener of onStateChange() failed", e);
+        Log.writeError(settings.log(), "a listener of onStateChange() failed", e);
       }
     }
   }

@@ -84,9 +84,22 @@ public final class Log {
   public static void write(Logger target, Level level, Object line) {
     try {
       target.log(level, "{0}", line);
-    } catch (LinkageError broken) {
-      System.err.println(level + ": " + line + " (the logger has failed: " + broken + ")");
+    } catch (RuntimeException | LinkageError broken) {
+      print(level, line, broken);
     }
+  }
+
+  /** Logs an error with its stack trace, as {@link #write} logs a line. */
+  public static void writeError(Logger target, String message, Throwable cause) {
+    try {
+      target.log(Level.ERROR, message, cause);
+    } catch (RuntimeException | LinkageError broken) {
+      print(Level.ERROR, message + ": " + cause, broken);
+    }
+  }
+
+  private static void print(Level level, Object line, Throwable broken) {
+    System.err.println(level + ": " + line + " (the logger has failed: " + broken + ")");
   }
 
   /** Returns the file and line of the caller in the form of zap: {@code member/Member.java:123}. */
