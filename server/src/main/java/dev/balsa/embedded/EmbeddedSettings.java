@@ -154,11 +154,12 @@ record EmbeddedSettings(
   }
 
   /** Runs a task on a daemon thread of its own, without waiting for it. */
-  void spawn(String name, Runnable task) {
+  Thread spawn(String name, Runnable task) {
     Thread thread = thread(task);
     thread.setName("balsa-" + name);
     thread.setDaemon(true);
     thread.start();
+    return thread;
   }
 
   /**

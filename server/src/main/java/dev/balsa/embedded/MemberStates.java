@@ -27,19 +27,27 @@ final class MemberStates {
   private final Map<EmbeddedMember, StateChange> latest = new LinkedHashMap<>();
   private final List<Consumer<StateChange>> listeners = new ArrayList<>();
   private final Queue<Runnable> undelivered = new ArrayDeque<>();
-  private boolean delivering;
+
+  /** Null if no thread delivers. It may have died for lack of memory. */
+  private Thread deliverer;
+
+  /** Whether an error has kept clients or listeners from learning of a change. */
+  private boolean unannounced;
 
   MemberStates(EmbeddedSettings settings) {
     this.settings = settings;
   }
 
-  /** Records the state of a member, unless it is in that state already. */
+  /** Records and announces the state of a member. May be repeated, also after it has thrown. */
   synchronized void set(EmbeddedMember member, EmbeddedState state, Optional<Throwable> cause) {
     StateChange change = new StateChange(member, state, cause);
-    if (!change.equals(latest.put(member, change))) {
+    if (!change.equals(latest.put(member, change)) || unannounced) {
+      unannounced = true;
       updateClients();
-      listeners.forEach(listener -> deliver(listener, change));
+      undelivered.addAll(listeners.stream().map(each -> delivery(each, change)).toList());
+      unannounced = false;
     }
+    startDelivery();
   }
 
   synchronized StateChange of(EmbeddedMember member) {
@@ -102,15 +110,18 @@ final class MemberStates {
   /** Adds a listener, which first receives the current state of each member. */
   synchronized void listen(Consumer<StateChange> listener) {
     listeners.add(listener);
-    latest.values().forEach(change -> deliver(listener, change));
+    latest.values().forEach(change -> undelivered.add(delivery(listener, change)));
+    startDelivery();
+  }
+
+  private static Runnable delivery(Consumer<StateChange> listener, StateChange change) {
+    return () -> listener.accept(change);
   }
 
   /** Uses a thread of its own, because a listener may stop or start the member, or end the JVM. */
-  private void deliver(Consumer<StateChange> listener, StateChange change) {
-    undelivered.add(() -> listener.accept(change));
-    if (!delivering) {
-      delivering = true;
-      settings.spawn("state-listener", this::deliverAll);
+  private void startDelivery() {
+    if (!undelivered.isEmpty() && (deliverer == null || !deliverer.isAlive())) {
+      deliverer = settings.spawn("state-listener", this::deliverAll);
     }
   }
 
@@ -125,7 +136,9 @@ final class MemberStates {
   }
 
   private synchronized Runnable nextDelivery() {
-    delivering = !undelivered.isEmpty();
+    if (undelivered.isEmpty()) {
+      deliverer = null;
+    }
     return undelivered.poll();
   }
 

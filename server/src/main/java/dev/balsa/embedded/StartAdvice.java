@@ -1,5 +1,6 @@
 package dev.balsa.embedded;
 
+import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.Wal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,9 +48,9 @@ final class StartAdvice {
   private static void logUnless(CountDownLatch ended, System.Logger log, EmbeddedMember member) {
     try {
       if (!ended.await(DELAY_SECONDS, TimeUnit.SECONDS)) {
-        log.log(
+        Log.write(
+            log,
             System.Logger.Level.WARNING,
-            "{0}",
             member.name() + " is not ready yet. " + advice(member));
       }
     } catch (InterruptedException e) {
