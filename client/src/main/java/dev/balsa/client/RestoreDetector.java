@@ -6,6 +6,7 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.ResponseHeader;
 import dev.balsa.client.env.Recovery;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
  */
 final class RestoreDetector {
 
+  /** A client without streams confirms nothing, however often it loses contact. */
+  private static final int MAX_UNCONFIRMED = 8;
+
   private final ClientRuntime calls;
   private final List<Consumer<Restore>> listeners = new CopyOnWriteArrayList<>();
 
@@ -30,8 +34,11 @@ final class RestoreDetector {
   private volatile Position position = new Position(0, 0, 0);
   private volatile KeyState latest;
 
-  /** The latest state from before a loss of contact, until a server has confirmed it. */
-  private KeyState unconfirmed;
+  /**
+   * The latest state from before each loss of contact, until a server has confirmed it. No single
+   * one is enough: an earlier one may be in the backup, and a later one from after the restore.
+   */
+  private final List<KeyState> unconfirmed = new ArrayList<>();
 
   /**
    * What the client has seen so far.
@@ -116,8 +123,11 @@ final class RestoreDetector {
 
   /** Notes that a restore may have happened, so that the next stream checks for it. */
   synchronized void contactLost() {
-    if (unconfirmed == null) {
-      unconfirmed = latest;
+    if (latest != null && !unconfirmed.contains(latest)) {
+      if (unconfirmed.size() == MAX_UNCONFIRMED) {
+        unconfirmed.remove(1); // the first one may be the only one from before a restore
+      }
+      unconfirmed.add(latest);
     }
   }
 
@@ -131,14 +141,14 @@ final class RestoreDetector {
    */
   CompletableFuture<Void> verify(
       Endpoint server, Position before, ResponseHeader header, ByteString readable) {
-    KeyState expected;
+    List<KeyState> expected;
     ByteString key;
     synchronized (this) {
       observe(before, new ResponseFacts(header, false, null));
       if (before.epoch() != epoch()) {
         return CompletableFuture.completedFuture(null);
       }
-      expected = unconfirmed;
+      expected = List.copyOf(unconfirmed);
       key = latest == null ? readable : latest.key();
     }
     // Only a linearizable read tells a lagging member from a restored one; observe() judges it.
@@ -146,12 +156,17 @@ final class RestoreDetector {
         isBehind(header, before)
             ? read(server, RangeRequest.newBuilder().setKey(key).setCountOnly(true).build())
             : CompletableFuture.completedFuture(null);
-    return caughtUp.thenCompose(
-        done ->
-            expected == null || before.epoch() != epoch()
-                ? CompletableFuture.completedFuture(null)
-                : differs(server, expected)
-                    .thenAccept(differs -> judge(before, expected, differs)));
+    CompletableFuture<Void> checked = caughtUp.thenAccept(response -> {});
+    for (KeyState each : expected) {
+      checked = checked.thenCompose(done -> confirm(server, before, each));
+    }
+    return checked;
+  }
+
+  private CompletableFuture<Void> confirm(Endpoint server, Position before, KeyState expected) {
+    return before.epoch() != epoch()
+        ? CompletableFuture.completedFuture(null)
+        : differs(server, expected).thenAccept(differs -> judge(before, expected, differs));
   }
 
   /** A key is also absent from a history that never had it, so a deletion takes two reads. */
@@ -183,8 +198,8 @@ final class RestoreDetector {
     if (differs) {
       restored(
           "revision " + expected.revision() + " differs from the one that this client saw earlier");
-    } else if (expected.equals(unconfirmed)) {
-      unconfirmed = null;
+    } else {
+      unconfirmed.remove(expected);
     }
   }
 
@@ -200,7 +215,7 @@ final class RestoreDetector {
         };
     position = next;
     latest = null;
-    unconfirmed = null;
+    unconfirmed.clear();
     Recovery.run(timer, report);
   }
 }

@@ -162,6 +162,26 @@ class RestoredClusterTest {
   }
 
   @Test
+  void aRestoreIsNoticedAfterAnEarlierLossOfContactThatNoStreamHasChecked() {
+    BalsaClient client = connect();
+    client.kv().get("config/limit").await();
+    switchTo(fromBackup().member(0));
+    client.kv().put(Put.of("config/new", "lost").idempotent()).await();
+    client.kv().get("config/new").await();
+    EmbeddedBalsa restored = fromBackup();
+    restored.client().kv().put("config/other", "missed").await();
+    restored.client().kv().put("config/other", "missed, too").await();
+
+    switchTo(restored.member(0));
+
+    client.kv().get("config/other").await();
+    Recorder seen = Recorder.of(client, Watch.prefix("config/"));
+    restored.client().kv().put("config/other", "later").await();
+    assertEquals(List.of("config/other=later"), seen.awaitChanges(1));
+    assertEquals(1, client.restoresDetected());
+  }
+
+  @Test
   void aWatchEndsInAClusterWithAnotherId() {
     Recorder seen = Recorder.of(connect(), Watch.prefix("config/"));
 
