@@ -120,7 +120,7 @@ final class ExpiringWrite<T> {
       boolean unused = pool.refused(lease);
     }
     if (dueToLease) {
-      pool.retire(lease);
+      pool.distrust(lease);
     }
     if (dueToLease && first) {
       attempt(false);

@@ -52,6 +52,8 @@ final class ExpiryLeasePool {
     /** The writes that have not been refused. */
     private long writes;
 
+    private boolean distrusted;
+
     private SharedLease(long seconds, long requestedNanos, long requestedMillis) {
       this.seconds = seconds;
       this.requestedNanos = requestedNanos;
@@ -207,8 +209,19 @@ final class ExpiryLeasePool {
   }
 
   /** Gives no more keys to a lease. */
-  synchronized void retire(SharedLease lease) {
+  private synchronized void retire(SharedLease lease) {
     open.remove(lease.seconds, lease);
+  }
+
+  /**
+   * Gives no more keys to a lease that has made a write fail, nor to the others so far: a restore
+   * or a withdrawn permission affects them too, and a write is repeated only once.
+   */
+  synchronized void distrust(SharedLease lease) {
+    if (!lease.distrusted) {
+      lease.distrusted = true;
+      open.clear();
+    }
   }
 
   /**

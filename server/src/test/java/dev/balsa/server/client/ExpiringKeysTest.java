@@ -149,6 +149,15 @@ class ExpiringKeysTest extends OnEachServer {
   }
 
   @Test
+  void aPutSucceedsAfterARestoreHasEndedAllLeasesThatItCouldShare() {
+    long first = leaseOfPut("a", DAY.minusSeconds(10));
+    long second = leaseOfPut("b", DAY.minusSeconds(20));
+    client.leases().revoke(first).await();
+    client.leases().revoke(second).await();
+    assertNotEquals(0, leaseOfPut("d", DAY));
+  }
+
+  @Test
   void aRefusedPutRevokesItsLeaseOnlyIfNoOtherKeyHasIt() {
     Put refused = Put.of("absent", "").keepingValue();
     assertThrows(InvalidRequestException.class, () -> tapped.kv().put(refused, DAY).await());
