@@ -217,6 +217,9 @@ record EmbeddedSettings(
     asked.put("balsa-heap-share-bytes", String.valueOf(heapShare));
     if (hasHeapQuota()) {
       asked.put("balsa-auto-disarm", "true");
+      asked.put(
+          "balsa-early-compaction",
+          String.valueOf(!flags.containsKey("auto-compaction-retention")));
       long share = Runtime.getRuntime().maxMemory() / HEAP_PER_STORED_BYTE / size;
       asked.put(QUOTA, String.valueOf(Math.min(share, BalsaConfig.defaults().quotaBytes())));
     }

@@ -7,22 +7,26 @@ import dev.balsa.client.RetryLaterException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An application that writes to a store on the heap until the store refuses. */
+/** An application that writes to a store on the heap until it refuses, or for three heaps. */
 final class HeapFiller {
 
   private static final int BYTES_IN_FLIGHT = 100_000;
 
   private HeapFiller() {}
 
-  /** Takes the size of a value and the number of different keys. */
+  /** Takes the size of a value, the number of different keys, and whether to keep all history. */
   public static void main(String[] args) {
     String value = "x".repeat(Integer.parseInt(args[0]));
     int keys = Integer.parseInt(args[1]);
-    try (EmbeddedBalsa balsa = EmbeddedBalsa.start()) {
+    EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
+    if (Boolean.parseBoolean(args[2])) {
+      builder.flag("auto-compaction-retention", "0");
+    }
+    try (EmbeddedBalsa balsa = builder.start()) {
       Kv kv = balsa.client().kv();
       int written = 0;
       try {
-        while (true) {
+        while ((long) written * value.length() < 3 * Runtime.getRuntime().maxMemory()) {
           List<Reply<PutResult>> puts = new ArrayList<>();
           for (int i = 0; i <= BYTES_IN_FLIGHT / (value.length() + 200); i++) {
             puts.add(kv.put(String.valueOf(written++ % keys), value));

@@ -1,6 +1,7 @@
 package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,19 @@ class HeapQuotaTest {
     assertRefused(500_000, 1);
   }
 
+  @Test
+  @Tag("extended")
+  void byDefaultHistoryMakesRoomForWrites() throws Exception {
+    String output = fill(1_000, 1, false);
+    assertFalse(output.contains("refused"), output);
+  }
+
   private static void assertRefused(int valueBytes, int keys) throws Exception {
+    String output = fill(valueBytes, keys, true);
+    assertTrue(output.contains("refused: etcdserver: mvcc: database space exceeded"), output);
+  }
+
+  private static String fill(int valueBytes, int keys, boolean keepsHistory) throws Exception {
     Process application =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -36,7 +49,8 @@ class HeapQuotaTest {
                 System.getProperty("java.class.path"),
                 HeapFiller.class.getName(),
                 String.valueOf(valueBytes),
-                String.valueOf(keys))
+                String.valueOf(keys),
+                String.valueOf(keepsHistory))
             .redirectErrorStream(true)
             .start();
     try {
@@ -44,8 +58,8 @@ class HeapQuotaTest {
           new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       System.out.print(output);
       assertEquals(0, application.waitFor(), output);
-      assertTrue(output.contains("refused: etcdserver: mvcc: database space exceeded"), output);
       assertTrue(output.contains("still readable: true"), output);
+      return output;
     } finally {
       application.destroyForcibly();
     }
