@@ -26,7 +26,9 @@ final class PlantedOmissions {
   static final class NoLeaseCheckpoints extends InjectionPoints {
     @Override
     void beforeBoot(Machine machine) {
-      MaintenanceConfig off = new MaintenanceConfig(0, 1_000, 0, false, 0, 0, 0, false, false);
+      MaintenanceConfig off =
+          new MaintenanceConfig(
+              0, 1_000, 0, false, 0, 0, 0, MaintenanceConfig.SpaceCompaction.NEVER, false);
       machine.changeFlags(
           machine.world.settings.node.withMaintenance(new AutoCompaction.Off(), 0, off), false);
     }

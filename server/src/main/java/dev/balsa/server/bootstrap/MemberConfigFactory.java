@@ -14,6 +14,7 @@ import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.MemberSettings;
 import dev.balsa.server.config.UnsafeSettings;
 import dev.balsa.server.member.MaintenanceConfig;
+import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.membership.AutopilotConfig;
@@ -122,8 +123,18 @@ final class MemberConfigFactory {
             : 0,
         config.get(ClusterSettings.DOWNGRADE_CHECK_TIME).toNanos(),
         config.get(ClusterSettings.OBSERVER_TIMEOUT).toNanos(),
-        config.get(HistorySettings.EARLY_COMPACTION),
+        spaceCompaction(config),
         config.featureGates().isOn(FeatureGates.LEASE_CHECKPOINT));
+  }
+
+  static SpaceCompaction spaceCompaction(BalsaConfig config) {
+    if (config.get(HistorySettings.EARLY_COMPACTION)) {
+      return SpaceCompaction.EARLY;
+    }
+    return config.isGiven(HistorySettings.AUTO_COMPACTION_RETENTION)
+            || config.isGiven(HistorySettings.EARLY_COMPACTION)
+        ? SpaceCompaction.NEVER
+        : SpaceCompaction.LAST_RESORT;
   }
 
   private static WatchConfig watch(BalsaConfig config) {

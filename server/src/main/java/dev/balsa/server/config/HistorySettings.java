@@ -22,7 +22,7 @@ public final class HistorySettings {
           ValueTypes.text("TIME|N"),
           "0",
           "History to retain: a duration or hours in periodic mode, revisions in revision"
-              + " mode; 0 keeps all.");
+              + " mode; 0 keeps all. If not given, all that fits the heap share.");
 
   /** Not in etcd, which raises its alarm when history fills the store. */
   public static final Setting<Boolean> EARLY_COMPACTION =

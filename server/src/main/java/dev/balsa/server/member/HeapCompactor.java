@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.mvcc.View;
+import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
 import dev.balsa.server.member.heap.HeapGuard;
 import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -13,9 +14,11 @@ import dev.balsa.server.state.auth.Caller;
 /**
  * Compacts the history to free the heap. Node agent only.
  *
- * <p>With {@code --balsa-early-compaction}, a member whose share is nearly full keeps only the last
- * second of the history. Without it, a member only completes a compaction that was asked for at the
- * current revision of a full cluster: the keys deleted at exactly that revision would stay.
+ * <p>By default, a voter that is about to refuse writes compacts the older half of the history,
+ * until it has room again. With {@code --balsa-early-compaction}, a member begins sooner and keeps
+ * only the last second. If the operator has said how much to keep, a member only completes a
+ * compaction that was asked for at the current revision of a full cluster: the keys deleted at
+ * exactly that revision would stay.
  */
 final class HeapCompactor implements PeriodicTask {
 
@@ -28,16 +31,22 @@ final class HeapCompactor implements PeriodicTask {
   private final MemberApi api;
   private final HeapMeter meter;
   private final HeapGuard guard;
-  private final boolean early;
+  private final SpaceCompaction mode;
   private long nextNanos;
   private long earlierRevision;
   private int intervalsSinceCompaction = SLOW_INTERVALS;
 
-  HeapCompactor(MemberApi api, HeapMeter meter, HeapGuard guard, boolean early, long nowNanos) {
+  /** Whether this member gives up history until it has room again. */
+  private boolean pressed;
+
+  private boolean warned;
+
+  HeapCompactor(
+      MemberApi api, HeapMeter meter, HeapGuard guard, MaintenanceConfig config, long nowNanos) {
     this.api = api;
     this.meter = meter;
     this.guard = guard;
-    this.early = early;
+    this.mode = config.spaceCompaction();
     this.nextNanos = nowNanos;
   }
 
@@ -48,6 +57,7 @@ final class HeapCompactor implements PeriodicTask {
     }
     nextNanos = nowNanos + INTERVAL_NANOS;
     intervalsSinceCompaction = Math.min(intervalsSinceCompaction + 1, SLOW_INTERVALS);
+    pressed = isPressed();
     View view = api.reads().view();
     long target = target(view);
     earlierRevision = view.revision();
@@ -56,22 +66,51 @@ final class HeapCompactor implements PeriodicTask {
     }
   }
 
+  private boolean isPressed() {
+    long used = meter.totalBytes();
+    return switch (mode) {
+      case NEVER -> false;
+      case EARLY -> used > guard.writeLimitBytes() / 10 * 9;
+      case LAST_RESORT -> used > guard.writeLimitBytes() / 32 * 31 && (pressed || mayBegin(used));
+    };
+  }
+
+  /**
+   * A compaction cannot be undone, so it is left to the members that stop the cluster's writes. One
+   * that the data have outgrown was upgraded or given too small a heap, and its operator decides.
+   */
+  private boolean mayBegin(long usedBytes) {
+    ClusterView cluster = api.cluster();
+    ConsensusStatus status = cluster.status();
+    return !status.learner()
+        && !status.observer()
+        && !cluster.etcdMode().isOn()
+        && !meter.share().isOutgrownBy(usedBytes);
+  }
+
   /** The revision to compact at; 0 for none. */
   private long target(View view) {
     long oldVersions = view.versionCount() - view.keyCount();
+    long compacted = Math.max(0, view.compactRevision());
     if (oldVersions == 0) {
       return 0;
-    } else if (early && meter.totalBytes() > guard.writeLimitBytes() / 10 * 9) {
-      boolean pays = oldVersions > view.versionCount() / 16;
-      return pays || intervalsSinceCompaction == SLOW_INTERVALS ? earlierRevision : 0;
+    } else if (pressed) {
+      boolean pays = oldVersions > view.versionCount() / 16 || guard.isFull();
+      long kept = mode == SpaceCompaction.EARLY ? 0 : (earlierRevision - compacted) / 2;
+      return pays || intervalsSinceCompaction == SLOW_INTERVALS ? earlierRevision - kept : 0;
     }
-    long compacted = view.compactRevision();
     boolean advanced = compacted == guard.advancedRevision() && compacted < view.revision();
     return compacted > 0 && advanced && guard.isFull() ? compacted + 1 : 0;
   }
 
   private void compact(long revision) {
     intervalsSinceCompaction = 0;
+    if (pressed && mode == SpaceCompaction.LAST_RESORT && !warned) {
+      warned = true;
+      LOG.warn(
+          "this member's share of the heap is nearly full, so it compacts the oldest history from"
+              + " now on; to keep more, raise -Xmx or set --auto-compaction-retention");
+    }
     byte[] body = CompactionRequest.newBuilder().setRevision(revision).build().toByteArray();
     api.writes()
         .propose(

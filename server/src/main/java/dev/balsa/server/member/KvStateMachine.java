@@ -326,7 +326,11 @@ final class KvStateMachine
     if (watchers.readsCompactedVersions()) {
       return work;
     }
-    return work + compactions.step(nowNanos, idle && work == 0);
+    int removed = compactions.step(nowNanos, idle && work == 0);
+    if (removed > 0) {
+      heap.update(); // or more history would be given up for heap that is free already
+    }
+    return work + removed;
   }
 
   private int expireLeases(long nowNanos) {

@@ -14,7 +14,7 @@ package dev.balsa.server.member;
  *     never
  * @param observerTimeoutNanos how long an observer may be gone before the leader removes it; 0 for
  *     no limit
- * @param earlyCompaction whether the history is compacted when the store nears its quota
+ * @param spaceCompaction when the history is compacted because space runs out
  * @param leaseCheckpoints whether the leader records the time of leases in the log
  */
 public record MaintenanceConfig(
@@ -25,8 +25,20 @@ public record MaintenanceConfig(
     long compactHashCheckNanos,
     long downgradeCheckNanos,
     long observerTimeoutNanos,
-    boolean earlyCompaction,
+    SpaceCompaction spaceCompaction,
     boolean leaseCheckpoints) {
+
+  /** When a member gives up history to make room for writes. */
+  public enum SpaceCompaction {
+    /** The operator has said how much history to keep. */
+    NEVER,
+
+    /** Only when writes are about to be refused for the heap, and the oldest history first. */
+    LAST_RESORT,
+
+    /** Well before the quota or the share of the heap is reached. */
+    EARLY
+  }
 
   /** Settings without early compaction. */
   public MaintenanceConfig(
@@ -45,7 +57,7 @@ public record MaintenanceConfig(
         compactHashCheckNanos,
         downgradeCheckNanos,
         observerTimeoutNanos,
-        false,
+        SpaceCompaction.LAST_RESORT,
         true);
   }
 

@@ -259,8 +259,7 @@ public final class Member implements AutoCloseable {
     tasks.add(profile);
     long nowNanos = environment.clock().nanoTime();
     tasks.add(new HeapMonitor(cluster, heap, heapGuard, () -> health.reports(Map.of()), nowNanos));
-    boolean early = config.node().maintenance().earlyCompaction();
-    tasks.add(new HeapCompactor(api, heap, heapGuard, early, nowNanos));
+    tasks.add(new HeapCompactor(api, heap, heapGuard, config.node().maintenance(), nowNanos));
     tasks.add(health);
     tasks.add(autopilot);
     tasks.add(promotions);

@@ -15,7 +15,10 @@ import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.mvcc.View;
 import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
+import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -88,6 +91,7 @@ class HeapAdmissionTest {
 
   @Test
   void writesResumeAfterADeletionAndACompactionAtItsRevision() throws Exception {
+    compactForSpace(SpaceCompaction.NEVER);
     start(SMALL);
     fill();
     fillWithShortKeys();
@@ -97,8 +101,8 @@ class HeapAdmissionTest {
     assertNull(
         error(
             CommandKind.COMPACTION, CompactionRequest.newBuilder().setRevision(revision).build()));
-    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.LEASE_GRANT, grant(1, 86_400)));
-    assertNull(error(CommandKind.PUT, longPut()));
+    assertNull(error(CommandKind.LEASE_GRANT, grant(1, 86_400)), "a put with a TTL needs it");
+    assertNull(error(CommandKind.PUT, longPut().toBuilder().setLease(1).build()));
     machine.turnUntil(() -> machine.member.heap().totalBytes() < SHARE / 10, "the heap is free");
     assertEquals(revision + 1, machine.store.view().compactRevision());
     assertNull(error(CommandKind.PUT, longPut()));
@@ -106,9 +110,23 @@ class HeapAdmissionTest {
   }
 
   @Test
+  void onlyAFewLeasesAreGrantedForTheWriteThatAdvancesTheRevision() throws Exception {
+    start(SMALL);
+    fill();
+    fillWithShortKeys();
+    assertNull(error(CommandKind.DELETE_RANGE, deleteAll()));
+    pass(20);
+    assertEquals(machine.store.view().revision(), machine.store.view().compactRevision());
+    int granted = 0;
+    while (granted < 1_000 && error(CommandKind.LEASE_GRANT, grant(granted + 1, 86_400)) == null) {
+      granted++;
+    }
+    assertTrue(granted > 0 && machine.member.heap().totalBytes() <= SHARE, "leases: " + granted);
+  }
+
+  @Test
   void withEarlyCompactionExpiredKeysMakeRoomByThemselves() throws Exception {
-    MaintenanceConfig early = new MaintenanceConfig(0, 1_000, 0, false, 0, 0, 0, true, true);
-    machine.nodeConfig = machine.nodeConfig.withMaintenance(new AutoCompaction.Off(), 0, early);
+    compactForSpace(SpaceCompaction.EARLY);
     start(SMALL);
     assertNull(error(CommandKind.LEASE_GRANT, grant(1, 1_000)));
     while (error(CommandKind.PUT, longPut().toBuilder().setLease(1).build()) == null) {}
@@ -123,7 +141,82 @@ class HeapAdmissionTest {
   }
 
   @Test
-  void historyIsNotCompactedUnasked() throws Exception {
+  void byDefaultWritesResumeWhenKeysHaveExpired() throws Exception {
+    start(SMALL);
+    long lease = 0;
+    while (error(CommandKind.LEASE_GRANT, grant(++lease, 1_000)) == null
+        && error(CommandKind.PUT, longPut().toBuilder().setLease(lease).build()) == null) {}
+    machine.environment.advance(1_001 * SECOND);
+    machine.turnUntil(() -> machine.store.view().keyCount() == 0, "the keys expire");
+    pass(20);
+    for (int i = 0; i < 5; i++) {
+      assertNull(error(CommandKind.PUT, longPut()));
+    }
+  }
+
+  @Test
+  void byDefaultOnlyTheOlderHistoryGoesAndOnlyNearTheLimit() throws Exception {
+    start(SMALL);
+    for (long limit = SHARE / 8 * 7; machine.member.heap().totalBytes() < limit * 0.93; ) {
+      putAndDelete();
+    }
+    pass(20);
+    assertEquals(-1, machine.store.view().compactRevision());
+    while (machine.member.heap().totalBytes() < SHARE * 0.86) {
+      putAndDelete();
+    }
+    pass(20);
+    View view = machine.store.view();
+    assertEquals(0.5, (double) view.compactRevision() / view.revision(), 0.1);
+  }
+
+  @Test
+  void deletionsThatTakeAFullMemberFarBeyondItsShareAreCompactedToo() throws Exception {
+    start(SMALL);
+    fill();
+    pass(2);
+    outgrow();
+    pass(20);
+    assertTrue(machine.member.heap().totalBytes() < SHARE * 0.9);
+  }
+
+  @Test
+  void aMemberThatStartsFarBeyondItsShareKeepsTheHistory() throws Exception {
+    start(HeapShare.UNLIMITED);
+    outgrow();
+    machine.restartMachine();
+    start(SMALL);
+    pass(20);
+    assertEquals(-1, machine.store.view().compactRevision());
+    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.PUT, longPut()));
+  }
+
+  @Test
+  void aSmallObserverDoesNotCompactTheClustersHistory() throws Exception {
+    SimulatedCluster cluster = SimulatedCluster.formed(SEED, 1);
+    List<CommandOutcome> outcomes = new ArrayList<>();
+    MemberChange add =
+        new MemberChange.Add(SimulatedMember.info(0, "small").peerUrls(), true, true);
+    cluster.replica(0).membership().changeMembers(add, outcomes::add);
+    cluster.turnUntil(() -> !outcomes.isEmpty(), "the observer is added");
+    long id = ((CommandOutcome.MembersChanged) outcomes.get(0)).memberId();
+    SimulatedMember observer = cluster.machine(cluster.addMachine(id, "small"));
+    observer.membership = observer.membership.observing(true);
+    observer.heap = SMALL;
+    cluster.start().agree();
+    while (observer.member.heap().totalBytes() < SHARE * 0.9) {
+      outcomes.clear();
+      cluster.put(0, longKey(), outcomes::add);
+      cluster.put(0, "rewritten", outcomes::add);
+      cluster.turnUntil(() -> outcomes.size() == 2, "both answers");
+    }
+    cluster.pass(12 * SECOND);
+    assertEquals(-1, cluster.machine(0).store.view().compactRevision());
+  }
+
+  @Test
+  void historyIsKeptIfTheOperatorSaysSo() throws Exception {
+    compactForSpace(SpaceCompaction.NEVER);
     start(SMALL);
     assertNull(error(CommandKind.PUT, SimulatedMember.put("k", "1")));
     assertNull(error(CommandKind.PUT, SimulatedMember.put("k", "2")));
@@ -134,6 +227,7 @@ class HeapAdmissionTest {
 
   @Test
   void aFullMemberKeepsTheHistoryThatACompactionWasAskedToKeep() throws Exception {
+    compactForSpace(SpaceCompaction.NEVER);
     start(SMALL);
     for (int i = 0; i < 5; i++) {
       assertNull(error(CommandKind.PUT, SimulatedMember.put("k", "v")));
@@ -213,7 +307,7 @@ class HeapAdmissionTest {
   void aMemberThatMustApplyMoreThanItCanHoldSaysSoAndStops() throws Exception {
     start(new HeapShare(SHARE, 2 * SHARE));
     while (machine.member.heap().totalBytes() < 1.5 * SHARE) {
-      putUnchecked();
+      putUnchecked(longPut());
     }
     assertTrue(notices().contains("too little Java heap for the cluster's data"), notices());
     assertFalse(machine.member.failure().isDone());
@@ -221,16 +315,36 @@ class HeapAdmissionTest {
         HeapShare.TooSmallException.class,
         () -> {
           while (keys < 1_000) {
-            putUnchecked();
+            putUnchecked(longPut());
             machine.turn();
           }
         });
   }
 
+  private void outgrow() throws Exception {
+    machine.timeStandsStill = true;
+    while (machine.member.heap().totalBytes() < 1.3 * SHARE) {
+      putAndDelete();
+    }
+    machine.timeStandsStill = false;
+  }
+
+  private void putAndDelete() throws Exception {
+    PutRequest put = longPut();
+    putUnchecked(put);
+    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(put.getKey()).build();
+    assertNull(error(CommandKind.DELETE_RANGE, delete));
+  }
+
+  private void compactForSpace(SpaceCompaction mode) {
+    MaintenanceConfig config = new MaintenanceConfig(0, 1_000, 0, false, 0, 0, 0, mode, true);
+    machine.nodeConfig = machine.nodeConfig.withMaintenance(new AutoCompaction.Off(), 0, config);
+  }
+
   /** As an entry that another member has admitted. */
-  private void putUnchecked() throws Exception {
+  private void putUnchecked(PutRequest put) throws Exception {
     List<CommandOutcome> outcomes = new ArrayList<>();
-    byte[] body = longPut().toByteArray();
+    byte[] body = put.toByteArray();
     machine.member.api().writes().propose(CommandKind.PUT, body, Caller.SERVER, outcomes::add);
     machine.turnUntil(() -> !outcomes.isEmpty(), "an answer");
   }

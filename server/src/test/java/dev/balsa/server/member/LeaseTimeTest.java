@@ -368,7 +368,9 @@ class LeaseTimeTest {
     pass(20 * SECOND);
     SimulatedMember machine = cluster.machine(0);
     NodeConfig usual = machine.nodeConfig;
-    MaintenanceConfig off = new MaintenanceConfig(0, 1_000, 0, false, 0, 0, 0, false, false);
+    MaintenanceConfig off =
+        new MaintenanceConfig(
+            0, 1_000, 0, false, 0, 0, 0, MaintenanceConfig.SpaceCompaction.NEVER, false);
     machine.nodeConfig = usual.withMaintenance(new AutoCompaction.Off(), 0, off);
     restartAll();
     assertTrue(secondsLeft() >= 59);

@@ -17,13 +17,7 @@ import java.util.function.Supplier;
 public final class HeapGuard {
 
   /** Another voter's share, and what it had taken of it at its last report. */
-  public record Voter(HeapShare share, long usedBytes) {
-
-    /** Admitted writes do not lead here: the voter was away, or got its share after the data. */
-    boolean isOutgrown() {
-      return usedBytes > share.bytes() + share.bytes() / 8;
-    }
-  }
+  public record Voter(HeapShare share, long usedBytes) {}
 
   /**
    * The decision on a request.
@@ -42,6 +36,9 @@ public final class HeapGuard {
   /** The largest write that is admitted only so that the revision advances. */
   private static final long MAX_ADVANCING_BYTES = 64 << 10;
 
+  /** The leases for such a write may take this part of the share. */
+  private static final int ADVANCING_LEASE_PART = 64;
+
   private final HeapMeter meter;
   private final Supplier<View> view;
 
@@ -57,6 +54,11 @@ public final class HeapGuard {
 
   private volatile long advancedRevision;
 
+  /** The leases that were asked for beyond the limit, and at which revision. Guarded by this. */
+  private long advancingLeaseBytes;
+
+  private long advancingLeaseRevision;
+
   public HeapGuard(HeapMeter meter, Supplier<View> view) {
     this.meter = meter;
     this.view = view;
@@ -69,7 +71,8 @@ public final class HeapGuard {
    */
   public void setVoters(List<Voter> others, int voterCount) {
     voters = List.copyOf(others);
-    List<Voter> fitting = others.stream().filter(voter -> !voter.isOutgrown()).toList();
+    List<Voter> fitting =
+        others.stream().filter(voter -> !voter.share.isOutgrownBy(voter.usedBytes)).toList();
     limiting = 2 * (others.size() - fitting.size()) < voterCount ? fitting : voters;
   }
 
@@ -94,12 +97,16 @@ public final class HeapGuard {
       return new Admission(EtcdError.LEASE_TOO_LARGE, null);
     }
     long room = roomBytes(cost.priority());
-    if (advancesRevision(kind, cost, now) && (cost.addedBytes() > room || isFull())) {
+    boolean fits = cost.addedBytes() <= Math.max(0, room);
+    if (kind == CommandKind.LEASE_GRANT) {
+      fits = fits || (needsWrite(now) && takeAdvancingLease(now.revision(), cost.addedBytes()));
+    } else if (needsWrite(now) && cost.addedBytes() <= MAX_ADVANCING_BYTES && (!fits || isFull())) {
       advancedRevision = now.revision();
-    } else if (cost.addedBytes() > Math.max(0, room)) {
-      return new Admission(EtcdError.HEAP_SHARE_EXCEEDED, null);
+      fits = true;
     }
-    return reserve(cost, room, maxDeletionBytes);
+    return fits
+        ? reserve(cost, room, maxDeletionBytes)
+        : new Admission(EtcdError.HEAP_SHARE_EXCEEDED, null);
   }
 
   /** A request that fits only if those under way turn out smaller than estimated should retry. */
@@ -128,11 +135,15 @@ public final class HeapGuard {
    * A compaction keeps the keys that were deleted at exactly its revision. If no write followed, a
    * full member could never get rid of them.
    */
-  private static boolean advancesRevision(CommandKind kind, HeapCost cost, View now) {
-    return kind != CommandKind.LEASE_GRANT
-        && now.compactRevision() == now.revision()
-        && now.versionCount() > now.keyCount()
-        && cost.addedBytes() <= MAX_ADVANCING_BYTES;
+  private static boolean needsWrite(View now) {
+    return now.compactRevision() == now.revision() && now.versionCount() > now.keyCount();
+  }
+
+  /** That write may need a lease first. A grant does not advance the revision, hence the limit. */
+  private synchronized boolean takeAdvancingLease(long revision, long bytes) {
+    advancingLeaseBytes = bytes + (revision == advancingLeaseRevision ? advancingLeaseBytes : 0);
+    advancingLeaseRevision = revision;
+    return advancingLeaseBytes <= meter.share().bytes() / ADVANCING_LEASE_PART;
   }
 
   /** Whether the next ordinary writes will be refused, for the sake of this member or another. */

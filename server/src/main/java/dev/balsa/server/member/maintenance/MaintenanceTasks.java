@@ -2,6 +2,7 @@ package dev.balsa.server.member.maintenance;
 
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.MaintenanceConfig;
+import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.NodeConfig;
 import dev.balsa.server.member.PeerLink;
@@ -44,7 +45,7 @@ public final class MaintenanceTasks {
               config.quotaBytes(),
               nowNanos));
     }
-    if (maintenance.earlyCompaction() && config.quotaBytes() > 0) {
+    if (maintenance.spaceCompaction() == SpaceCompaction.EARLY && config.quotaBytes() > 0) {
       EarlyCompactor early =
           new EarlyCompactor(
               memberApi.reads(),
