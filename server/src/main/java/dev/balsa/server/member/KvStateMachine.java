@@ -111,7 +111,7 @@ final class KvStateMachine
     watchers = state.watchers();
     leases = state.leases();
     clock = environment.clock();
-    applier = new Applier(store, state.cluster(), state.auth(), state.etcdMode().rules());
+    applier = new Applier(store, state.cluster(), state.auth(), state.etcdMode().rules(), heap);
     membership = new MembershipApplier(state.cluster(), state.etcdMode().rules());
     MaintenanceConfig maintenance = config.node().maintenance();
     compactions =

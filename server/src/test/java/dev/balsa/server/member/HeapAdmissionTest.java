@@ -27,6 +27,8 @@ import dev.balsa.server.storage.store.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A member keeps to its share of the heap, and to those of the other voters. */
 class HeapAdmissionTest {
@@ -319,6 +321,28 @@ class HeapAdmissionTest {
             machine.turn();
           }
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DELETE_RANGE", "TXN", "LEASE_REVOKE"})
+  void aMemberThatMustDeleteMoreThanItsHeapCanSaysSoAndKeepsItsData(CommandKind kind)
+      throws Exception {
+    start(new HeapShare(SHARE, 2 * SHARE));
+    assertNull(error(CommandKind.LEASE_GRANT, grant(1, 86_400)));
+    while (keys < 150) {
+      putUnchecked(longPut().toBuilder().setLease(1).build());
+    }
+    RequestOp delete = RequestOp.newBuilder().setRequestDeleteRange(deleteAll()).build();
+    MessageLite request =
+        switch (kind) {
+          case DELETE_RANGE -> deleteAll();
+          case TXN -> TxnRequest.newBuilder().addSuccess(delete).build();
+          default -> LeaseRevokeRequest.newBuilder().setID(1).build();
+        };
+    machine.member.api().writes().propose(kind, request.toByteArray(), Caller.SERVER, end -> {});
+    Throwable stop = assertThrows(HeapShare.TooSmallException.class, () -> pass(1));
+    assertTrue(stop.getMessage().contains("deleting many keys at once"), stop.getMessage());
+    assertEquals(150, machine.store.view().keyCount());
   }
 
   private void outgrow() throws Exception {

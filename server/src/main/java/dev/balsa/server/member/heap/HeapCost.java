@@ -62,8 +62,11 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
   static HeapCost of(CommandKind kind, byte[] body, View view, long maxDeletionBytes) {
     try {
       return switch (kind) {
-        case PUT -> of(decode(kind, body), view, 0).as(Priority.ORDINARY);
-        case DELETE_RANGE, TXN -> of(decode(kind, body), view, maxDeletionBytes);
+        case PUT -> ofPuts(decode(kind, body), view).as(Priority.ORDINARY);
+        case DELETE_RANGE, TXN -> {
+          Op op = decode(kind, body);
+          yield ofPuts(op, view).deleting(deletionBytes(op, view, maxDeletionBytes));
+        }
         case LEASE_GRANT -> {
           boolean isShort =
               RequestParser.parse(LeaseGrantRequest.parser(), body).getTTL() <= SHORT_LEASE_SECONDS;
@@ -82,6 +85,26 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
     }
   }
 
+  /** What the deletions of ranges in an operation need, not counted beyond a limit. */
+  static long deletionBytes(Op op, View view, long maxBytes) {
+    if (op instanceof Op.Delete delete && !delete.range().isSingle()) {
+      return view.deletionHeapBytes(delete.range(), maxBytes);
+    } else if (op instanceof Op.Txn txn) {
+      return Math.max(
+          deletionBytes(txn.success(), view, maxBytes),
+          deletionBytes(txn.failure(), view, maxBytes));
+    }
+    return 0;
+  }
+
+  private static long deletionBytes(List<Op> branch, View view, long maxBytes) {
+    long sum = 0;
+    for (int i = 0; i < branch.size(); i++) {
+      sum += deletionBytes(branch.get(i), view, maxBytes - sum);
+    }
+    return sum;
+  }
+
   private static Op decode(CommandKind kind, byte[] body) throws InvalidProtocolBufferException {
     OpDecoder in = new OpDecoder(body);
     try {
@@ -91,43 +114,40 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
     }
   }
 
-  private static HeapCost of(Op op, View view, long maxDeletionBytes) {
+  private static HeapCost ofPuts(Op op, View view) {
     if (op instanceof Op.Put put) {
       return new HeapCost(
           PUT_BYTES + 2L * put.key().length,
           isOfLock(put) ? Priority.LOCK : Priority.ORDINARY,
           0,
           put.lease() == 0 ? 0 : view.revocationHeapBytes(put.lease()));
-    } else if (op instanceof Op.Delete delete && !delete.range().isSingle()) {
-      long bytes = view.deletionHeapBytes(delete.range(), maxDeletionBytes);
-      return new HeapCost(0, Priority.LOCK, bytes, 0);
     } else if (op instanceof Op.Txn txn) {
-      HeapCost success = of(txn.success(), view, maxDeletionBytes);
-      HeapCost failure = of(txn.failure(), view, maxDeletionBytes);
-      return success.with(
-          failure,
-          Math.max(success.addedBytes, failure.addedBytes),
-          Math.max(success.deletionBytes, failure.deletionBytes));
+      HeapCost success = ofPuts(txn.success(), view);
+      HeapCost failure = ofPuts(txn.failure(), view);
+      return success.with(failure, Math.max(success.addedBytes, failure.addedBytes));
     }
     return NONE;
   }
 
-  private static HeapCost of(List<Op> branch, View view, long maxDeletionBytes) {
+  private static HeapCost ofPuts(List<Op> branch, View view) {
     HeapCost sum = NONE;
     for (Op op : branch) {
-      HeapCost next = of(op, view, maxDeletionBytes - sum.deletionBytes);
-      sum =
-          sum.with(next, sum.addedBytes + next.addedBytes, sum.deletionBytes + next.deletionBytes);
+      HeapCost next = ofPuts(op, view);
+      sum = sum.with(next, sum.addedBytes + next.addedBytes);
     }
     return sum;
   }
 
-  private HeapCost with(HeapCost other, long added, long deletion) {
+  private HeapCost with(HeapCost other, long added) {
     return new HeapCost(
         added,
         priority.compareTo(other.priority) < 0 ? priority : other.priority,
-        deletion,
+        0,
         Math.max(revocationBytes, other.revocationBytes));
+  }
+
+  private HeapCost deleting(long bytes) {
+    return new HeapCost(addedBytes, priority, bytes, revocationBytes);
   }
 
   private HeapCost as(Priority other) {

@@ -1,7 +1,9 @@
 package dev.balsa.server.member.heap;
 
 import dev.balsa.mvcc.HeapUsage;
+import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
+import dev.balsa.server.state.apply.Applier;
 import dev.balsa.server.storage.store.HeapHeadroom;
 import dev.balsa.server.storage.store.HeapShare;
 import java.util.function.LongSupplier;
@@ -10,7 +12,7 @@ import java.util.function.LongSupplier;
  * Counts the heap that a member's keys, versions, leases and watchers take. The apply thread
  * updates it; any thread reads it.
  */
-public final class HeapMeter {
+public final class HeapMeter implements Applier.DeletionCheck {
 
   private static final long MINUTE_NANOS = 60_000_000_000L;
 
@@ -75,6 +77,25 @@ public final class HeapMeter {
     }
     if (!headroom.holds(storeBytes(), storeBytes() - earlierBytes)) {
       throw HeapShare.tooSmall(storeBytes());
+    }
+  }
+
+  @Override
+  public void beforeOperation(Op op) {
+    requireRoomToDelete(HeapCost.deletionBytes(op, store.view(), share.heapBytes()));
+  }
+
+  @Override
+  public void beforeRevocation(long leaseId) {
+    requireRoomToDelete(store.view().revocationHeapBytes(leaseId));
+  }
+
+  /**
+   * A deletion was admitted for the heaps of the voters, which may be much larger than this one.
+   */
+  private void requireRoomToDelete(long bytes) {
+    if (bytes > 0 && !headroom.holdsBriefly(storeBytes(), bytes)) {
+      throw HeapShare.tooSmallToDelete(bytes);
     }
   }
 

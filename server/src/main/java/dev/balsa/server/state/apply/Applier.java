@@ -28,11 +28,19 @@ import java.util.List;
  */
 public final class Applier {
 
+  /** Sees the commands that may delete keys before they change anything; may stop the member. */
+  public interface DeletionCheck {
+    default void beforeOperation(Op op) {}
+
+    default void beforeRevocation(long leaseId) {}
+  }
+
   private final Store store;
   private final ClusterState cluster;
   private final AuthState auth;
   private final AuthCommands authCommands;
   private final ApplyRules initialRules;
+  private final DeletionCheck deletions;
 
   /** For a log that was created by Balsa. */
   public Applier(Store store, ClusterState cluster, AuthState auth) {
@@ -43,6 +51,17 @@ public final class Applier {
    * @param rules the rules with which the log began
    */
   public Applier(Store store, ClusterState cluster, AuthState auth, ApplyRules rules) {
+    this(store, cluster, auth, rules, new DeletionCheck() {});
+  }
+
+  /** For a member, which checks that its heap has room for each deletion. */
+  public Applier(
+      Store store,
+      ClusterState cluster,
+      AuthState auth,
+      ApplyRules rules,
+      DeletionCheck deletions) {
+    this.deletions = deletions;
     this.initialRules = rules;
     this.store = store;
     this.cluster = cluster;
@@ -200,6 +219,7 @@ public final class Applier {
   }
 
   private AppliedEntry operate(Command command) {
+    deletions.beforeOperation(command.op());
     ApplyResult applied = store.apply(command.op());
     CommandOutcome outcome = new CommandOutcome.Executed(applied.result());
     return new AppliedEntry(command.requestId(), command.kind(), outcome, applied.events(), 0);
@@ -224,6 +244,7 @@ public final class Applier {
   }
 
   private AppliedEntry revoke(Command command, long id) {
+    deletions.beforeRevocation(id);
     ApplyResult applied = store.revokeLease(id);
     CommandOutcome outcome = new CommandOutcome.Done(applied.revision());
     return new AppliedEntry(command.requestId(), command.kind(), outcome, applied.events(), id);

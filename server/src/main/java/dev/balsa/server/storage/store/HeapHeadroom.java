@@ -61,6 +61,16 @@ public final class HeapHeadroom {
     return true;
   }
 
+  /** Whether so much more fits for a moment; the room that is kept free covers small amounts. */
+  public boolean holdsBriefly(long storeBytes, long bytes) {
+    if (storeBytes + bytes > share.heapBytes()) {
+      return false;
+    }
+    return storeBytes + bytes <= share.ceilingBytes()
+        || bytes < freeBytes / 4
+        || isFree.test(bytes);
+  }
+
   /**
    * The JVM's figures count garbage as used, so they can only confirm. The first collection after a
    * long time may clear soft references for their age, hence the second attempt.

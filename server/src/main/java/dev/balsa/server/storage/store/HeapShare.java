@@ -99,12 +99,17 @@ public record HeapShare(long bytes, long ceilingBytes, long heapBytes) {
 
   /** The failure for a store that has reached this size. */
   public static TooSmallException tooSmall(long storeBytes) {
+    return tooSmall("keys, versions and leases take at least " + text(storeBytes));
+  }
+
+  /** The failure for a committed deletion that needs this much. */
+  public static TooSmallException tooSmallToDelete(long bytes) {
+    return tooSmall("deleting many keys at once needs at least " + text(bytes) + " more");
+  }
+
+  private static TooSmallException tooSmall(String reason) {
     return new TooSmallException(
-        "this member's Java heap is too small for the cluster's data: keys, versions and leases"
-            + " take at least "
-            + text(storeBytes)
-            + "; "
-            + REMEDY);
+        "this member's Java heap is too small for the cluster's data: " + reason + "; " + REMEDY);
   }
 
   /** A size for a message. */
