@@ -51,6 +51,9 @@ public final class Member implements AutoCloseable {
    */
   private static final int ETCD_HEAD_START = 2;
 
+  /** The entries under way to a member that lags wait on its heap, however small that is. */
+  private static final long MAX_INFLIGHT_BYTES = 8 << 20;
+
   private static final Log LOG = Log.of(Member.class);
 
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -308,6 +311,7 @@ public final class Member implements AutoCloseable {
             .electionTicks(config.electionTicks())
             .electionSpreadTicks(config.electionSpreadTicks())
             .heartbeatTicks(config.heartbeatTicks())
+            .maxInflightBytes(MAX_INFLIGHT_BYTES)
             .batchedLearners(MemberIds::isObserver)
             .patienceTicks(etcdMode.isOn() ? ETCD_HEAD_START * config.electionTicks() : 0)
             .build();

@@ -16,6 +16,7 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.mvcc.View;
+import dev.balsa.raft.RaftStatus;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
 import dev.balsa.server.member.membership.MemberChange;
@@ -343,6 +344,25 @@ class HeapAdmissionTest {
     Throwable stop = assertThrows(HeapShare.TooSmallException.class, () -> pass(1));
     assertTrue(stop.getMessage().contains("deleting many keys at once"), stop.getMessage());
     assertEquals(150, machine.store.view().keyCount());
+  }
+
+  @Test
+  void aMemberThatLagsIsSentOnlyWhatASmallHeapCanHold() throws Exception {
+    SimulatedCluster cluster = SimulatedCluster.formed(SEED, 3);
+    MemberApi leader = cluster.replica(cluster.leader());
+    cluster.pause((cluster.leader() + 1) % 3);
+    byte[] put = SimulatedMember.put("k", "v".repeat(1_000_000)).toByteArray();
+    List<CommandOutcome> outcomes = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      leader.writes().propose(CommandKind.PUT, put, outcomes::add);
+    }
+    cluster.turnUntil(() -> outcomes.size() == 12, "all answers");
+    List<RaftStatus> status = new ArrayList<>();
+    ((LocalClusterView) leader.cluster()).node().awaitRaftStatus(any -> true, status::add);
+    cluster.turnUntil(() -> !status.isEmpty(), "the status");
+    long most =
+        status.get(0).peers().stream().mapToLong(RaftStatus.Peer::inflightBytes).max().orElse(0);
+    assertEquals(9e6, (double) most, 1e6);
   }
 
   private void outgrow() throws Exception {
