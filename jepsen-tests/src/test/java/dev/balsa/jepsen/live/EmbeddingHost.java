@@ -11,6 +11,8 @@ import java.util.Arrays;
 /** An application with an embedded member, which a test starts and kills as it does a server. */
 final class EmbeddingHost {
 
+  static final String KEEP_HISTORY = "--auto-compaction-retention=0";
+
   private EmbeddingHost() {}
 
   /** Writes a launcher that takes the server's flags and {@code BALSA_JAVA_OPTS}. */
@@ -26,8 +28,12 @@ final class EmbeddingHost {
   }
 
   public static void main(String[] flags) throws InterruptedException {
+    EmbeddedBalsa.Builder builder = EmbeddedBalsa.builder();
+    if (Arrays.asList(flags).contains(KEEP_HISTORY)) {
+      builder.flag("auto-compaction-retention", "0");
+    }
     try (EmbeddedBalsa balsa =
-        EmbeddedBalsa.builder()
+        builder
             .directory(Path.of(value(flags, "--data-dir=")))
             .listen(URI.create(value(flags, "--listen-client-urls=")).getPort())
             .start()) {

@@ -1,5 +1,6 @@
 package dev.balsa.jepsen.live;
 
+import static dev.balsa.jepsen.live.EmbeddingHost.KEEP_HISTORY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with a small heap is filled until it refuses; any OutOfMemoryError ends its process. */
 @Tag("extended")
@@ -88,15 +90,29 @@ class FullHeapTest {
   @ParameterizedTest
   @EnumSource
   void aServerKeepsToItsShare(Filler filler) throws Exception {
-    start(SERVER, HEAP);
+    start(SERVER, HEAP, KEEP_HISTORY);
     keepsToItsShare(filler);
   }
 
   @ParameterizedTest
   @EnumSource
   void anEmbeddedMemberKeepsToItsShare(Filler filler) throws Exception {
-    start(EmbeddingHost.launcherIn(directory), HEAP);
+    start(EmbeddingHost.launcherIn(directory), HEAP, KEEP_HISTORY);
     keepsToItsShare(filler);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void byDefaultWritesResumeWithoutAnOperator(boolean embedded) throws Exception {
+    start(embedded ? EmbeddingHost.launcherIn(directory) : SERVER, HEAP);
+    assertThrows(RetryLaterException.class, () -> fill(Filler.LONG_KEYS));
+    for (int part = 0; part < 4; part++) {
+      client.kv().delete(Delete.prefix("k/" + part)).await();
+    }
+    server.kill();
+    server.start();
+    eventually(() -> client.kv().put("seen/" + UUID.randomUUID(), "", DAY));
+    eventually(() -> putLongKeys());
   }
 
   @Test
@@ -144,7 +160,7 @@ class FullHeapTest {
     }
     server.kill();
     stop();
-    start(SERVER, HEAP);
+    start(SERVER, HEAP, KEEP_HISTORY);
     assertEquals(280 * PUTS_PER_TXN, keyCount());
     assertThrows(RetryLaterException.class, () -> putLongKeys().await());
     long revision = 0;

@@ -165,7 +165,10 @@ class RestrictedRecipesTest {
   @Test
   void withANearlyFullHeapPartitionsMoveAndAJobCatchesUpLater() throws Exception {
     try (EmbeddedBalsa balsa =
-        EmbeddedBalsa.builder().flag("balsa-heap-share-bytes", "4000000").start()) {
+        EmbeddedBalsa.builder()
+            .flag("balsa-heap-share-bytes", "4000000")
+            .flag("auto-compaction-retention", "0")
+            .start()) {
       BalsaClient client = balsa.client();
       for (int length : List.of(20_000, 500, 0)) {
         assertThrows(
