@@ -69,17 +69,7 @@ public final class BoltFile implements Closeable {
    * @throws BoltDamagedException if it is not a bbolt file, is truncated, or its root is damaged
    */
   public static BoltFile open(Path path) throws IOException {
-    return open(path, FileChannel.open(path, StandardOpenOption.READ));
-  }
-
-  /**
-   * Reads a file that is already open and may have no name.
-   *
-   * @param path the name for messages
-   * @param channel closed with the result, or if opening fails
-   * @throws BoltDamagedException if it is not a bbolt file, is truncated, or its root is damaged
-   */
-  public static BoltFile open(Path path, FileChannel channel) throws IOException {
+    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
     return open(
         path,
         new Source() {

@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.restore;
 
 import dev.balsa.client.pem.FileErrors;
+import dev.balsa.mvcc.backend.ScratchCipher;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
@@ -32,16 +33,16 @@ public final class BackupFile implements Closeable {
   private final Path path;
 
   /** The readable content: the file itself, or a downloaded or decrypted copy. */
-  private final FileChannel plain;
+  private final BackupSource plain;
 
   private final long sizeBytes;
   private final BoltFile bolt;
 
-  private BackupFile(Path path, FileChannel plain) throws IOException {
+  private BackupFile(Path path, BackupSource plain) throws IOException {
     this.path = path;
     this.plain = plain;
     try {
-      this.sizeBytes = plain.size();
+      this.sizeBytes = plain.file().size();
     } catch (IOException e) {
       plain.close();
       throw new IOException(FileErrors.say(path, e), e);
@@ -73,7 +74,8 @@ public final class BackupFile implements Closeable {
           "expected a local file; for a bucket, use --backup-dir s3://BUCKET/PREFIX");
     }
     if (!isSealed(path)) {
-      return new BackupFile(path, FileChannel.open(path, StandardOpenOption.READ));
+      return new BackupFile(
+          path, new BackupSource(FileChannel.open(path, StandardOpenOption.READ), null));
     }
     try (InputStream in = Files.newInputStream(path)) {
       return copy(path, in, identities, scratch);
@@ -105,10 +107,11 @@ public final class BackupFile implements Closeable {
     while (!Files.isDirectory(tempDirectory)) {
       tempDirectory = tempDirectory.getParent();
     }
-    FileChannel plain = openAnonymousFile(tempDirectory);
+    ScratchCipher cipher = new ScratchCipher();
+    BackupSource plain = new BackupSource(openAnonymousFile(tempDirectory), cipher);
     try {
       if (identities == null) {
-        in.transferTo(Channels.newOutputStream(plain));
+        plain.copyFrom(in);
       } else {
         decrypt(path, in, identities, plain);
       }
@@ -119,10 +122,7 @@ public final class BackupFile implements Closeable {
     return new BackupFile(path, plain);
   }
 
-  /**
-   * An unnamed file, which disappears with the process however it ends: decrypted data must not
-   * stay on disk.
-   */
+  /** An unnamed file, which disappears with the process however it ends. */
   private static FileChannel openAnonymousFile(Path directory) throws IOException {
     Path name = Files.createTempFile(directory, "balsautl-", ".db");
     return FileChannel.open(
@@ -140,9 +140,9 @@ public final class BackupFile implements Closeable {
   }
 
   private static void decrypt(
-      Path path, InputStream sealed, Identities identities, FileChannel plain) throws IOException {
+      Path path, InputStream sealed, Identities identities, BackupSource plain) throws IOException {
     try (ReadableByteChannel in = identities.open(Channels.newChannel(sealed))) {
-      Channels.newInputStream(in).transferTo(Channels.newOutputStream(plain));
+      plain.copyFrom(Channels.newInputStream(in));
     } catch (IOException e) {
       throw new IOException(path + " cannot be opened: " + e.getMessage(), e);
     }
@@ -172,7 +172,7 @@ public final class BackupFile implements Closeable {
               + " has no checksum at its end, which is normal for a file copied from a data"
               + " directory; use --skip-hash-check to accept it");
     }
-    InputStream in = Channels.newInputStream(plain.position(0));
+    InputStream in = plain.stream();
     byte[] found = Sha256.of(in, sizeBytes - SHA_BYTES, progress);
     byte[] stored = in.readNBytes(SHA_BYTES);
     if (!Arrays.equals(stored, found)) {
