@@ -230,10 +230,21 @@ final class RecipeThread {
   /** The application's callbacks get a thread of their own, because they may block. */
   CompletionStage<@Nullable Void> ready() {
     CompletableFuture<Void> attempt = ready;
-    return attempt.isDone()
-        ? attempt.copy()
-        : attempt.whenCompleteAsync(
-            (result, failure) -> {}, task -> environment.newThread("balsa-ready", task).start());
+    if (attempt.isDone()) {
+      return attempt.copy();
+    }
+    CompletableFuture<Void> told = new CompletableFuture<>();
+    Recovery.whenDone(
+        attempt,
+        (result, failure) -> {
+          Runnable tell =
+              failure == null
+                  ? () -> told.complete(null)
+                  : () -> told.completeExceptionally(failure);
+          environment.newThread("balsa-ready", tell).start();
+        },
+        told::completeExceptionally);
+    return told.copy(); // wraps a failure as the copy of the attempt does
   }
 
   /**
