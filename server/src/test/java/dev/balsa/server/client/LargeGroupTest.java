@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.Watch;
+import dev.balsa.client.recipes.Partition;
 import dev.balsa.client.recipes.PartitionGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ class LargeGroupTest extends OnEachServer {
   void itSettlesWithOneLeaseEachWritesNothingWhileIdleAndSurvivesACrash() throws Exception {
     PartitionOwners owners = new PartitionOwners();
     RequestTap tap = new RequestTap();
+    Object crash = new Object();
     List<BalsaClient> clients = new ArrayList<>();
     List<PartitionGroup> groups = new ArrayList<>();
     try {
@@ -39,7 +41,15 @@ class LargeGroupTest extends OnEachServer {
       IntFunction<PartitionGroup> join =
           i ->
               PartitionGroup.builder(clients.get(i), "g", PARTITIONS)
-                  .start(owners.new Instance("i" + i));
+                  .start(
+                      owners.new Instance("i" + i) {
+                        @Override
+                        public void stop(Partition partition) throws Exception {
+                          synchronized (crash) {
+                            super.stop(partition);
+                          }
+                        }
+                      });
       long begin = System.nanoTime();
       IntStream.range(0, INSTANCES).mapToObj(join).forEach(groups::add);
       owners.awaitBalance(PARTITIONS, INSTANCES);
@@ -69,7 +79,9 @@ class LargeGroupTest extends OnEachServer {
 
       // The worst case, because its lease is new. A closed client revokes nothing.
       begin = System.nanoTime();
-      clients.get(0).close();
+      synchronized (crash) { // or the group may be quick enough to revoke its lease
+        clients.get(0).close();
+      }
       owners.awaitBalance(PARTITIONS, INSTANCES - 1);
       print("one crashes", begin);
       assertEquals(starts + 3 * share, owners.starts());
