@@ -16,6 +16,9 @@ final class RevocationPacer {
   /** 50,000 keys a second, which take about a fifth of the apply thread. */
   private static final long NANOS_PER_KEY = 20_000;
 
+  /** Up to this many keys are spread over the time to the next scan, so that gaps are longer. */
+  private static final long FEW_KEYS = 10_000;
+
   /** The pace rises if the waiting keys would take longer than this. */
   private static final long MAX_BACKLOG_NANOS = 20_000_000_000L;
 
@@ -63,7 +66,10 @@ final class RevocationPacer {
     if (pausing || queue.isEmpty()) {
       return 0;
     }
-    long nanosPerKey = Math.min(NANOS_PER_KEY, MAX_BACKLOG_NANOS / Math.max(1, waitingKeys));
+    long nanosPerKey =
+        waitingKeys <= FEW_KEYS
+            ? LeaseExpiryTracker.SCAN_INTERVAL_NANOS / FEW_KEYS
+            : Math.min(NANOS_PER_KEY, MAX_BACKLOG_NANOS / waitingKeys);
     int count = 0;
     long keys = 0;
     while (keys < KEYS_PER_TURN && !queue.isEmpty()) {

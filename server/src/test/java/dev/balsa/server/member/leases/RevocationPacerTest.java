@@ -21,8 +21,14 @@ class RevocationPacerTest {
     assertEquals(1, pacer.release(0, revoked::add));
     assertEquals(0, pacer.release(19 * MILLI, revoked::add));
     assertEquals(20 * MILLI, pacer.deadlineNanos());
-    assertEquals(999 * 20 * MILLI, drain(20 * MILLI));
+    assertEquals((990 * 20 + 9 * 50) * MILLI, drain(20 * MILLI));
     assertEquals(1_000, revoked.size());
+  }
+
+  @Test
+  void theKeysOfOneScanAreSpreadUntilTheNext() {
+    LongStream.rangeClosed(1, 40).forEach(id -> pacer.add(id, 250, 0));
+    assertEquals(LeaseExpiryTracker.SCAN_INTERVAL_NANOS / 40 * 39, drain(0));
   }
 
   @Test
@@ -98,7 +104,7 @@ class RevocationPacerTest {
     pacer.clear();
     assertEquals(Long.MAX_VALUE, pacer.deadlineNanos());
     addLarge(2);
-    assertEquals(20 * MILLI, drain(0));
+    assertEquals(50 * MILLI, drain(0));
     assertEquals(List.of(1L, 2L), revoked);
   }
 
