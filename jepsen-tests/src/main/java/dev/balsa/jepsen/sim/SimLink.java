@@ -10,7 +10,10 @@ import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.storage.store.EtcdSnapshot;
 import dev.balsa.server.storage.store.StoreLocation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -33,7 +36,24 @@ record SimLink(SimNetwork network, Machine machine, PeerHost self) implements Pe
 
   @Override
   public void sendSnapshot(Message message, StoreLocation.Outgoing copy) {
-    new SimTransfer(network, machine, self, message, copy).start();
+    new SimTransfer(network, machine, self, message, receivable(copy)).start();
+  }
+
+  /**
+   * A store on the heap takes no snapshot in etcd's format, as a real one would. After a removal,
+   * the quorum that has to finish the move may need a member that waits for one; so once the faults
+   * have ended, it gets the same state in Balsa's format.
+   */
+  private StoreLocation.Outgoing receivable(StoreLocation.Outgoing copy) {
+    if (!(copy instanceof EtcdSnapshot) || !machine.world.nemesis.hasEnded()) {
+      return copy;
+    }
+    try (copy) {
+      machine.world.count("snapshots for etcd replaced");
+      return machine.location().copy();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

@@ -88,6 +88,14 @@ class SimulationTest {
 
   @Test
   @Tag("extended")
+  void aMoveIsFinishedAlthoughARemovalLeavesNoQuorumWithoutASnapshot() {
+    var unused =
+        assertClean(
+            1593217498L, 1, List.of("--features=encryption,from-etcd", "--mistakes=changed-flags"));
+  }
+
+  @Test
+  @Tag("extended")
   void theLastVoterLeadsAlthoughTheRemovedOneWasElectedAgain() {
     var unused =
         assertClean(
