@@ -28,6 +28,8 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   private long size;
   private boolean writing;
   private Status closed;
+  private Runnable logInAgain;
+  private boolean loggedInAgain;
 
   SnapshotDownload(ClientRuntime calls, OutputStream out, LongConsumer onSize) {
     this.calls = calls;
@@ -91,6 +93,11 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     }
     call = endpoint.newStream(MaintenanceGrpc.getSnapshotMethod());
     done.onCancel(() -> call.cancel("cancelled by the caller", null));
+    logInAgain =
+        () -> {
+          calls.tokens().refused(token);
+          var unused = begin(request);
+        };
     Metadata headers = new Metadata();
     TokenCache.addToken(headers, token == null ? "" : token);
     call.start(this, headers);
@@ -157,7 +164,23 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       done.completeExceptionally(
           new ClientClosedException("the client was closed", how.asRuntimeException()));
     } else if (how != null) {
-      done.completeExceptionally(RetryDecision.of(how, true).failure());
+      failOrLogInAgain(RetryDecision.of(how, true));
     }
+  }
+
+  /** A server checks the token before it sends the first byte. */
+  private void failOrLogInAgain(RetryDecision decision) {
+    if (decision.advice() != RetryDecision.Advice.LOGIN_ERRORS
+        || !calls.tokens().canLogIn()
+        || loggedInAgain
+        || bytes > 0) {
+      done.completeExceptionally(decision.failure());
+      return;
+    }
+    synchronized (this) {
+      closed = null;
+    }
+    loggedInAgain = true;
+    logInAgain.run();
   }
 }
