@@ -155,6 +155,29 @@ class LeaseRacesTest {
     renew(cluster, cluster.leader());
   }
 
+  /** A client that is told so gives up its locks, although their keys stay. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void aLeaderThatStoodStillDoesNotCallALeaseGoneThatAnotherOneKeeps(long seed) throws Exception {
+    SimulatedCluster cluster = united(seed);
+    int old = cluster.leader();
+    List<Object> granted = new ArrayList<>();
+    grant(cluster.replica(old), granted);
+    cluster.turnUntil(() -> !granted.isEmpty() && cluster.isEven(), "the grant");
+
+    cluster.pause(old);
+    cluster.turnUntil(() -> cluster.leader() != old, "another leader");
+    for (int i = 0; i <= TTL_SECONDS; i++) {
+      cluster.pass(SECOND);
+      renew(cluster, cluster.leader());
+    }
+    List<Object> left = new ArrayList<>();
+    cluster.replica(old).leases().keepAlive(ID, new RecordedReplies(left));
+    cluster.goOn(old);
+    cluster.turnUntil(() -> !left.isEmpty(), "an answer");
+    assertEquals(List.of(EtcdError.NO_LEADER), left);
+  }
+
   /** Only the leader knows the time that is left; a follower would tell the time granted. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")

@@ -3,6 +3,7 @@ package dev.balsa.server.member.leases;
 import dev.balsa.mvcc.Lease;
 import dev.balsa.mvcc.LeaseRows;
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.errors.EtcdError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -189,7 +190,7 @@ final class LeaseExpiryTracker {
 
   /**
    * Stops expiry, because this member no longer leads. Clients that wait for a revocation must ask
-   * the new leader.
+   * the new leader, which may have renewed their lease meanwhile.
    */
   void demote() {
     lock.lock();
@@ -202,7 +203,7 @@ final class LeaseExpiryTracker {
     inherited = null;
     List<List<Waiting>> all = new ArrayList<>(late.values());
     late.clear();
-    all.forEach(LeaseExpiryTracker::replyGone);
+    all.forEach(waiting -> waiting.forEach(each -> each.reply().failed(EtcdError.NO_LEADER)));
   }
 
   /** The term in which this member leads; its decisions on expiry hold in no other term. */

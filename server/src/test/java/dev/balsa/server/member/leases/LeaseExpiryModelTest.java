@@ -189,7 +189,9 @@ class LeaseExpiryModelTest {
 
   private void follow() {
     primary = false;
-    naive.values().forEach(lease -> lease.waiting.forEach(call -> expected.add(call + ": 0")));
+    naive
+        .values()
+        .forEach(lease -> lease.waiting.forEach(call -> expected.add(call + ": NO_LEADER")));
     naive.values().forEach(lease -> lease.waiting.clear());
     keeper.demote();
     expected.sort(null); // waiting clients are answered in any order
@@ -244,7 +246,7 @@ class LeaseExpiryModelTest {
 
     @Override
     public void failed(EtcdError error) {
-      throw new AssertionError(error);
+      heard.add(call + ": " + error.name());
     }
   }
 }
