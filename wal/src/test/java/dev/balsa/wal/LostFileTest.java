@@ -12,6 +12,7 @@ import dev.balsa.raft.HardState;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import dev.balsa.wal.disk.EncryptedDisk;
+import dev.balsa.wal.disk.FileDisk;
 import dev.balsa.wal.disk.ForwardingDisk;
 import dev.balsa.wal.disk.ForwardingFile;
 import dev.balsa.wal.disk.SimulatedDisk;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -159,6 +161,24 @@ class LostFileTest {
     disk.delete(DIR.resolve(segments().get(2)));
     assertThrows(
         WalDamagedException.class, () -> wal.append(new HardState(3, 1, 0), List.of(), true));
+  }
+
+  @Test
+  void anErrorNamesASegmentAndNotTheTemporaryFileThatItWas(@TempDir Path directory)
+      throws IOException {
+    try (Wal wal = Wal.create(new FileDisk(), directory, SMALL, Workload.METADATA)) {
+      Entry filling = new Entry(1, 1, EntryType.NORMAL, new byte[3_000]);
+      wal.append(new HardState(1, 1, 0), List.of(filling), true);
+
+      Thread.currentThread().interrupt(); // fails the next write
+      IOException failure =
+          assertThrows(
+              IOException.class, () -> wal.append(new HardState(2, 1, 0), List.of(), true));
+
+      assertTrue(Thread.interrupted());
+      String segment = directory.resolve(new SegmentName(1, 2).fileName()).toString();
+      assertTrue(String.valueOf(failure.getMessage()).contains(segment), failure::toString);
+    }
   }
 
   private Recovered open() throws IOException {

@@ -19,10 +19,10 @@ final class ChannelFile implements DiskFile {
    */
   private static final int ZERO_BYTES_AT_ONCE = 1 << 12;
 
-  private final Path path;
   private final FileChannel channel;
   private final Object key;
   private final LockedFiles locked;
+  private volatile Path path;
   private ByteBuffer zeros;
   private boolean closed;
 
@@ -44,7 +44,11 @@ final class ChannelFile implements DiskFile {
   @Override
   public boolean isNamed(Path name) throws IOException {
     try {
-      return Objects.equals(key, FileDisk.keyOf(name));
+      boolean named = Objects.equals(key, FileDisk.keyOf(name));
+      if (named) {
+        path = name;
+      }
+      return named;
     } catch (NoSuchFileException deleted) {
       return false;
     } catch (AccessDeniedException hidden) {

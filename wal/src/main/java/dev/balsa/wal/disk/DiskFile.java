@@ -14,7 +14,7 @@ import java.nio.file.Path;
  */
 public interface DiskFile extends Closeable {
 
-  /** The name under which the file was opened. */
+  /** The name under which the file was opened, or that {@link #isNamed} has last confirmed. */
   Path path();
 
   /**
