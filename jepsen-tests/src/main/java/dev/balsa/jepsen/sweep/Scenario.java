@@ -108,7 +108,10 @@ enum Scenario {
   SHUTDOWN {
     @Override
     boolean run(Trial trial) {
-      trial.require(trial.start(trial.member) && trial.member.client.write(KEYS / 2));
+      SweepClient client = trial.member.client;
+      trial.require(trial.start(trial.member) && client.write(KEYS / 2));
+      // The last write must not end a segment, or the stop would have nothing to sync.
+      trial.require(client.fill(1, StandaloneRun.SEGMENT_BYTES) && client.write(1));
       trial.arm();
       trial.stop(trial.member);
       return true;

@@ -18,9 +18,11 @@ import java.util.concurrent.CompletableFuture;
 /** A {@link BalsaServer} with its ports, and with segments and a key index for few writes. */
 final class StandaloneRun implements MemberRun {
 
+  static final int SEGMENT_BYTES = 8192;
+
   private static final long MIN_INDEX_RECORDS = 10;
   private static final WalConfig SMALL_LOG =
-      WalConfig.DEFAULT.withSegmentBytes(8192).withAllocateAheadBytes(4096);
+      WalConfig.DEFAULT.withSegmentBytes(SEGMENT_BYTES).withAllocateAheadBytes(4096);
 
   private final MemberThreads threads;
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();

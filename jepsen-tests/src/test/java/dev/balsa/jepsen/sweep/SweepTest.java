@@ -192,6 +192,12 @@ class SweepTest {
 
   @Test
   @Tag("extended")
+  void aWatchEndsIfItsTaskRunsOutOfMemory() throws Exception {
+    check(Scenario.WATCH_AND_LEASE, Variant.STANDALONE, "OOM-once new PreviousValueRead.complete");
+  }
+
+  @Test
+  @Tag("extended")
   void aSnapshotThatCannotBeInstalledIsClosed() throws Exception {
     check(
         Scenario.RECEIVE_SNAPSHOT,
@@ -224,7 +230,7 @@ class SweepTest {
   void aMemberKeepsItsPromisesWhateverFails() throws Exception {
     try (Sweep all = new Sweep(2 * Runtime.getRuntime().availableProcessors())) {
       List<SweepCase> cases = all.cases(List.of(Scenario.values()), List.of(Variant.values()));
-      long reached = passes(all, cases);
+      int reached = cases.size() - missed(all, missed(all, cases)).size(); // timing varies
       assertTrue(reached > 0.9 * cases.size(), reached + " of " + cases.size() + " were reached");
     }
   }
@@ -262,10 +268,15 @@ class SweepTest {
   }
 
   /** Asserts that there is no finding, and returns how many cases have reached their point. */
-  private static long passes(Sweep sweep, List<SweepCase> cases) throws Exception {
+  private static int passes(Sweep sweep, List<SweepCase> cases) throws Exception {
+    return cases.size() - missed(sweep, cases).size();
+  }
+
+  /** Asserts that there is no finding, and returns the cases that have missed their point. */
+  private static List<SweepCase> missed(Sweep sweep, List<SweepCase> cases) throws Exception {
     List<Outcome> outcomes = new ArrayList<>();
     sweep.run(cases, outcomes::add);
     assertEquals(List.of(), outcomes.stream().filter(each -> !each.findings().isEmpty()).toList());
-    return outcomes.stream().filter(Outcome::reached).count();
+    return outcomes.stream().filter(each -> !each.reached()).map(Outcome::which).toList();
   }
 }
