@@ -153,6 +153,19 @@ class ForgottenCommitTest {
   }
 
   @Test
+  void aWriteAfterItsRemovalDoesNotMakeALeaderCommitBoth() {
+    Group group = Group.of(2);
+    enableHandover(group);
+    group.lose(message -> message.type() == MessageType.TIMEOUT_NOW);
+    group.elect(2);
+    assertEquals(
+        ProposalResult.ACCEPTED,
+        group.core(2).propose(ConfCodec.typeFor(REMOVE_2), ConfCodec.encode(REMOVE_2)));
+    assertEquals(ProposalResult.ACCEPTED, group.propose(2, "later"));
+    assertEquals(TWO, group.core(2).members());
+  }
+
+  @Test
   void aLeaderOfThreeVotersCommitsItsRemovalItself() {
     Group group = Group.of(3);
     enableHandover(group);
