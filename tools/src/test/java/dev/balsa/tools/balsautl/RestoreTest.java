@@ -199,6 +199,16 @@ class RestoreTest extends OwnDirectory {
     assertEquals(List.of("bad.db", "data", "snapshot200.db"), names());
   }
 
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
+  void aMemberThatCannotBeLookedUpDoesNotPassForMissing() throws Exception {
+    Path file = snapshot(1);
+    Path data = Files.createDirectory(file.resolveSibling("data"));
+    Files.createSymbolicLink(data.resolve("member"), file.resolveSibling("unmounted"));
+    String reason = UtlRun.refused("snapshot restore", file, "--data-dir", data);
+    assertTrue(reason.contains("a member already exists"), reason);
+  }
+
   private List<String> names() {
     return java.util.Arrays.stream(directory.toFile().list()).sorted().toList();
   }

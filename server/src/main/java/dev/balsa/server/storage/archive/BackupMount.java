@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.archive;
 
+import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ public interface BackupMount {
     @Override
     public synchronized void check() throws IOException {
       Path file = dataDir.resolve(FILE);
-      String known = Files.exists(file) ? Files.readString(file) : "";
+      String known = new FileDisk().exists(file) ? Files.readString(file) : "";
       Path mount = mountPointOf(directory);
       String now = directory + "\n" + mount + "\n";
       if (now.equals(known)) {

@@ -69,10 +69,10 @@ final class NewMemberDirectory implements AutoCloseable {
   static NewMemberDirectory begin(RestoreConfig config) throws IOException {
     NewMemberDirectory member = new NewMemberDirectory(config.dataDir(), config.walDir());
     member.requireAbsent();
-    for (Path at = member.dataDir; at != null && !Files.exists(at); at = at.getParent()) {
+    for (Path at = member.dataDir; at != null && !member.disk.exists(at); at = at.getParent()) {
       member.created = at;
     }
-    member.walCreated = member.walElsewhere && !Files.exists(member.walDir);
+    member.walCreated = member.walElsewhere && !member.disk.exists(member.walDir);
     member.lock =
         DirectoryLock.acquire(
             member.disk, member.building, member.walElsewhere ? member.walDir : member.buildingWal);
@@ -109,7 +109,7 @@ final class NewMemberDirectory implements AutoCloseable {
 
   private void requireAbsent() throws IOException {
     Path member = dataDir.resolve(DataDirectories.MEMBER);
-    if (Files.exists(member) && !isUnused(member)) {
+    if (disk.exists(member) && !isUnused(member)) {
       throw new IOException(
           "a member already exists in "
               + dataDir
@@ -184,8 +184,8 @@ final class NewMemberDirectory implements AutoCloseable {
     }
   }
 
-  private static void deleteTree(Path root) throws IOException {
-    if (Files.exists(root)) {
+  private void deleteTree(Path root) throws IOException {
+    if (disk.exists(root)) {
       try (Stream<Path> paths = Files.walk(root)) {
         for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(path);

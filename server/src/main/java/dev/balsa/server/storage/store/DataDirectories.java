@@ -96,12 +96,12 @@ public final class DataDirectories {
    *
    * @throws StartException if the path is not a directory, or is incomplete
    */
-  public static void requireComplete(Path dataDir) throws StartException {
+  public static void requireComplete(Path dataDir) throws IOException {
     if (Files.isRegularFile(dataDir)) {
       throw new StartException("the data directory " + dataDir + " is a file");
     }
-    if (Files.exists(dataDir.resolve(UNFINISHED))
-        || Files.exists(dataDir.resolve(UNFINISHED_MARK))) {
+    Disk disk = new FileDisk();
+    if (disk.exists(dataDir.resolve(UNFINISHED)) || disk.exists(dataDir.resolve(UNFINISHED_MARK))) {
       throw new StartException(
           "the data directory "
               + dataDir

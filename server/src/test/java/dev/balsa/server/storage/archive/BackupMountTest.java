@@ -41,6 +41,14 @@ class BackupMountTest {
   }
 
   @Test
+  void aNoteThatCannotBeReadDoesNotPassForMissing() throws IOException {
+    Files.createSymbolicLink(note, note);
+    BackupMount mount = BackupMount.of(drive.resolve("backups"), data);
+    String reason = assertThrows(IOException.class, mount::check).getMessage();
+    assertTrue(reason.contains(note.toString()), reason);
+  }
+
+  @Test
   void anotherDirectoryMayBeAnywhere() throws IOException {
     Files.writeString(note, drive.resolve("old") + "\n" + drive + "\n");
     BackupMount.of(drive.resolve("new"), data).check();
