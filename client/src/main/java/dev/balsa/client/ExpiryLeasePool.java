@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
 final class ExpiryLeasePool {
 
   /** A lease's keys are deleted in one step, and etcd checks the permission for each at a put. */
-  static final int MAX_KEYS = 250;
+  static final int MAX_KEYS = 100;
 
   private static final int MAX_LEASES = 1_024;
   private static final long MAX_SLACK_SECONDS = 60;

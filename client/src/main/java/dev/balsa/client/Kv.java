@@ -111,7 +111,7 @@ public final class Kv {
   /**
    * Stores a value that is deleted after a time to live, unless the key is put again before.
    *
-   * <p>Up to 250 keys with nearly the same deadline share a lease, so do not revoke or renew it. A
+   * <p>Up to 100 keys with nearly the same deadline share a lease, so do not revoke or renew it. A
    * key never expires early, and its lease lasts at most 1 % longer than asked: 1 s for short
    * times, and 60 s for long ones.
    *

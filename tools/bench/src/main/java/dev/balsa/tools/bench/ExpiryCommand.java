@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  bench expiry                         a million keys within a minute; takes three minutes",
-      "  bench expiry --keys-per-lease 100    the same with shorter revocations"
+      "  bench expiry --keys-per-lease 500    the same with longer revocations"
     })
 final class ExpiryCommand implements Callable<Integer> {
 
@@ -58,7 +58,7 @@ final class ExpiryCommand implements Callable<Integer> {
       names = "--keys-per-lease",
       paramLabel = "N",
       description = "Keys that share a lease (default: ${DEFAULT-VALUE}).")
-  private int keysPerLease = 250;
+  private int keysPerLease = 100;
 
   @Option(
       names = "--after",
