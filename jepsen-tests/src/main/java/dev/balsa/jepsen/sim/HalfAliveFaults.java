@@ -108,9 +108,10 @@ final class HalfAliveFaults {
             && world.members().size() > voters.size()
             && ailment != Ailment.SLOW_SYNCS;
     long id = victim.id();
+    long term = leader.api().cluster().status().term();
     episode = new Episode(ailment, victim);
     run.await(
-        () -> hasCoped(id, losesVote, voters.size()),
+        () -> hasCoped(id, losesVote, voters.size(), isSilenced(ailment, term)),
         3 * timeoutNanos,
         "the cluster copes with " + ailment + " of member " + Long.toHexString(id));
     world.count(losesVote ? "half-alive voters replaced" : "half-alive voters noticed");
@@ -126,7 +127,14 @@ final class HalfAliveFaults {
     return world.managed == null || voters(status).size() == status.getConfiguredVoters();
   }
 
-  private boolean hasCoped(long id, boolean losesVote, int number) {
+  /** A member cannot answer the leader of a term that it cannot write to its disk. */
+  private boolean isSilenced(Ailment ailment, long firstTerm) {
+    return ailment == Ailment.HUNG_DISK
+        && leader() != null
+        && leader().api().cluster().status().term() > firstTerm;
+  }
+
+  private boolean hasCoped(long id, boolean losesVote, int number, boolean silenced) {
     Machine leader = leader();
     if (leader == null || leader.id() == id) {
       return false;
@@ -143,7 +151,7 @@ final class HalfAliveFaults {
         ? health.isEmpty()
             && voters.size() == number
             && status.getFailuresTolerated() == (number - 1) / 2
-        : !health.equals("healthy") && !health.equals("unreachable");
+        : !health.equals("healthy") && (silenced || !health.equals("unreachable"));
   }
 
   /** Checks that no member is taken for unhealthy for ever. */
