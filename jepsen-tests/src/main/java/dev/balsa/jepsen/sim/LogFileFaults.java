@@ -99,6 +99,8 @@ final class LogFileFaults {
       unprotected.add(machine);
     } else if (unprotected.contains(machine) && file.equals(newestSegment(machine))) {
       return;
+    } else if (files(machine, ".*history-.*").equals(List.of(file))) {
+      return; // without its history ID and the copy, a member passes for one of an older release
     }
     world.trace.event(Kind.FAULT, -1);
     if (machine.isUp() && random.nextBoolean()) {

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 
 /**
  * Identifies one founding of a cluster. The cluster ID cannot: members that start again with the
@@ -21,7 +22,8 @@ import java.util.Locale;
  * release and in etcd. So it needs no entry of its own and is no part of the replicated state. A
  * member whose log no longer begins at the founding learns it from the others ({@link
  * HistoryGuard}). It is kept as the name of an empty file beside the log, which is created
- * atomically and which older releases ignore.
+ * atomically and which older releases ignore. A second file has a copy, because a member without
+ * its ID could win an election in another founding and overwrite that one's data.
  *
  * <p>Changed by the node agent only; {@link #value} may be read from any thread.
  */
@@ -34,6 +36,7 @@ public final class HistoryId {
   static final long MISSING = 1;
 
   private static final String PREFIX = "history-";
+  private static final String COPY_PREFIX = "copy-of-history-";
 
   /** IDs have 56 bits, the highest of them set: 8 bytes as a varint, 14 hexadecimal digits. */
   private static final long TOP_BIT = 1L << 55;
@@ -52,23 +55,44 @@ public final class HistoryId {
     HistoryId id = new HistoryId(disk, directory);
     boolean fromFounding = log.snapshot().term() <= FirstEntries.TERM;
     Entry first = fromFounding ? firstCommand(log.entries()) : null;
-    id.value = fromFounding ? UNKNOWN : MISSING;
-    for (String name : disk.list(directory)) {
-      if (!name.matches(PREFIX + "[0-9a-f]{14}")) {
-        continue;
-      }
-      long stored = Long.parseLong(name.substring(PREFIX.length()), 16);
-      if (!fromFounding || (first != null && of(first) == stored)) {
-        id.value = stored;
-      } else { // left by an earlier log in this directory
-        disk.delete(directory.resolve(name));
-        disk.syncDirectory(directory);
-      }
+    List<String> names = disk.list(directory);
+    long stored = id.read(names, PREFIX, each -> !fromFounding || derives(first, each));
+    // An older release may have replaced the log and its ID, but not the copy.
+    long copy =
+        id.read(
+            names,
+            COPY_PREFIX,
+            each -> stored == UNKNOWN ? !fromFounding || derives(first, each) : each == stored);
+    id.value = stored != UNKNOWN ? stored : fromFounding ? UNKNOWN : MISSING;
+    if (stored != copy) {
+      id.save(stored != UNKNOWN ? stored : copy);
     }
     if (id.value == UNKNOWN && first != null && first.index() <= log.hardState().commit()) {
       id.save(of(first));
     }
     return id;
+  }
+
+  private static boolean derives(Entry firstCommand, long id) {
+    return firstCommand != null && of(firstCommand) == id;
+  }
+
+  /** The ID in the names with a prefix, or {@link #UNKNOWN}. Deletes those of an earlier log. */
+  private long read(List<String> names, String prefix, LongPredicate isCurrent) throws IOException {
+    long found = UNKNOWN;
+    for (String name : names) {
+      if (!name.matches(prefix + "[0-9a-f]{14}")) {
+        continue;
+      }
+      long stored = Long.parseLong(name.substring(prefix.length()), 16);
+      if (isCurrent.test(stored)) {
+        found = stored;
+      } else {
+        disk.delete(directory.resolve(name));
+        disk.syncDirectory(directory);
+      }
+    }
+    return found;
   }
 
   /** The first entry with data after those that all foundings have in common; null if none. */
@@ -131,8 +155,13 @@ public final class HistoryId {
   }
 
   private void save(long id) throws IOException {
-    try (DiskFile file = disk.open(directory.resolve(PREFIX + format(id)), Disk.Access.CREATE)) {
-      file.sync();
+    for (String prefix : List.of(PREFIX, COPY_PREFIX)) {
+      Path name = directory.resolve(prefix + format(id));
+      if (!disk.exists(name)) {
+        try (DiskFile file = disk.open(name, Disk.Access.CREATE)) {
+          file.sync();
+        }
+      }
     }
     disk.syncDirectory(directory);
     value = id;

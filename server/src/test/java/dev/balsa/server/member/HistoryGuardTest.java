@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +142,26 @@ class HistoryGuardTest {
     assertContinuesAloneAt(revision);
   }
 
+  @ParameterizedTest(name = "without {0}ID")
+  @ValueSource(strings = {"history-", "copy-of-history-"})
+  void theLastCopyStopsAlthoughItHasLostAFileOfItsId(String lost) throws Exception {
+    form(4);
+    for (int i = 0; i < 3; i++) { // the last copy gets the higher term
+      stopAll();
+      cluster.start().agree();
+    }
+    write("old", 60);
+    cluster.agree();
+    String oldId = id(LAST);
+    foundAgain();
+    write("new", 5);
+    Path file = SimulatedMember.WAL.resolve(lost + oldId);
+    cluster.machine(LAST).disk.delete(file);
+
+    assertTrue(lastCopyStops().contains("has history " + oldId));
+    assertTrue(cluster.machine(LAST).disk.exists(file), "the start has created it again");
+  }
+
   /** Forms a cluster that trims its log every 20 entries. */
   private void form(long seed) throws Exception {
     cluster = new SimulatedCluster(seed, 3);
@@ -218,6 +239,7 @@ class HistoryGuardTest {
     for (int member : members) {
       for (String name : idFiles(member)) {
         cluster.machine(member).disk.delete(SimulatedMember.WAL.resolve(name));
+        cluster.machine(member).disk.delete(SimulatedMember.WAL.resolve("copy-of-" + name));
       }
     }
   }
