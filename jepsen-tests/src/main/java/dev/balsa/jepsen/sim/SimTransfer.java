@@ -75,7 +75,7 @@ final class SimTransfer {
             broken(target, senderLives);
           } else {
             delivered = true;
-            target.after(0, Kind.TASK, () -> take(step));
+            target.after(0, Kind.TASK, () -> take(step, target, senderLife));
             watch(target, senderLife);
           }
         });
@@ -95,8 +95,12 @@ final class SimTransfer {
         });
   }
 
-  private void take(Step step) {
+  private void take(Step step, Machine target, int senderLife) {
     delivered = false;
+    if (sender.life() != senderLife) { // it has ended while the receiver was paused
+      broken(target, false);
+      return;
+    }
     try {
       byte[] part = step.take();
       if (part != null) {
