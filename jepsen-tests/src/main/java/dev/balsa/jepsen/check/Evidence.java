@@ -1,6 +1,5 @@
 package dev.balsa.jepsen.check;
 
-import dev.balsa.jepsen.history.ByteText;
 import dev.balsa.jepsen.history.KeyVersion;
 import dev.balsa.jepsen.history.Operation;
 import dev.balsa.jepsen.history.RecordedEvent;
@@ -9,13 +8,10 @@ import dev.balsa.jepsen.history.RecordedReply;
 import dev.balsa.jepsen.history.Request;
 import dev.balsa.jepsen.history.RunHistory;
 import dev.balsa.jepsen.history.StateReading;
-import dev.balsa.jepsen.history.WatchStart;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -33,15 +29,8 @@ final class Evidence {
   /** For each key and modification revision, the last revision at which it was still unchanged. */
   private final Map<String, TreeMap<Long, Long>> unchanged = new HashMap<>();
 
-  /** The keys that a watch reported for a revision; no other key of its interval changed then. */
-  private record Delivery(WatchStart watch, Set<String> keys) {
-
-    boolean omits(String key) {
-      return ByteText.covers(watch.key(), watch.end(), key) && !keys.contains(key);
-    }
-  }
-
-  private final Map<Long, List<Delivery>> deliveries = new HashMap<>();
+  /** Null if a watch may have skipped a change. */
+  private WatchReports reports;
 
   private LeaseLives lives;
 
@@ -107,28 +96,9 @@ final class Evidence {
     }
   }
 
-  /** Makes it binding that a watcher gets all events of a revision, unless it asks for fewer. */
-  void trustWholeRevisions(RunHistory history) {
-    Map<Integer, WatchStart> watches = new HashMap<>();
-    history.watches().forEach(watch -> watches.put(watch.watch(), watch));
-    for (RecordedMessage message : history.messages()) {
-      WatchStart watch = watches.get(message.watch());
-      if (watch == null || watch.noPut() || watch.noDelete() || message.fragment()) {
-        continue;
-      }
-      Map<Long, Set<String>> keys = new TreeMap<>();
-      for (RecordedEvent event : message.events()) {
-        keys.computeIfAbsent(event.revision(), any -> new HashSet<>()).add(event.kv().key());
-      }
-      if (watch.fragment() && !keys.isEmpty()) { // its first revision may have begun earlier
-        keys.remove(message.events().get(0).revision());
-      }
-      keys.forEach(
-          (revision, reported) ->
-              deliveries
-                  .computeIfAbsent(revision, any -> new ArrayList<>(1))
-                  .add(new Delivery(watch, reported)));
-    }
+  /** Makes it binding that a watcher gets every event that it has asked for. */
+  void trustWatches(RunHistory history) {
+    reports = new WatchReports(history);
   }
 
   /** The revisions with certain facts. */
@@ -149,8 +119,7 @@ final class Evidence {
     long revision = model.revision();
     return at(revision).stream().allMatch(kv -> kv.equals(model.newest(kv.key())))
         && changed.stream().noneMatch(key -> isUnchanged(key, revision))
-        && deliveries.getOrDefault(revision, List.of()).stream()
-            .noneMatch(delivery -> changed.stream().anyMatch(delivery::omits));
+        && (reports == null || changed.stream().map(model::newest).noneMatch(reports::omit));
   }
 
   private boolean isUnchanged(String key, long revision) {

@@ -48,7 +48,7 @@ final class Linearizability {
     Evidence evidence = new Evidence(together);
     evidence.leasesOf(history, true, options);
     evidence.trustObservations(history);
-    evidence.trustWholeRevisions(history);
+    evidence.trustWatches(history);
     Search first = new Search(together, evidence, options.maxExecutions());
     Search.Decision joint = first.run();
     if (joint == Search.Decision.LINEARIZABLE) {
