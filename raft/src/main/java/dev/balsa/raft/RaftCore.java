@@ -1,5 +1,6 @@
 package dev.balsa.raft;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -436,10 +437,7 @@ public final class RaftCore {
     return role.leaderId();
   }
 
-  /**
-   * Whether this member has taken a SNAPSHOT message for its own and the snapshot is not durable
-   * here yet: it will be in the persist part of a {@link Ready}, and nothing is applied before.
-   */
+  /** Whether a snapshot has yet to be persisted with a {@link Ready}; nothing is applied before. */
   public boolean awaitsSnapshot() {
     return member.log.isWaitingForSnapshot();
   }
@@ -467,6 +465,11 @@ public final class RaftCore {
   /** The first entry that is still in memory. */
   public long firstIndex() {
     return member.log.firstIndex();
+  }
+
+  /** The entries after {@link #appliedIndex}, on a member that does not await a snapshot. */
+  public List<Entry> unapplied() {
+    return member.log.slice(appliedIndex(), lastIndex(), Long.MAX_VALUE, Integer.MAX_VALUE);
   }
 
   /** The configuration as applied. */

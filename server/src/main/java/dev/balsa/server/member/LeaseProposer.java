@@ -1,11 +1,14 @@
 package dev.balsa.server.member;
 
 import dev.balsa.api.LeaseRevokeRequest;
+import dev.balsa.raft.Entry;
 import dev.balsa.server.member.leases.LeaseTimekeeper;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.Caller;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Proposes the leader's commands about leases. */
 final class LeaseProposer implements LeaseTimekeeper.Proposer {
@@ -18,9 +21,10 @@ final class LeaseProposer implements LeaseTimekeeper.Proposer {
   }
 
   @Override
-  public void revoke(long leaseId, long leaderTerm) {
+  public void revoke(long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete) {
     byte[] body = LeaseRevokeRequest.newBuilder().setID(leaseId).build().toByteArray();
-    writes.propose(CommandKind.LEASE_REVOKE, body, Caller.SERVER, leaderTerm, outcome -> {});
+    writes.propose(
+        CommandKind.LEASE_REVOKE, body, Caller.SERVER, leaderTerm, isObsolete, outcome -> {});
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
+import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
 import dev.balsa.raft.node.Proposal;
 import dev.balsa.raft.node.RaftNode;
@@ -14,7 +15,9 @@ import dev.balsa.server.state.apply.ConfChangeCodec;
 import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.command.AutopilotProto.Change;
 import dev.balsa.server.state.command.AutopilotProto.Update;
+import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /** Encodes commands as log entries and proposes them; refuses those that exceed a limit. */
 final class LocalWrites implements WriteApi {
@@ -77,6 +80,17 @@ final class LocalWrites implements WriteApi {
    */
   void propose(
       CommandKind kind, byte[] body, Caller caller, long leaderTerm, CommandReply callback) {
+    propose(kind, body, caller, leaderTerm, null, callback);
+  }
+
+  /** Likewise, unless the command is {@linkplain Proposal#isObsolete obsolete} by its turn. */
+  void propose(
+      CommandKind kind,
+      byte[] body,
+      Caller caller,
+      long leaderTerm,
+      Predicate<List<Entry>> isObsolete,
+      CommandReply callback) {
     CommandReply reply =
         caller.equals(Caller.SERVER) ? ownCommands.wrap(kind, body, callback) : callback;
     if (applyLag() > config.maxApplyLag()) {
@@ -102,7 +116,7 @@ final class LocalWrites implements WriteApi {
     }
     reply.encoded(data);
     submit(
-        new Proposal(requestId, EntryType.NORMAL, data, leaderTerm),
+        new Proposal(requestId, EntryType.NORMAL, data, leaderTerm, isObsolete),
         releasing(admission.release(), reply));
   }
 

@@ -103,6 +103,35 @@ class LeaseRacesTest {
   }
 
   /**
+   * The leader still has the expired lease: it must neither answer for the new one nor revoke it.
+   */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void aLeaseThatWasJustGrantedAgainOutlivesItsPredecessor(long seed) throws Exception {
+    SimulatedCluster cluster = united(seed);
+    SimulatedMember leader = cluster.machine(cluster.leader());
+    SimulatedMember follower = cluster.machine((cluster.leader() + 1) % 3);
+    List<Object> granted = new ArrayList<>();
+    grant(follower.member.api(), granted);
+    cluster.turnUntil(() -> leader.store.leases().contains(ID), "the grant");
+    long almostExpired = leader.environment.clock().nanoTime() + TTL_SECONDS * SECOND - SECOND / 5;
+    cluster.turnUntil(() -> leader.environment.clock().nanoTime() >= almostExpired, "the time");
+    leader.environment.stalledAgent = "balsa-wal";
+    byte[] revoke = LeaseRevokeRequest.newBuilder().setID(ID).build().toByteArray();
+    follower.member.api().writes().propose(CommandKind.LEASE_REVOKE, revoke, outcome -> {});
+    grant(follower.member.api(), granted);
+    cluster.turnUntil(() -> granted.size() == 2, "the second grant");
+    leader.environment.advance(SECOND / 5);
+    assertTrue(granted.get(1) instanceof CommandOutcome.LeaseGranted, () -> "" + granted);
+    List<Object> renewed = new ArrayList<>();
+    follower.member.api().leases().keepAlive(ID, new RecordedReplies(renewed));
+    cluster.turns(200);
+    leader.environment.stalledAgent = null;
+    cluster.turnUntil(() -> !renewed.isEmpty(), "an answer");
+    assertEquals(List.of(TTL_SECONDS), renewed);
+  }
+
+  /**
    * A follower may apply a revocation, and answer its client, before the leader has applied it. The
    * leader must not say then that the lease still exists.
    */

@@ -233,14 +233,17 @@ final class ProposalFlow {
   }
 
   /**
-   * Whether the proposal was meant for an earlier term. Some commands rest on what only the leader
-   * of a term knows, such as that a lease has expired, and must not reach a later leader: a member
-   * that was paused, and does not know that it lost leadership, finds all leases expired when it
-   * resumes.
+   * Whether the proposal is obsolete, or was meant for an earlier term. Some commands rest on what
+   * only the leader of a term knows, such as that a lease has expired, and must not reach a later
+   * leader: a member that was paused, and does not know that it lost leadership, finds all leases
+   * expired when it resumes.
    */
   private boolean isOutdated(Proposal proposal) {
-    return proposal.leaderTerm() != Proposal.ANY_TERM
-        && !(core.isLeader() && core.term() == proposal.leaderTerm());
+    if (proposal.leaderTerm() == Proposal.ANY_TERM) {
+      return false;
+    }
+    return !(core.isLeader() && core.term() == proposal.leaderTerm())
+        || (proposal.isObsolete() != null && proposal.isObsolete().test(core.unapplied()));
   }
 
   private Proposal next() {

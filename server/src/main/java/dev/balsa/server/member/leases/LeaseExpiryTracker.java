@@ -366,6 +366,19 @@ final class LeaseExpiryTracker {
     }
   }
 
+  /** Whether this member leads, and has the lease with no time left. Any thread. */
+  boolean isOver(long id, long nowNanos) {
+    lock.lock();
+    try {
+      return primary
+          && rows.find(id)
+          && rows.get(DEADLINE) != UNDECIDED
+          && rows.get(DEADLINE) - nowNanos <= 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Returns the renewed time in seconds; 0 if the lease has expired. */
   private long renewFound(long id, long nowNanos) {
     if (deadlineOfFound(id) - nowNanos <= 0) {

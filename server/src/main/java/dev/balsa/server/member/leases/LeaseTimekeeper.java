@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /**
  * Keeps the time of leases for the state machine: applies the {@link LeaseClock}, and on the leader
@@ -30,7 +31,7 @@ public final class LeaseTimekeeper {
   public interface Proposer {
 
     /** Proposes that a lease be revoked because it has expired. */
-    void revoke(long leaseId, long leaderTerm);
+    void revoke(long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete);
 
     /** Proposes a checkpoint command; the callback may run on any thread. */
     void checkpoint(byte[] body, long leaderTerm, Consumer<CommandOutcome> whenDone);
@@ -161,7 +162,8 @@ public final class LeaseTimekeeper {
 
   /** Proposes the revocation of expired leases, and returns their number. */
   public int expire(long nowNanos) {
-    LongConsumer revoke = id -> proposer.revoke(id, tracker.term());
+    LongConsumer revoke =
+        id -> proposer.revoke(id, tracker.term(), new ObsoleteExpiry(id, tracker, nowNanos));
     List<Long> expired = tracker.expired(nowNanos);
     int count = 0;
     for (int i = 0; i < expired.size(); i++) {

@@ -109,7 +109,10 @@ public final class LocalLeases implements LeaseApi {
     onApply(
         reply::failed,
         now -> {
-          if (tracker.isPrimary() && store.leases().contains(leaseId)) {
+          // The ID of an expired lease may have been granted again in entries that are not applied.
+          if (tracker.isPrimary()
+              && store.leases().contains(leaseId)
+              && !tracker.isOver(leaseId, now)) {
             renew(leaseId, now, reply);
           } else {
             afterAllAcknowledged(reply, later -> renew(leaseId, later, reply));

@@ -108,6 +108,23 @@ public final class CommandCodec {
   }
 
   /**
+   * The request's own bytes in the data of any entry, without decoding the others.
+   *
+   * @return null if the entry has no request of that kind
+   * @throws IOException if the bytes are not a command
+   */
+  public static byte[] bodyOf(byte[] data, CommandKind kind) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(data);
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      if (tag == (kind.fieldNumber() << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
+        return in.readByteArray();
+      }
+      in.skipField(tag);
+    }
+    return null;
+  }
+
+  /**
    * The id of the request in a log entry.
    *
    * @throws InvalidProtocolBufferException if the bytes are not a command
