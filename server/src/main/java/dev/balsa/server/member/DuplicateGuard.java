@@ -1,18 +1,22 @@
 package dev.balsa.server.member;
 
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.health.Condition;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /**
  * Keeps one process for each member ID when a data directory has been copied. Each member stays
- * with the process that it is connected to; the process that this leaves without a quorum stops for
- * good. Thread-safe.
+ * with the process that it is connected to; the other one stops for good when {@link
+ * DamagePolicy#yieldsToDuplicate} says so. Thread-safe.
  */
 public final class DuplicateGuard implements PeriodicTask {
   private static final Log LOG = Log.of(DuplicateGuard.class);
@@ -21,11 +25,13 @@ public final class DuplicateGuard implements PeriodicTask {
   private static final long SHOWN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final LocalClusterView cluster;
+  private final LongPredicate isConnected;
   private final Environment environment;
   private final Map<Long, Long> seenNanos = new ConcurrentSkipListMap<>();
 
-  DuplicateGuard(LocalClusterView cluster, Environment environment) {
+  DuplicateGuard(LocalClusterView cluster, LongPredicate isConnected, Environment environment) {
     this.cluster = cluster;
+    this.isConnected = isConnected;
     this.environment = environment;
   }
 
@@ -44,10 +50,11 @@ public final class DuplicateGuard implements PeriodicTask {
 
   /** Handles the answer of a member that is connected to another process with this one's ID. */
   void refusedBy(long peerId, String reason) {
-    ConsensusStatus status = cluster.status();
-    boolean votes =
-        cluster.members().stream().anyMatch(each -> each.id() == peerId && !each.learner());
-    if (status.hasLeader() ? status.leaderId() == peerId : votes) {
+    List<Long> voters =
+        cluster.members().stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
+    List<Long> accepting =
+        voters.stream().filter(id -> id != cluster.memberId() && isConnected.test(id)).toList();
+    if (DamagePolicy.yieldsToDuplicate(voters, cluster.status().leaderId(), peerId, accepting)) {
       stop("member %x says: %s".formatted(peerId, reason));
     }
   }

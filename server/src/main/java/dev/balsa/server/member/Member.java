@@ -174,7 +174,7 @@ public final class Member implements AutoCloseable {
         new LocalWrites(node, cluster, state.store(), config.node(), quota, heapGuard, ownCommands);
     snapshotReceiver = new SnapshotReceiver(cluster, environment, node.inbound(), metrics.disk);
     claims = new RemovalClaims(cluster);
-    duplicates = new DuplicateGuard(cluster, environment);
+    duplicates = new DuplicateGuard(cluster, id -> peers().isConnected(id), environment);
     LocalHost host = new LocalHost(cluster, start.history(), snapshotReceiver, claims, duplicates);
     peers = network.join(host);
     profile = new ProfilePublisher(cluster, writes, peers, ready::isDone);

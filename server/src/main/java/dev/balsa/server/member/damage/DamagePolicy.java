@@ -196,6 +196,25 @@ public final class DamagePolicy {
   }
 
   /**
+   * Whether a process stops because a member refuses it for another one with its ID. Without a
+   * leader, each of the two may be refused by another voter. If the quorum needs their vote, only
+   * the voter with the lowest ID counts, so that one of them stays.
+   *
+   * @param leaderId 0 for none
+   * @param accepting the other members that are connected to this process
+   */
+  public static boolean yieldsToDuplicate(
+      List<Long> voters, long leaderId, long refuser, Collection<Long> accepting) {
+    if (leaderId != 0) {
+      return refuser == leaderId;
+    }
+    List<Long> running =
+        voters.stream().filter(id -> id == refuser || accepting.contains(id)).sorted().toList();
+    return running.contains(refuser)
+        && (running.size() > voters.size() / 2 || running.get(0) == refuser);
+  }
+
+  /**
    * Whether absent members stay in the cluster beyond their timeout. A removed one joins anew with
    * the leader's data, and its own may be the last right ones.
    */

@@ -14,5 +14,9 @@
  * <p>In each case the member ends with a failure that {@link
  * dev.balsa.server.platform.errors.DataDamagedException#in} recognizes. The package {@code
  * cluster.join} rebuilds it when the policy allows that.
+ *
+ * <p>The policy also decides when a member that others contradict stops: for another history, a
+ * removal that its log does not have, or a second process with its ID. The answers to a survey of
+ * {@code cluster.join} are weighed there, and never stop a member that has a leader.
  */
 package dev.balsa.server.member.damage;

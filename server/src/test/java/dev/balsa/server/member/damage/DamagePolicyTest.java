@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -264,5 +265,34 @@ class DamagePolicyTest {
       assertTrue(DamagePolicy.isExcluded(voters, opponents, true), word);
     }
     assertFalse(DamagePolicy.isExcluded(List.of(), List.of(1L), false), "it knows no voters yet");
+  }
+
+  /** Here a voter (-) has two processes. Others are absent, or work with the first or second. */
+  @Test
+  void ofTwoProcessesWithOneIdOneStopsAndBothOnlyIfTheQuorumNeedsNeither() {
+    List<String> words = List.of("+");
+    for (int size = 2; size <= 5; size++) {
+      words =
+          words.stream().flatMap(word -> Stream.of("a" + word, "f" + word, "s" + word)).toList();
+      for (String word : words) {
+        Cluster cluster = new Cluster(word.replace("+", "-+"), Mode.MANUAL, false, false);
+        boolean first = yields(cluster, "f", "s");
+        boolean second = yields(cluster, "s", "f");
+        assertEquals(!cluster.positions("fs").isEmpty(), first || second, word);
+        assertFalse(first && second && !cluster.isQuorum("fs"), word);
+        assertTrue(first || !word.contains("s") || !cluster.isQuorum("f-"), word);
+      }
+    }
+    List<Long> voters = List.of(1L, 2L, 3L);
+    assertTrue(DamagePolicy.yieldsToDuplicate(voters, 2, 2, List.of(1L)), "its leader refuses");
+    assertFalse(DamagePolicy.yieldsToDuplicate(voters, 2, 1, List.of(2L)), "its leader accepts");
+    assertFalse(DamagePolicy.yieldsToDuplicate(voters, 0, 4, List.of()), "an observer refuses");
+  }
+
+  private static boolean yields(Cluster cluster, String accepting, String refusing) {
+    List<Long> voters = LongStream.range(0, cluster.voters()).boxed().toList();
+    List<Long> connected = cluster.positions(accepting).stream().map(Long::valueOf).toList();
+    return cluster.positions(refusing).stream()
+        .anyMatch(id -> DamagePolicy.yieldsToDuplicate(voters, 0, id, connected));
   }
 }
