@@ -42,16 +42,24 @@ import java.util.stream.Stream;
  * <p>A member whose ID is missing takes that of its leader, and a leader that of a follower. If all
  * members report in one term that it is missing, as after an upgrade, the leader draws one. No
  * second one can be drawn, because every later leader has to ask this one, too.
+ *
+ * <p>A member whose ID is missing may also have lost it, and belong to another history. So members
+ * with an ID ignore its pre-votes until they have had the time to elect one of their own.
  */
 final class HistoryGuard implements MessageGuard {
 
   private static final Log LOG = Log.of(HistoryGuard.class);
+
+  /** The election timeouts without a leader after which a candidate needs no ID. */
+  private static final int HEAD_START_ELECTIONS = 5;
 
   private final HistoryId id;
   private final RaftCore core;
   private final LongSupplier random;
   private final PeerLink peers;
   private final SnapshotGate snapshots;
+  private final long headStartTicks;
+  private long leaderlessTicks;
 
   /** The members whose last known ID was another one, with that ID. */
   private final TreeMap<Long, Long> foreign = new TreeMap<>();
@@ -74,7 +82,9 @@ final class HistoryGuard implements MessageGuard {
       RestoredState log,
       PeerLink peers,
       SnapshotGate snapshots,
-      LongSupplier random) {
+      LongSupplier random,
+      int electionTicks) {
+    headStartTicks = (long) HEAD_START_ELECTIONS * electionTicks;
     this.snapshots = snapshots;
     this.id = id;
     this.core = core;
@@ -161,7 +171,9 @@ final class HistoryGuard implements MessageGuard {
       }
       foreign.remove(message.from());
     }
-    if (message.term() >= core.term() && isFromLeader(message)) {
+    if (message.type() == MessageType.PRE_VOTE && theirs == HistoryId.MISSING) {
+      return !HistoryId.isKnown(id.value()) || leaderlessTicks >= headStartTicks;
+    } else if (message.term() >= core.term() && isFromLeader(message)) {
       checkLeader(message, theirs);
     } else if (message.term() == core.term() && core.isLeader()) {
       return admitsFromFollower(message, theirs);
@@ -329,6 +341,7 @@ final class HistoryGuard implements MessageGuard {
   /** Draws an ID if this member leads and all members lack one. Called at each tick. */
   @Override
   public void tick() {
+    leaderlessTicks = core.leaderId() == 0 ? leaderlessTicks + 1 : 0;
     if (id.value() != HistoryId.MISSING || !core.isLeader() || core.isChangingMembers()) {
       return;
     }

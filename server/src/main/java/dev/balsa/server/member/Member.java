@@ -291,7 +291,13 @@ public final class Member implements AutoCloseable {
             ready::isDone),
         core ->
             new HistoryGuard(
-                start.history(), core, start.restored(), peers, damage.snapshots(), random));
+                start.history(),
+                core,
+                start.restored(),
+                peers,
+                damage.snapshots(),
+                random,
+                config.node().electionTicks()));
   }
 
   /** The reminder waits until now, because the log that was replayed may have finished the move. */

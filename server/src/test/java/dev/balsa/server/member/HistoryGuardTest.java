@@ -162,6 +162,52 @@ class HistoryGuardTest {
     assertTrue(cluster.machine(LAST).disk.exists(file), "the start has created it again");
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {4, 16, 17})
+  void aMemberWithoutAnIdIsNotElectedByAClusterThatWasFoundedAgain(long seed) throws Exception {
+    form(seed);
+    for (int i = 0; i < 3; i++) { // the last copy gets the higher term
+      stopAll();
+      cluster.start().agree();
+    }
+    write("old", 60);
+    cluster.agree();
+    foundAgain();
+    write("new", 5);
+    stopAll();
+    forgetId(LAST);
+    cluster.boot(LAST);
+    cluster.pass(3 * SECONDS); // it campaigns already when the others return
+    cluster.boot(0);
+    cluster.boot(1);
+
+    awaitStopOfLastCopy();
+
+    write("after", 1);
+    assertEquals(7, cluster.replica(cluster.leader()).reads().view().revision());
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = 18)
+  void aMemberWithoutAnIdIsElectedIfNoOtherCanBe(long seed) throws Exception {
+    form(seed);
+    write("old", 60);
+    cluster.agree();
+    String id = id(LAST);
+    cluster.crash(0);
+    cluster.pass(5 * SECONDS);
+    write("missed", 1);
+    stopAll();
+    forgetId(LAST);
+
+    cluster.boot(0);
+    cluster.boot(LAST);
+
+    cluster.turnUntil(() -> cluster.leader() == LAST, "the member with the longer log leads");
+    cluster.pass(SECONDS);
+    assertEquals(id, id(LAST));
+  }
+
   /** Forms a cluster that trims its log every 20 entries. */
   private void form(long seed) throws Exception {
     cluster = new SimulatedCluster(seed, 3);
