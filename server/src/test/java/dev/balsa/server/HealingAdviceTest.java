@@ -15,6 +15,7 @@ import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Notice;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,11 +175,10 @@ class HealingAdviceTest extends HealingCluster {
     assertNotEquals("falsified", firstValue("c"));
   }
 
-  @ParameterizedTest(name = "its data differ: {0}")
-  @ValueSource(booleans = {false, true})
-  @Tag("extended")
-  void aMemberKeepsOtherDataFromTheSnapshotOfADisputedLeader(boolean differs) {
+  /** c returns and needs a snapshot, while a leads and alarms name these members. */
+  private void returnToADisputedLeader(boolean differs, List<String> named) {
     startWithData("--balsa-leader-priority=a=2");
+    await("a to lead", () -> cluster("a").status().leader());
     await("every write", () -> server("c").memberApi().reads().view().keyCount() == writes);
     server("c").close();
     if (differs) {
@@ -187,12 +188,45 @@ class HealingAdviceTest extends HealingCluster {
       put("a", "missed");
     }
     writes++;
-    for (String name : List.of("a", "b")) {
+    for (String name : named) {
       change("a", new Alarm(cluster(name).memberId(), Alarm.CORRUPT), AlarmAction.ACTIVATE);
     }
-    await(
-        "the alarms", () -> cluster("a").alarms().size() == 2 && cluster("b").alarms().size() == 2);
+    for (String name : List.of("a", "b")) {
+      await("the alarms", () -> cluster(name).alarms().size() == named.size());
+    }
     startAgain("c");
+  }
+
+  @ParameterizedTest(name = "alarms name {0}")
+  @ValueSource(strings = {"a", "a b"})
+  @Tag("extended")
+  void whileAMemberRefusesASnapshotEveryAlarmGivesItsRemedy(String named) throws Exception {
+    returnToADisputedLeader(true, List.of(named.split(" ", -1)));
+    awaitReason("c", TIE);
+    Supplier<List<Notice>> notices =
+        () -> server("a").memberApi().membership().clusterStatus().getNoticesList();
+    await("a to hear of it", () -> notices.get().toString().contains("the last right copy"));
+    for (Notice notice : notices.get()) {
+      assertTrue(!notice.getAlarm() || notice.getText().contains(TIE), notice::getText);
+    }
+    awaitStatus("a", "it needs a snapshot");
+
+    kill("c");
+    wipe("c");
+    startAgain("c");
+    if (named.equals("a")) { // the others are now a majority without it
+      restartAfterDamage("a");
+    }
+    awaitVoters("a", "b", "c");
+    disarm();
+    awaitHealthy("a", "b", "c");
+  }
+
+  @ParameterizedTest(name = "its data differ: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void aMemberKeepsOtherDataFromTheSnapshotOfADisputedLeader(boolean differs) {
+    returnToADisputedLeader(differs, List.of("a", "b"));
     if (differs) {
       awaitReason("c", "refuses the leader's snapshot");
       awaitStatus("a", "may be the last right copy");

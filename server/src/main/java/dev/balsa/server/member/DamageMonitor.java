@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Collects the damage that a running member finds in its own data, shows it in the member's health,
@@ -240,8 +241,13 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
             cluster.alarms(),
             Situation.Mode.of(autopilot),
             autopilot.isSwapping());
+    boolean refused =
+        Stream.concat(
+                Stream.of(cluster.health().toReport(id -> false).build()),
+                statuses.values().stream().flatMap(status -> HealthField.of(status).stream()))
+            .anyMatch(report -> ClusterHealth.hasRefusal(report.getNoticesList()));
     DamagePolicy.obstacleToStop(seen, cluster.memberId(), effect.get())
-        .ifPresentOrElse(reason -> stay(reason, seen), this::leave);
+        .ifPresentOrElse(reason -> stay(reason, seen, refused), this::leave);
   }
 
   private Seen see(MemberInfo member, Map<Long, StatusResponse> statuses, long reached) {
@@ -275,9 +281,9 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
   }
 
   /** The alarms for a tie and for a lost quorum do not depend on a damaged member that runs. */
-  private void stay(String reason, Situation seen) {
+  private void stay(String reason, Situation seen, boolean refused) {
     Optional<Advice> remedy =
-        DamagePolicy.advice(seen, effect.get()).filter(advice -> !advice.isRecovery());
+        DamagePolicy.advice(seen, effect.get(), refused).filter(advice -> !advice.isRecovery());
     String words = reason + remedy.map(advice -> "; " + advice.text()).orElse("");
     if (words.equals(obstacle)) {
       return;

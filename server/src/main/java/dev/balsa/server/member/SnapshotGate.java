@@ -4,6 +4,7 @@ import dev.balsa.raft.Message;
 import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.damage.HashTally;
 import dev.balsa.server.member.damage.Remedy;
+import dev.balsa.server.member.health.ClusterHealth;
 import dev.balsa.server.platform.logging.Log;
 import java.util.Collection;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 public final class SnapshotGate implements PeriodicTask {
   /** The kind of the alarm that shows a refusal. */
-  public static final String ALARM = "disputed-snapshot";
+  public static final String ALARM = ClusterHealth.REFUSAL;
 
   private static final Log LOG = Log.of(SnapshotGate.class);
 

@@ -310,10 +310,17 @@ public final class DamagePolicy {
 
   // ---- Remedies.
 
-  /** What an operator has to do for a damaged member that keeps running. */
-  public static Optional<Advice> advice(Situation seen, Effect effect) {
-    // Every other remedy stops the member, or needs it to acknowledge a change.
-    return effect == Effect.LOST_FILES ? Optional.of(Remedy.SAVE.advice()) : advice(seen);
+  /**
+   * What an operator has to do for a damaged member that keeps running.
+   *
+   * @param refused whether a member refuses the snapshot of a disputed leader
+   */
+  public static Optional<Advice> advice(Situation seen, Effect effect, boolean refused) {
+    if (effect == Effect.LOST_FILES) {
+      // Every other remedy stops the member, or needs it to acknowledge a change.
+      return Optional.of(Remedy.SAVE.advice());
+    }
+    return refused ? Optional.of(Remedy.DECIDE_TIE.advice()) : advice(seen);
   }
 
   /** What an operator has to do for the damaged members; empty if the cluster has a next step. */
@@ -353,9 +360,15 @@ public final class DamagePolicy {
         .orElseGet(Remedy.RESTORE::advice);
   }
 
-  /** What an operator has to do about CORRUPT alarms; empty if they go with a rebuild. */
-  public static Optional<Advice> advice(List<Alarm> alarms, List<Long> voters, Mode mode) {
-    if (alarms.contains(TIE)) {
+  /**
+   * What an operator has to do about CORRUPT alarms; empty if they go with a rebuild.
+   *
+   * @param refused whether a member refuses the snapshot of a disputed leader; every other remedy
+   *     would end the dispute, and so replace that member's data unseen
+   */
+  public static Optional<Advice> advice(
+      List<Alarm> alarms, List<Long> voters, Mode mode, boolean refused) {
+    if (alarms.contains(TIE) || refused) {
       return Optional.of(Remedy.DECIDE_TIE.advice());
     } else if (voters.stream().filter(id -> !isNamed(id, alarms)).count() <= voters.size() / 2) {
       return Optional.of(Remedy.DISARM.advice());

@@ -21,6 +21,9 @@ import java.util.function.LongPredicate;
 /** The health of all members, merged from their reports. Immutable. */
 public final class ClusterHealth {
 
+  /** The kind of the alarm of a member that refuses the snapshot of a disputed leader. */
+  public static final String REFUSAL = "disputed-snapshot";
+
   private final ClusterSnapshot cluster;
   private final Map<Long, HealthReport> reports;
   private final Map<Long, MemberHealth> members = new TreeMap<>();
@@ -103,26 +106,37 @@ public final class ClusterHealth {
 
   /** The alarms in the log, then the alarms and notices of the members. */
   public List<Notice> notices() {
+    List<Notice> ofMembers =
+        reports.values().stream().flatMap(report -> report.getNoticesList().stream()).toList();
     List<Notice> all = new ArrayList<>();
-    cluster.alarms().forEach(alarm -> all.add(noticeOf(alarm)));
-    reports.values().forEach(report -> all.addAll(report.getNoticesList()));
+    cluster.alarms().forEach(alarm -> all.add(noticeOf(alarm, hasRefusal(ofMembers))));
+    all.addAll(ofMembers);
     return all.stream()
         .distinct()
         .sorted((a, b) -> Boolean.compare(b.getAlarm(), a.getAlarm()))
         .toList();
   }
 
-  private Notice noticeOf(Alarm alarm) {
+  /** Whether a member says that it refuses the snapshot of a disputed leader. */
+  public static boolean hasRefusal(List<Notice> notices) {
+    return notices.stream().anyMatch(notice -> notice.getKind().equals(REFUSAL));
+  }
+
+  private Notice noticeOf(Alarm alarm, boolean refused) {
     return Notice.newBuilder()
         .setKind(alarm.typeName())
-        .setText(describe(alarm, cluster.alarms(), cluster.members(), cluster.autopilot()))
+        .setText(describe(alarm, cluster.alarms(), cluster.members(), cluster.autopilot(), refused))
         .setAlarm(true)
         .build();
   }
 
   /** One of the alarms, with its remedy. */
   public static String describe(
-      Alarm alarm, List<Alarm> alarms, List<MemberInfo> members, AutopilotState autopilot) {
+      Alarm alarm,
+      List<Alarm> alarms,
+      List<MemberInfo> members,
+      AutopilotState autopilot,
+      boolean refused) {
     String member =
         members.stream()
             .filter(each -> each.id() == alarm.memberId())
@@ -142,7 +156,7 @@ public final class ClusterHealth {
     List<Long> voters =
         members.stream().filter(each -> !each.learner()).map(MemberInfo::id).toList();
     String remedy =
-        DamagePolicy.advice(alarms, voters, Situation.Mode.of(autopilot))
+        DamagePolicy.advice(alarms, voters, Situation.Mode.of(autopilot), refused)
             .filter(advice -> alarm.type() == Alarm.CORRUPT)
             .map(advice -> "; " + advice.text())
             .orElse("");

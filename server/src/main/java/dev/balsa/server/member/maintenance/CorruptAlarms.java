@@ -25,9 +25,12 @@ final class CorruptAlarms {
     List<Alarm> alarms = new ArrayList<>(cluster.alarms());
     if (!alarms.contains(alarm)) {
       alarms.add(alarm);
+      boolean refused =
+          ClusterHealth.hasRefusal(memberApi.membership().clusterStatus().getNoticesList());
       LOG.error(
           "raising the alarm "
-              + ClusterHealth.describe(alarm, alarms, cluster.members(), cluster.autopilot()));
+              + ClusterHealth.describe(
+                  alarm, alarms, cluster.members(), cluster.autopilot(), refused));
       propose(memberApi, alarm.request(AlarmAction.ACTIVATE));
     }
   }

@@ -128,7 +128,7 @@ public final class ProgressTracker {
 
     private long lagIndex;
     private long lagNanos;
-    private boolean receivesSnapshot;
+    private boolean needsSnapshot;
     private long matchIndex;
     private long progressNanos = observedNanos;
 
@@ -148,7 +148,7 @@ public final class ProgressTracker {
         lagStartNanos = observedNanos;
         lagNanos = peer.matchIndex() >= lagIndex ? 0 : roundNanos;
       }
-      receivesSnapshot = peer.state() == RaftStatus.PeerState.SNAPSHOT;
+      needsSnapshot = peer.state() == RaftStatus.PeerState.SNAPSHOT;
       boolean owesAnswer =
           connected
               && peer.state() == RaftStatus.PeerState.REPLICATE
@@ -173,8 +173,8 @@ public final class ProgressTracker {
       } else if (lagNanos >= LAG_TIMEOUTS * electionNanos) {
         return new MemberHealth(
             Condition.LAGGING,
-            receivesSnapshot
-                ? "it is receiving a snapshot"
+            needsSnapshot
+                ? "it needs a snapshot"
                 : "its log is more than " + MemberHealth.text(lagNanos) + " behind");
       }
       return MemberHealth.HEALTHY;

@@ -126,6 +126,10 @@ class DamagePolicyTest {
     Optional<String> advice = DamagePolicy.advice(seen).map(Advice::text);
     assertEquals(remedy != null, advice.isPresent(), advice::toString);
     advice.ifPresent(text -> assertTrue(text.contains(remedy), text));
+    assertEquals(
+        Optional.of(Remedy.DECIDE_TIE),
+        DamagePolicy.advice(seen, Effect.FAILED_READS, true).map(Advice::remedy),
+        "while a member refuses a snapshot");
   }
 
   @ParameterizedTest
@@ -227,7 +231,7 @@ class DamagePolicyTest {
     String word = cluster.word();
     Advice advice =
         DamagePolicy.advice(
-                cluster.seen(), word.contains("l") ? Effect.LOST_FILES : Effect.FAILED_READS)
+                cluster.seen(), word.contains("l") ? Effect.LOST_FILES : Effect.FAILED_READS, false)
             .orElseThrow(() -> new AssertionError("neither a step nor a remedy: " + cluster));
     return switch (advice.remedy()) {
       case DECIDE_TIE -> new Cluster(word, cluster.mode(), false, false);

@@ -148,7 +148,13 @@ class HashVerdictTest {
   void anAlarmThatDoesNotGoByItselfHasARemedy(String alarms, Mode mode, Remedy remedy) {
     assertEquals(
         Optional.ofNullable(remedy),
-        DamagePolicy.advice(alarms(alarms), List.of(1L, 2L, 3L), mode).map(Remedy.Advice::remedy));
+        DamagePolicy.advice(alarms(alarms), List.of(1L, 2L, 3L), mode, false)
+            .map(Remedy.Advice::remedy));
+    assertEquals(
+        Optional.of(Remedy.DECIDE_TIE),
+        DamagePolicy.advice(alarms(alarms), List.of(1L, 2L, 3L), mode, true)
+            .map(Remedy.Advice::remedy),
+        "while a member refuses a snapshot");
   }
 
   @Test
@@ -272,7 +278,7 @@ class HashVerdictTest {
           after.contains(TIE) || wrong.stream().allMatch(id -> DamagePolicy.isNamed(id, after)),
           state);
     }
-    if (!after.isEmpty() && DamagePolicy.advice(after, tally.voters(), mode).isEmpty()) {
+    if (!after.isEmpty() && DamagePolicy.advice(after, tally.voters(), mode, false).isEmpty()) {
       assertTrue(hasNextStep(tally, after, mode), state);
     }
   }
