@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.FileDamage;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.programs.cluster.LiveCluster;
 import dev.balsa.programs.cluster.MemberFlags;
+import dev.balsa.server.member.damage.Remedy;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.tools.balsactl.BalsaCtlRun;
 import java.io.File;
@@ -41,8 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster that was upgraded from the previous release can go back to it, until the upgrade is
- * finished. Runs real processes; {@code -Dbalsa.previous=DIRECTORY} names a built checkout of that
- * release.
+ * finished, and heals meanwhile. Runs real processes; {@code -Dbalsa.previous=DIRECTORY} names a
+ * built checkout of that release.
  */
 @Tag("extended")
 class RollbackTest {
@@ -140,6 +143,63 @@ class RollbackTest {
     work();
     members.forEach(ServerProcess::kill);
     startAll(previous);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void theFirstUpgradedMemberIsRebuiltWhileAllOthersAnswer() throws Exception {
+    startThreeThatCannotConfirmARebuild(3);
+    upgradeAndDamage(0);
+    awaitRebuildOf(0);
+  }
+
+  @Test
+  void twoDamagedMembersAreRebuiltOnceAnotherIsUpgraded() throws Exception {
+    startThreeThatCannotConfirmARebuild(4);
+    start(3, previous); // an observer
+    work();
+    members.get(3).terminate();
+    FileDamage.DELETION.inflict(FileDamage.store(cluster.data(3)).resolve("CURRENT"));
+    upgradeAndDamage(0);
+    awaitStatus("bring back m3");
+    launch(3, CURRENT);
+    String remedy = Remedy.UPGRADE.words();
+    awaitStatus("a damaged member cannot be rebuilt: " + remedy);
+    await(() -> log(0).contains(remedy) && log(3).contains(remedy), () -> "both logs to say so");
+    put(1);
+
+    members.get(1).terminate();
+    start(1, CURRENT);
+    awaitRebuildOf(0, 3);
+  }
+
+  private void startThreeThatCannotConfirmARebuild(int size) throws Exception {
+    assumeTrue(latestFormatOf(previous) == 1, "later releases confirm a rebuild");
+    describe(size, true);
+    for (int i = 0; i < 3; i++) {
+      launch(i, previous);
+    }
+    for (int i = 0; i < 3; i++) {
+      members.get(i).awaitReady();
+    }
+    grantLease();
+  }
+
+  private void upgradeAndDamage(int member) throws Exception {
+    members.get(member).terminate();
+    start(member, CURRENT);
+    ok(member, "defrag");
+    FileDamage.FLIPPED_BYTE.inflict(FileDamage.largest(cluster.data(member), ".sst"));
+    assertEquals(1, ctl(member, "verify").exit());
+  }
+
+  private void awaitRebuildOf(int... damaged) {
+    for (int member : damaged) {
+      await(() -> Files.exists(cluster.data(member).resolve("removed-damaged")), () -> log(member));
+    }
+    work();
+    await(() -> ok(0, "member", "list").lines().count() == members.size(), () -> "old IDs to go");
+    assertFalse(awaitStatus("Survives:    the failure of 1 voter").contains("damaged"));
     assertNothingIsLost();
   }
 
@@ -244,7 +304,9 @@ class RollbackTest {
   private void describe(int size, boolean selfManaging, String... more) throws IOException {
     cluster = LiveCluster.direct(CURRENT, directory, size);
     String peers =
-        IntStream.range(0, size).mapToObj(cluster::peerUrl).collect(Collectors.joining(","));
+        IntStream.range(0, Math.min(size, 3))
+            .mapToObj(cluster::peerUrl)
+            .collect(Collectors.joining(","));
     for (int i = 0; i < size; i++) {
       MemberFlags flags =
           cluster
