@@ -53,7 +53,7 @@ final class Client implements RequestGenerator.Knowledge {
     public void reply(RecordedReply reply) {
       if (request instanceof Request.KeepAlive renewal) {
         world.invariants.mayRenew(renewal.id()); // its time counts from the answer
-      } else if (request instanceof Request.Grant grant) {
+      } else if (reply instanceof RecordedReply.Grant grant) {
         world.invariants.mayRenew(grant.id()); // an earlier lease with this ID may just have ended
       }
       back(() -> answered(this, reply));

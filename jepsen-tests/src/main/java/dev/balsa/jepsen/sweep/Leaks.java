@@ -16,6 +16,8 @@ final class Leaks {
       Pattern.compile(
           "(grpc-default|grpc-timer|grpc-shared|globalEventExecutor|ForkJoinPool|CompletableFutureDelay).*");
 
+  private static final int INODE_COLUMN = 9;
+
   private Leaks() {}
 
   static List<String> threadsOf(MemberThreads threads) {
@@ -42,6 +44,24 @@ final class Leaks {
         .filter(each -> each.target().toString().matches("(socket|anon_inode):.*"))
         .map(each -> each.target() + " " + each.number())
         .toList();
+  }
+
+  /** Adds the addresses and the state of one of the {@link #sockets}, if the system lists it. */
+  static String describe(String socket) {
+    String inode = socket.replaceAll(".*\\[(\\d+)].*", "$1");
+    for (String table : List.of("/proc/self/net/tcp", "/proc/self/net/tcp6")) {
+      try {
+        for (String line : Files.readAllLines(Path.of(table))) {
+          List<String> columns = List.of(line.trim().split(" +", -1));
+          if (columns.get(INODE_COLUMN).equals(inode)) {
+            return socket + " (local, remote, state: " + columns.subList(1, 4) + ")";
+          }
+        }
+      } catch (IOException e) {
+        return socket + " (" + e + ")";
+      }
+    }
+    return socket + " (not connected)";
   }
 
   private record Descriptor(Path number, Path target) {}

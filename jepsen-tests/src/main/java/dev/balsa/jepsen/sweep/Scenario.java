@@ -197,6 +197,15 @@ enum Scenario {
       super.stop(trial);
     }
 
+    /** A damaged voter may have handed its vote to the receiver, and needs it for its rebuild. */
+    @Override
+    void beforeRestart(Trial trial) {
+      if (trial.hasRecordedDamage()) {
+        join(trial.member, trial.peer); // as its message advises
+        trial.peer.launch();
+      }
+    }
+
     @Override
     void checkResult(Trial trial) {
       trial.expectStart(trial.peer);
@@ -265,6 +274,9 @@ enum Scenario {
   void stop(Trial trial) {
     trial.stop(trial.member);
   }
+
+  /** Starts what the member needs for its start after the failure. */
+  void beforeRestart(Trial trial) {}
 
   /** Checks that the work of the scenario gets done, when the member runs again. */
   void checkResult(Trial trial) throws IOException {}

@@ -114,6 +114,7 @@ final class Trial implements AutoCloseable {
     }
     scenario.stop(this);
     checkLeaks();
+    scenario.beforeRestart(this);
     if (expectStart(member)) {
       expect("a read", member.client::read);
       expect("a write", () -> member.client.write(1));
@@ -123,7 +124,8 @@ final class Trial implements AutoCloseable {
     checkLeaks();
     stop(peer);
     if (!Waiting.until(SETTLING, () -> newSockets().isEmpty())) {
-      findings.add(Kind.LEAK, String.join(", ", newSockets()));
+      findings.add(
+          Kind.LEAK, String.join(", ", newSockets().stream().map(Leaks::describe).toList()));
     }
   }
 
@@ -196,7 +198,8 @@ final class Trial implements AutoCloseable {
     if (damage && which.flags.containsKey("balsa-join") && peer.run() == null) {
       Scratch.delete(marker); // the only voter would wait for a rebuild for ever
     }
-    Waiting.until(Waiting.HANG, which.launch().started()::isDone);
+    MemberRun run = which == peer && peer.run() != null ? peer.run() : which.launch();
+    Waiting.until(Waiting.HANG, run.started()::isDone);
     if (which.hasStarted()) {
       return true;
     }
@@ -288,7 +291,7 @@ final class Trial implements AutoCloseable {
     return member.run().isRunning() || hasRecordedDamage();
   }
 
-  private boolean hasRecordedDamage() {
+  boolean hasRecordedDamage() {
     return damage
         && (messages.reportsWaitForRebuild()
             || Files.exists(member.dataDir().resolve("member/damaged")));

@@ -46,8 +46,8 @@ final class RebuildSurvey {
     List<Reply> running = own.stream().filter(each -> runs(each.getFrom())).toList();
     if (running.isEmpty()) {
       return new Wait(
-          "no running member of its cluster answers, so its data are kept; if all members are"
-              + " damaged, restore a backup");
+          "no running member of its cluster answers, so its data are kept; check that the join"
+              + " list leads to one, and if all members are damaged, restore a backup");
     } else if (running.stream().map(each -> each.getFrom().getClusterId()).distinct().count() > 1) {
       return new Wait("two clusters of this name answer; stop the wrong one");
     } else if (own.stream().anyMatch(each -> each.getVerdict() == Verdict.REMOVED_BY_OPERATOR)) {
