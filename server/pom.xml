@@ -640,6 +640,7 @@
                 <param>dev.balsa.server.member.leases.LeaseExpiryTracker*</param>
                 <param>dev.balsa.server.member.leases.LeaseQueue</param>
                 <param>dev.balsa.server.member.leases.InheritedLeases</param>
+                <param>dev.balsa.server.member.leases.ObsoleteExpiry</param>
                 <param>dev.balsa.server.member.leases.RevocationPacer</param>
               </targetClasses>
               <targetTests>

@@ -29,6 +29,16 @@ class CallerContractTest {
   }
 
   @Test
+  void entriesCountAsUnappliedUntilTheCallerReportsThem() {
+    core.step(Message.append(2, 1, 2, 1, 1, List.of(entry(2, 2), entry(2, 3)), 2));
+    persist(core.ready());
+    assertEquals(List.of(2L), core.ready().committed().stream().map(Entry::index).toList());
+    assertEquals(List.of(2L, 3L), core.unapplied().stream().map(Entry::index).toList());
+    core.applied(2);
+    assertEquals(List.of(3L), core.unapplied().stream().map(Entry::index).toList());
+  }
+
+  @Test
   void votesEntriesAndSnapshotsAreSyncedButACommitIndexWaitsForATickAndIsNot() {
     core.step(Message.voteRequest(MessageType.VOTE, 2, 1, 2, 1, 1, false));
     Ready vote = core.ready();
