@@ -131,6 +131,10 @@ final class RaftLog {
     return commit;
   }
 
+  long memoryBytes() {
+    return memoryBytes;
+  }
+
   long applied() {
     return applied;
   }

@@ -36,6 +36,11 @@ public final class StoredLog {
     }
   }
 
+  /** The size of the entries that the core still has in memory, in any role. */
+  public long memoryBytes() {
+    return core.member.log.memoryBytes();
+  }
+
   /** The members that wait for stored entries now. */
   public List<Demand> demands() {
     Leader leader = core.leader();

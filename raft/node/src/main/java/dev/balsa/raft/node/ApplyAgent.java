@@ -113,9 +113,12 @@ final class ApplyAgent<R, V> implements Agent {
             machine::checkpoint,
             environment,
             inbox,
-            node.settings().checkpointEntries(),
-            LogRetention.MARK_BYTES,
+            new CheckpointFlow.Limits(
+                node.settings().checkpointEntries(),
+                LogRetention.MARK_BYTES,
+                LogRetention.MAX_REPLAY_BYTES),
             CheckpointFlow.Replayed.of(restored),
+            waker::wake,
             onFailure);
   }
 
@@ -202,7 +205,7 @@ final class ApplyAgent<R, V> implements Agent {
     // one last time and revoke it right afterwards.
     int work = drainTasks();
     if (!queue.isEmpty()) {
-      work += applyBatch();
+      work += checkpoints.blocksApplying() ? 0 : applyBatch();
     } else if (installation != null) {
       work += install();
     }

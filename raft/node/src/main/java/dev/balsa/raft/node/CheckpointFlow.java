@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  * <p>This order makes it safe: the log is released only up to what the store has on disk.
  *
  * <p>Bytes count as well as entries, because entries after the last mark are replayed by the next
- * start, and stay in memory if there are peers: ten thousand entries may be a megabyte or ten
- * gigabytes.
+ * start, which reads them into memory: ten thousand entries may be a megabyte or ten gigabytes. For
+ * the same reason, applying waits for a checkpoint that the writes have left far behind.
  */
 final class CheckpointFlow {
 
@@ -45,11 +45,20 @@ final class CheckpointFlow {
     }
   }
 
+  /**
+   * When checkpoints are made.
+   *
+   * @param everyEntries entries between two checkpoints
+   * @param everyBytes the same in bytes, whichever is reached first
+   * @param maxReplayBytes the most that is applied beyond the last mark in the log
+   */
+  record Limits(long everyEntries, long everyBytes, long maxReplayBytes) {}
+
   private final Runnable checkpoint;
   private final NodeEnvironment environment;
   private final NodeInbox<?> inbox;
-  private final long everyEntries;
-  private final long everyBytes;
+  private final Limits limits;
+  private final Runnable wakeApply;
   private final Consumer<Throwable> onFailure;
 
   /** Index of the last requested checkpoint. Apply thread. */
@@ -57,6 +66,12 @@ final class CheckpointFlow {
 
   /** Bytes of the entries applied since then. Apply thread. */
   private long bytesSince;
+
+  /** Bytes of the entries between the last two requested checkpoints. Apply thread. */
+  private long bytesBefore;
+
+  /** Whether those two together have reached the limit. Set by the apply agent. */
+  private volatile boolean atLimit;
 
   /**
    * Whether the last requested checkpoint could not start because the background queue was full, so
@@ -79,15 +94,15 @@ final class CheckpointFlow {
       Runnable checkpoint,
       NodeEnvironment environment,
       NodeInbox<?> inbox,
-      long everyEntries,
-      long everyBytes,
+      Limits limits,
       Replayed replayed,
+      Runnable wakeApply,
       Consumer<Throwable> onFailure) {
     this.checkpoint = checkpoint;
     this.environment = environment;
     this.inbox = inbox;
-    this.everyEntries = everyEntries;
-    this.everyBytes = everyBytes;
+    this.limits = limits;
+    this.wakeApply = wakeApply;
     this.lastIndex = replayed.markIndex();
     this.bytesSince = replayed.bytesSince();
     this.onFailure = onFailure;
@@ -101,13 +116,24 @@ final class CheckpointFlow {
   void applied(long index, long term, long bytes) {
     bytesSince += bytes;
     if (underWayIndex == 0
-        && (refused || index - lastIndex >= everyEntries || bytesSince >= everyBytes)) {
+        && (refused
+            || index - lastIndex >= limits.everyEntries
+            || bytesSince >= limits.everyBytes)) {
       refused = false;
       underWayIndex = index;
       lastIndex = index;
+      bytesBefore = bytesSince;
       bytesSince = 0;
       inbox.post(new NodeInbox.Event.CheckpointDue(index, term));
     }
+    if (atLimit != (bytesBefore + bytesSince >= limits.maxReplayBytes)) {
+      atLimit = !atLimit;
+    }
+  }
+
+  /** Whether the apply agent has to wait for the checkpoint under way, whose end wakes it. */
+  boolean blocksApplying() {
+    return atLimit && underWayIndex != 0;
   }
 
   /** Called by the node agent, which knows the members as of that index. */
@@ -138,14 +164,21 @@ final class CheckpointFlow {
   /** Called by the node agent when the mark at an index is in the log, or no longer needed. */
   void finished(long index) {
     if (underWayIndex == index) {
-      underWayIndex = 0;
+      end();
     }
   }
 
   /** Called by the node agent when a snapshot up to an index has marked the log instead. */
   void overtaken(long index) {
     if (underWayIndex <= index) {
-      underWayIndex = 0;
+      end();
+    }
+  }
+
+  private void end() {
+    underWayIndex = 0;
+    if (atLimit) {
+      wakeApply.run();
     }
   }
 }

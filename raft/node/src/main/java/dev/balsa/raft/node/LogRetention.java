@@ -3,6 +3,7 @@ package dev.balsa.raft.node;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.RaftCore;
 import dev.balsa.raft.RaftStatus;
+import dev.balsa.raft.StoredLog;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
@@ -15,12 +16,15 @@ import java.util.function.LongUnaryOperator;
  * forever. Both are subject to one limit in bytes, because five thousand large entries could fill
  * the heap; a member that needs more gets another snapshot.
  *
+ * <p>That limit also holds between marks, and for what a follower has yet to apply: applied entries
+ * give way first, and then it takes no more. The leader does not know the heaps of its followers.
+ *
  * <p>A member without peers keeps only what is not applied yet. Entries that live for even a tenth
  * of a second would move to the old generation of the heap, and cause full collections there.
  */
 final class LogRetention {
 
-  /** The most bytes of entries in memory; beyond that, entries before a mark are dropped. */
+  /** The most bytes of entries in memory. */
   static final long MAX_KEPT_BYTES = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 8);
 
   /**
@@ -29,12 +33,22 @@ final class LogRetention {
    */
   static final long MARK_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
+  /** The most bytes that are applied beyond the last mark, because a start reads them all. */
+  static final long MAX_REPLAY_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  /**
+   * Bytes that may wait to be applied before {@link AckThrottle} slows the leader down. This leaves
+   * room for the entries that are on their way, which would otherwise have to be sent again.
+   */
+  static final long MAX_UNAPPLIED_BYTES = Math.min(MARK_BYTES, MAX_KEPT_BYTES / 2);
+
   /**
    * Ticks between two checks whether entries that were kept for a lagging member are still needed.
    */
   private static final int CHECK_TICKS = 10;
 
   private final RaftCore core;
+  private final StoredLog stored;
   private final LongUnaryOperator snapshotIndex;
   private final LongPredicate isConnected;
   private final long catchUpEntries;
@@ -56,6 +70,7 @@ final class LogRetention {
       long catchUpEntries,
       long maxKeptBytes) {
     this.core = core;
+    this.stored = new StoredLog(core);
     this.snapshotIndex = snapshotIndex;
     this.isConnected = isConnected;
     this.catchUpEntries = catchUpEntries;
@@ -72,6 +87,24 @@ final class LogRetention {
   void applied() {
     if (isAlone()) {
       core.compactLog(core.appliedIndex());
+    } else {
+      makeRoom();
+    }
+  }
+
+  /**
+   * Whether a follower may take more entries. It may if it has nothing to apply, because the
+   * entries that it holds may only be committed together with later ones.
+   */
+  boolean hasRoom() {
+    makeRoom();
+    return stored.memoryBytes() <= maxKeptBytes || core.commitIndex() <= core.appliedIndex();
+  }
+
+  /** Frees a quarter at a time, so that the blocks of the dropped entries are used again. */
+  private void makeRoom() {
+    if (stored.memoryBytes() > maxKeptBytes) {
+      core.compactLog(0, Math.min(core.appliedIndex(), leastNeeded()), maxKeptBytes / 4 * 3);
     }
   }
 

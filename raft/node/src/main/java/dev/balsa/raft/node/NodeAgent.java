@@ -108,7 +108,7 @@ final class NodeAgent<V> implements Agent {
     statusRequests = new StatusRequests(core, timeoutNanos / 2 / settings.tickNanos());
     stalls = new StallDetector(core, log, transfers, electionTicks, listener);
     snapshots = new Snapshots(node, log, apply.checkpoints(), ports);
-    acks = new AckThrottle(apply::unappliedBytes, LogRetention.MARK_BYTES);
+    acks = new AckThrottle(apply::unappliedBytes, LogRetention.MAX_UNAPPLIED_BYTES);
     sender = messages -> peers.send(acks.filter(guard.stamp(messages)));
     updatePeers(core.members());
   }
@@ -283,7 +283,7 @@ final class NodeAgent<V> implements Agent {
         proposals.refused(fromPeer.message());
       } else if (fromPeer.message().type() == MessageType.PROPOSE) {
         proposals.onForwarded(fromPeer.message());
-      } else {
+      } else if (snapshots.hasRoomFor(fromPeer.message())) {
         fence.received(fromPeer.message());
         core.step(fromPeer.message());
       }

@@ -111,6 +111,13 @@ final class Snapshots {
     retention.applied();
   }
 
+  /** Whether a message fits into the log's memory; the leader repeats entries that are dropped. */
+  boolean hasRoomFor(Message message) {
+    return message.type() != MessageType.APPEND
+        || message.entries().isEmpty()
+        || retention.hasRoom();
+  }
+
   /** Handles a notice about a checkpoint or a snapshot. */
   void handle(NodeInbox.Event notice) {
     if (notice instanceof NodeInbox.Event.CheckpointDue due) {

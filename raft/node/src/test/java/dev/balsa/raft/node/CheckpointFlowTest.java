@@ -1,8 +1,10 @@
 package dev.balsa.raft.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.raft.Members;
 import org.junit.jupiter.api.Test;
@@ -10,10 +12,12 @@ import org.junit.jupiter.api.Test;
 class CheckpointFlowTest {
 
   private static final long EVERY_ENTRIES = 100;
+  private static final long MAX_REPLAY_BYTES = 1_000;
   private static final Members SELF = Members.ofVoters(7L);
 
   private final TestEnvironment environment = new TestEnvironment();
   private int checkpoints;
+  private int wakeUps;
 
   private final NodeInbox<Void> inbox = new NodeInbox<>(8, () -> {});
   private final CheckpointFlow flow =
@@ -21,9 +25,9 @@ class CheckpointFlowTest {
           () -> checkpoints++,
           environment,
           inbox,
-          EVERY_ENTRIES,
-          Long.MAX_VALUE,
+          new CheckpointFlow.Limits(EVERY_ENTRIES, Long.MAX_VALUE, MAX_REPLAY_BYTES),
           new CheckpointFlow.Replayed(0, 0),
+          () -> wakeUps++,
           failure -> {
             throw new AssertionError(failure);
           });
@@ -65,6 +69,30 @@ class CheckpointFlowTest {
     flow.finished(250);
     flow.applied(351, 1, 10);
     assertEquals(351, due());
+  }
+
+  @Test
+  void applyingWaitsForASlowCheckpointBeforeTheLogIsTooLongForTheNextStart() {
+    flow.applied(100, 1, 600);
+    flow.applied(101, 1, 399);
+    assertFalse(flow.blocksApplying());
+    flow.applied(102, 1, 1);
+    assertTrue(flow.blocksApplying());
+    flow.finished(due());
+    assertFalse(flow.blocksApplying());
+    assertEquals(1, wakeUps);
+    flow.applied(200, 1, 599);
+    assertEquals(200, due());
+    assertFalse(flow.blocksApplying(), "it counts from the finished checkpoint");
+  }
+
+  @Test
+  void aSnapshotEndsTheWaitForACheckpoint() {
+    flow.applied(100, 1, MAX_REPLAY_BYTES);
+    assertTrue(flow.blocksApplying());
+    flow.overtaken(150);
+    assertFalse(flow.blocksApplying());
+    assertEquals(1, wakeUps);
   }
 
   private long due() {

@@ -1,6 +1,7 @@
 package dev.balsa.raft.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,9 +35,9 @@ class LargeEntriesTest {
             null,
             null,
             inbox,
-            10_000,
-            KEPT_BYTES,
+            new CheckpointFlow.Limits(10_000, KEPT_BYTES, Long.MAX_VALUE),
             new CheckpointFlow.Replayed(0, 0),
+            () -> {},
             failure -> {});
     for (int index = 1; index < 10; index++) {
       checkpoints.applied(index, 2, ENTRY_BYTES);
@@ -73,7 +74,7 @@ class LargeEntriesTest {
   }
 
   @Test
-  void entriesAfterTheLastSnapshotAreKeptHoweverLargeTheyAre() {
+  void aMarkDropsNoEntriesAfterItHoweverLargeTheyAre() {
     RaftCore core = leaderWithEntries(100);
     LogRetention retention = new LogRetention(core, null, null, 5_000, KEPT_BYTES);
     retention.marked(50);
@@ -104,11 +105,37 @@ class LargeEntriesTest {
     }
   }
 
+  @Test
+  void aFollowerDropsAppliedEntriesBeyondItsLimitWithoutWaitingForAMark() {
+    RaftCore core = oneOfTwoWithEntries(100);
+    new LogRetention(core, null, null, 5_000, KEPT_BYTES).applied();
+    assertEquals(7, core.appliedIndex() - core.firstIndex() + 1);
+  }
+
+  @Test
+  void aFollowerTakesNoMoreEntriesWhileThoseThatItHasToApplyFillItsLimit() {
+    RaftCore core = oneOfTwoWithEntries(11, 11, 0);
+    LogRetention retention = new LogRetention(core, null, null, 5_000, KEPT_BYTES);
+    assertFalse(retention.hasRoom());
+    core.applied(core.ready().committed().get(0).index());
+    assertTrue(retention.hasRoom());
+  }
+
+  @Test
+  void aFollowerWithNothingToApplyTakesTheEntriesThatACommitMayNeed() {
+    RaftCore core = oneOfTwoWithEntries(100, 0, 0);
+    assertTrue(new LogRetention(core, null, null, 5_000, KEPT_BYTES).hasRoom());
+  }
+
   private static Message replyOfTheObserver(RaftCore core, MessageType type, long index) {
     return new Message(type, 2, 1, core.term(), 0, index, List.of(), 0, false, 0, 0, null);
   }
 
   private static RaftCore oneOfTwoWithEntries(int count) {
+    return oneOfTwoWithEntries(count, count, count);
+  }
+
+  private static RaftCore oneOfTwoWithEntries(int count, int committed, int applied) {
     List<Entry> entries =
         IntStream.rangeClosed(2, count + 1)
             .mapToObj(index -> new Entry(1, index, EntryType.NORMAL, new byte[ENTRY_BYTES]))
@@ -117,7 +144,7 @@ class LargeEntriesTest {
     return new RaftCore(
         RaftConfig.of(1),
         new SplittableRandom(1),
-        new RestoredState(new HardState(1, 0, count + 1), begin, entries, count + 1));
+        new RestoredState(new HardState(1, 0, committed + 1), begin, entries, applied + 1));
   }
 
   private static RaftCore leaderWithEntries(int count) {
