@@ -71,7 +71,23 @@ record Bootstrap(
       RestoredState restored,
       HistoryId history,
       int foundingFormat,
-      List<String> repairs) {}
+      List<String> repairs) {
+
+    /** What a running member keeps: the entries would take heap long after they are applied. */
+    Start withoutEntries() {
+      return new Start(
+          wal,
+          store,
+          facts,
+          memberId,
+          clusterId,
+          etcdRelease,
+          RestoredState.NOTHING,
+          history,
+          foundingFormat,
+          repairs);
+    }
+  }
 
   /**
    * Opens the log and the store; creates the log if there is none.

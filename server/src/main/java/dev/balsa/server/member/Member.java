@@ -3,6 +3,7 @@ package dev.balsa.server.member;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.raft.RaftConfig;
+import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.raft.node.RaftNode;
 import dev.balsa.server.member.health.HealthBoard;
@@ -133,7 +134,7 @@ public final class Member implements AutoCloseable {
       KvState state = KvState.load(start, location, config, environment, leaseProposer);
       member = new Member(config, environment, metrics, network, ownCommands, start, state);
       leaseProposer.connect(member.writes);
-      member.startNode(config, environment, metrics, periodicTasks);
+      member.startNode(config, environment, metrics, periodicTasks, start.restored());
       return member;
     } catch (Throwable e) {
       HeapProbe.awaitRoomAfter(e);
@@ -154,7 +155,7 @@ public final class Member implements AutoCloseable {
       OwnCommandListener ownCommands,
       Bootstrap.Start start,
       KvState state) {
-    this.start = start;
+    this.start = start.withoutEntries();
     heap =
         new HeapMeter(
             config.heap(), state.store(), state.leases()::heapBytes, state.watchers()::heapBytes);
@@ -162,7 +163,7 @@ public final class Member implements AutoCloseable {
     machine =
         new KvStateMachine(
             state, config, heap, environment, metrics, this::fail, this::snapshotFailed);
-    node = buildNode(config.node(), state.etcdMode(), environment);
+    node = buildNode(config.node(), state.etcdMode(), environment, start.restored());
     metrics.disk.walWriteBytes.from(node::walBytesWritten);
     cluster =
         new LocalClusterView(
@@ -252,7 +253,8 @@ public final class Member implements AutoCloseable {
       MemberConfig config,
       Environment environment,
       Metrics metrics,
-      PeriodicTask.Factory periodicTasks) {
+      PeriodicTask.Factory periodicTasks,
+      RestoredState restored) {
     String version = config.clusterVersion();
     List<PeriodicTask> tasks =
         new ArrayList<>(periodicTasks.of(api, peers, version, config.node(), environment.clock()));
@@ -293,7 +295,7 @@ public final class Member implements AutoCloseable {
             new HistoryGuard(
                 start.history(),
                 core,
-                start.restored(),
+                restored,
                 peers,
                 damage.snapshots(),
                 random,
@@ -311,7 +313,7 @@ public final class Member implements AutoCloseable {
   }
 
   private RaftNode<CommandOutcome, View> buildNode(
-      NodeConfig config, EtcdMode etcdMode, Environment environment) {
+      NodeConfig config, EtcdMode etcdMode, Environment environment, RestoredState restored) {
     RaftConfig raft =
         RaftConfig.builder(start.memberId())
             .electionTicks(config.electionTicks())
@@ -332,7 +334,7 @@ public final class Member implements AutoCloseable {
         .checkpoints(config.snapshotCount(), config.snapshotCatchupEntries())
         .maxPending(config.maxPendingRequests(), config.maxPendingBytes())
         .shortFirstElection(config.shortFirstElection())
-        .build(start.wal(), start.restored());
+        .build(start.wal(), restored);
   }
 
   /**
