@@ -52,7 +52,7 @@ public final class EmbeddedMember {
   /** Null unless the application wants the member to run, and it has run before. */
   private volatile MemberSupervisor supervisor;
 
-  /** The last server whose failure has been recorded. */
+  /** {@link #server} once its failure has been recorded. Ends with it, because it holds a store. */
   private volatile BalsaServer recorded;
 
   /** Whether the supervisor has started {@link #server}. Guarded by this. */
@@ -396,6 +396,7 @@ public final class EmbeddedMember {
       } finally {
         if (server.hasEnded()) { // otherwise the next stop or start closes it
           server = null;
+          recorded = null;
           if (!states.isClosed()) { // for a next start, a store on the heap is copied
             storage.release();
           }
@@ -423,6 +424,7 @@ public final class EmbeddedMember {
     if (server != null) {
       BalsaServer gone = server;
       server = null;
+      recorded = null;
       gone.abort(storage::crash);
     }
   }

@@ -15,6 +15,7 @@ import dev.balsa.programs.Ports;
 import dev.balsa.raft.node.Agent;
 import dev.balsa.server.platform.env.Environment;
 import java.io.Closeable;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +73,22 @@ class RestartTest {
       assertEquals(EmbeddedState.RUNNING, states.next().state());
       balsa.member(0).start(); // as a listener does that restarts the member after a delay
       assertThrows(IllegalStateException.class, balsa.member(0)::start);
+    }
+  }
+
+  /** It holds a whole key index, and the next start needs room for another. */
+  @Test
+  void aMemberThatHasStartedAgainKeepsNothingOfTheServerThatFailed() throws Exception {
+    try (EmbeddedBalsa balsa = builder().start()) {
+      WeakReference<?> failed = new WeakReference<>(balsa.member(0).memberApi());
+      StateLog states = new StateLog(balsa);
+      failInTheBackground(balsa);
+      states.await(EmbeddedState.FAILED);
+      states.await(EmbeddedState.RUNNING);
+      while (failed.get() != null) {
+        assertFalse(Thread.interrupted(), "the failed server is still reachable");
+        System.gc();
+      }
     }
   }
 
