@@ -33,6 +33,7 @@ final class KeyIndex {
   private long entries;
   private long liveSum;
   private long heapBytes;
+  private long replacedBytes;
   private final Attachments attachments;
 
   /** An empty index that does not cache the keys of leases. */
@@ -92,6 +93,11 @@ final class KeyIndex {
   /** The heap that the current tree takes, without its {@link #attachments}. */
   long heapBytes() {
     return heapBytes;
+  }
+
+  /** The total size of the leaves that were replaced so far, which snapshots may still hold. */
+  long replacedBytes() {
+    return replacedBytes;
   }
 
   Attachments attachments() {
@@ -237,7 +243,10 @@ final class KeyIndex {
     if (removed.get(0) instanceof IndexLeaf) {
       List<IndexLeaf> before = leavesOf(removed);
       List<IndexLeaf> after = leavesOf(added);
-      before.forEach(leaf -> heapBytes -= leaf.heapBytes());
+      for (IndexLeaf leaf : before) {
+        heapBytes -= leaf.heapBytes();
+        replacedBytes += leaf.sizeBytes();
+      }
       after.forEach(leaf -> heapBytes += leaf.heapBytes());
       attachments.replaced(before, after);
     }

@@ -200,6 +200,11 @@ public final class Store implements AutoCloseable {
     return contents.writer.revision();
   }
 
+  /** Grows by the bytes of the index that a change copies; earlier views keep the originals. */
+  public long copiedIndexBytes() {
+    return contents.index.replacedBytes();
+  }
+
   // ---- Apply thread: leases.
 
   /**

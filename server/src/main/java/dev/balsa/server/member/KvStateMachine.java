@@ -66,6 +66,12 @@ final class KvStateMachine
 
   private static final int DELETION_BYTES = 64;
 
+  /**
+   * The most of the key index that one batch of the store may copy. Readers keep the originals
+   * until it is published, and a long key can cause a copy of thirty times its length.
+   */
+  private static final long MAX_COPIED_BYTES = 512 << 10;
+
   private final KvState state;
   private final Store store;
   private final WatchHub watchers;
@@ -132,9 +138,11 @@ final class KvStateMachine
 
   @Override
   public void apply(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
+    boolean hasPeers = state.cluster().snapshot().members().size() > 1;
+    heap.requireRoom(clock.nanoTime(), hasPeers);
     for (int from = 0; from < batch.size(); ) {
       from += applySome(batch.subList(from, batch.size()), results);
-      heap.requireRoom(clock.nanoTime());
+      heap.requireRoom(clock.nanoTime(), hasPeers);
     }
   }
 
@@ -142,7 +150,11 @@ final class KvStateMachine
   private int applySome(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
     store.beginBatch();
     int count = 0;
-    for (long deletedBytes = 0; count < batch.size() && deletedBytes < MAX_DELETED_BYTES; ) {
+    long deletedBytes = 0;
+    long copyLimit = store.copiedIndexBytes() + MAX_COPIED_BYTES;
+    while (count < batch.size()
+        && deletedBytes < MAX_DELETED_BYTES
+        && store.copiedIndexBytes() < copyLimit) {
       Entry entry = batch.get(count++);
       if (entry.type() != EntryType.NORMAL) {
         MembershipApplier.Result result = membership.apply(entry);

@@ -16,6 +16,9 @@ public final class HeapMeter implements Applier.DeletionCheck {
 
   private static final long MINUTE_NANOS = 60_000_000_000L;
 
+  /** Small, because a step copies a leaf of the index for each key, and the heap is nearly full. */
+  private static final int COMPACTION_STEP = 32;
+
   private final HeapShare share;
   private final HeapHeadroom headroom;
   private final Store store;
@@ -61,7 +64,7 @@ public final class HeapMeter implements Applier.DeletionCheck {
    *
    * @throws HeapShare.TooSmallException if that is not enough
    */
-  public void requireRoom(long nowNanos) {
+  public void requireRoom(long nowNanos, boolean hasPeers) {
     long current = Math.floorDiv(nowNanos, MINUTE_NANOS);
     if (current != minute) {
       earlierBytes = current == minute + 1 ? minuteBytes : storeBytes();
@@ -69,13 +72,13 @@ public final class HeapMeter implements Applier.DeletionCheck {
       minute = current;
     }
     update();
-    if (headroom.holds(storeBytes(), storeBytes() - earlierBytes)) {
+    if (headroom.holds(storeBytes(), storeBytes() - earlierBytes, hasPeers)) {
       return;
     }
-    while (store.compactStep(1_000) > 0) {
+    while (store.compactStep(COMPACTION_STEP) > 0) {
       update();
     }
-    if (!headroom.holds(storeBytes(), storeBytes() - earlierBytes)) {
+    if (!headroom.holds(storeBytes(), storeBytes() - earlierBytes, hasPeers)) {
       throw HeapShare.tooSmall(storeBytes());
     }
   }

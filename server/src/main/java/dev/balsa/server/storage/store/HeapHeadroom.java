@@ -16,7 +16,10 @@ public final class HeapHeadroom {
   private static final long MAX_FREE_BYTES = 32 << 20;
   private static final int BLOCK_BYTES = 64 << 10;
 
-  /** The log entries that a leader sends ahead, and their copies while they are received. */
+  /** What a leader sends ahead whatever the heap, and the leaves that one transaction may copy. */
+  private static final long FROM_PEERS_BYTES = 12 << 20;
+
+  /** The log entries that wait to be applied, and their copies while they are received. */
   private static final long MAX_BACKLOG_BYTES = 128 << 20;
 
   private final HeapShare share;
@@ -25,6 +28,8 @@ public final class HeapHeadroom {
 
   /** The size of the store at which the heap last had room. */
   private long checkedBytes;
+
+  private boolean hadRoom;
 
   /**
    * @param storeBytes what the store takes already
@@ -45,18 +50,22 @@ public final class HeapHeadroom {
    *
    * @param recentBytes how much it has grown in the last minute or two. If that is more than the
    *     replay of the log at a start can add, as much again may arrive at any moment
+   * @param hasPeers whether others decide what it has to apply. Such a member is checked before it
+   *     grows at all, or each restart would bring it a little closer to a full heap
    */
-  public boolean holds(long storeBytes, long recentBytes) {
+  public boolean holds(long storeBytes, long recentBytes, boolean hasPeers) {
     long backlog =
         recentBytes > share.heapBytes() / 4 ? Math.min(recentBytes, MAX_BACKLOG_BYTES) : 0;
     checkedBytes = Math.min(checkedBytes, storeBytes);
+    boolean isChecked = (hadRoom || !hasPeers) && storeBytes < checkedBytes + freeBytes / 4;
     if (storeBytes > share.heapBytes()) {
       return false;
-    } else if (storeBytes <= share.ceilingBytes() || storeBytes < checkedBytes + freeBytes / 4) {
+    } else if (storeBytes <= share.ceilingBytes() || isChecked) {
       return true;
-    } else if (!isFree.test(freeBytes + backlog)) {
+    } else if (!isFree.test(freeBytes + Math.max(backlog, hasPeers ? FROM_PEERS_BYTES : 0))) {
       return false;
     }
+    hadRoom = true;
     checkedBytes = storeBytes;
     return true;
   }

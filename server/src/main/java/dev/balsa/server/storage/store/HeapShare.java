@@ -91,7 +91,7 @@ public record HeapShare(long bytes, long ceilingBytes, long heapBytes) {
   Consumer<HeapUsage> loadCheck(long currentBytes) {
     HeapHeadroom headroom = new HeapHeadroom(this, currentBytes);
     return usage -> {
-      if (!headroom.holds(currentBytes + bytesOf(usage), 0)) {
+      if (!headroom.holds(currentBytes + bytesOf(usage), 0, false)) {
         throw tooSmall(bytesOf(usage));
       }
     };

@@ -30,19 +30,19 @@ class HeapShareTest {
   @Test
   void aStoreBeyondTheCeilingIsKeptUntilItGrowsInAFullHeap() {
     HeapShare share = HeapShare.of(0, 256 * MIB);
-    assertTrue(new HeapHeadroom(share, 0, bytes -> true).holds(220 * MIB, 0));
-    assertTrue(new HeapHeadroom(share, 0, bytes -> false).holds(share.ceilingBytes(), 0));
+    assertTrue(new HeapHeadroom(share, 0, bytes -> true).holds(220 * MIB, 0, false));
+    assertTrue(new HeapHeadroom(share, 0, bytes -> false).holds(share.ceilingBytes(), 0, false));
     HeapHeadroom full = new HeapHeadroom(share, 220 * MIB, bytes -> false);
-    assertTrue(full.holds(221 * MIB, 0));
-    assertFalse(full.holds(225 * MIB, 0));
+    assertTrue(full.holds(221 * MIB, 0, false));
+    assertFalse(full.holds(225 * MIB, 0, false));
   }
 
   @Test
   void aStoreThatGrowsFastNeedsRoomForTheEntriesUnderWay() {
     HeapHeadroom headroom =
         new HeapHeadroom(HeapShare.of(0, 256 * MIB), 0, bytes -> bytes < 50 * MIB);
-    assertTrue(headroom.holds(150 * MIB, 40 * MIB));
-    assertFalse(headroom.holds(160 * MIB, 100 * MIB));
+    assertTrue(headroom.holds(150 * MIB, 40 * MIB, false));
+    assertFalse(headroom.holds(160 * MIB, 100 * MIB, false));
   }
 
   @Test
@@ -56,5 +56,13 @@ class HeapShareTest {
         assertThrows(ConfigException.class, () -> HeapShare.of(512 * MIB, 256 * MIB));
     assertTrue(refused.getMessage().contains("has only 256 MiB"), refused.getMessage());
     assertEquals(HeapShare.UNLIMITED, HeapShare.of(-1, 256 * MIB));
+  }
+
+  @Test
+  void aMemberWithPeersNeedsRoomForWhatTheySendBeforeItAppliesAnything() {
+    HeapShare share = HeapShare.of(0, 64 * MIB);
+    HeapHeadroom restarted = new HeapHeadroom(share, 30 * MIB, bytes -> bytes < 10 * MIB);
+    assertFalse(restarted.holds(30 * MIB, 0, true));
+    assertTrue(restarted.holds(32 * MIB, 0, false), "alone, it refuses the writes itself");
   }
 }
