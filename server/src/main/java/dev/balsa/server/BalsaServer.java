@@ -13,6 +13,7 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.node.Replica;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
+import dev.balsa.server.platform.errors.Causes;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
@@ -288,6 +289,10 @@ public final class BalsaServer implements AutoCloseable {
       logRemoval(cause);
     } else if (DataDamagedException.in(cause).isPresent()) {
       LOG.error("stopping this member: its data are damaged", cause);
+    } else if (Causes.isFullHeap(cause)) {
+      LOG.error(
+          "stopping this member: the Java heap is too small; raise -Xmx (acknowledged writes are safe)",
+          cause);
     } else {
       LOG.error("fatal error; stopping member (acknowledged writes are safe)", cause);
     }

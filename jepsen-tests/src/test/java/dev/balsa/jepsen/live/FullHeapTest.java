@@ -61,6 +61,7 @@ class FullHeapTest {
 
   private static final Duration DAY = Duration.ofDays(1);
   private static final Duration SESSION = Duration.ofSeconds(60);
+  private static final String LARGE_VALUE = "v".repeat(1 << 20);
   private static final int PUTS_PER_TXN = 100;
 
   enum Filler {
@@ -120,9 +121,7 @@ class FullHeapTest {
     start(SERVER, "-Xmx1g");
     try (ServerProcess learner = smallLearner("early")) {
       learner.awaitReady();
-      for (int i = 0; i < 1_300; i++) {
-        putLongKeys().await();
-      }
+      burst(800, n -> putLongKeys());
       assertTrue(learner.awaitExit(120), learner.log());
       saysItIsTooSmall(learner.log());
     }
@@ -138,6 +137,31 @@ class FullHeapTest {
       saysItIsTooSmall(learner.log());
       assertTrue(learner.isAlive());
     }
+  }
+
+  @Test
+  void aSmallLearnerFollowsABurstOfLargeValuesAndRestartsAfterACrash() throws Exception {
+    start(SERVER, "-Xmx1g");
+    try (ServerProcess learner = smallLearner("small")) {
+      learner.awaitReady();
+      burst(200, n -> client.kv().put("k/" + n, LARGE_VALUE));
+      assertTrue(learner.isAlive(), learner.log());
+      learner.kill();
+      learner.start();
+      assertFalse(learner.log().contains("OutOfMemoryError"), learner.log());
+    }
+  }
+
+  @Test
+  void aServerThatRunsOutOfHeapSaysWhatToDoAndKeepsItsData() throws Exception {
+    start(SERVER, "-Xmx1g");
+    burst(60, n -> client.kv().put("k/" + n, LARGE_VALUE));
+    server.kill();
+    stop();
+    String log = assertThrows(IOException.class, () -> start(SERVER, "-Xmx48m")).getMessage();
+    assertTrue(log.contains("the Java heap is too small: raise -Xmx"), log);
+    start(SERVER, "-Xmx256m");
+    assertEquals(60, keyCount());
   }
 
   /** A start first reads the log since the last checkpoint, which has to fit, too. */
@@ -198,7 +222,7 @@ class FullHeapTest {
             ports[1],
             flags,
             null,
-            Map.of("BALSA_JAVA_OPTS", "-Xmx128m"));
+            Map.of("BALSA_JAVA_OPTS", HEAP));
     learner.launch();
     return learner;
   }
@@ -231,6 +255,9 @@ class FullHeapTest {
     server.kill();
     server.start();
     assertEquals(keys, keyCount());
+    double restarted = (liveBytes() - idleBytes) / metric("balsa_heap_used_bytes");
+    System.out.printf("%s: after a restart, measured %.2f of the count%n", filler, restarted);
+    assertTrue(restarted < 1.25, "the log that was read at the start is released");
     free();
     eventually(() -> putLongKeys());
     assertTrue(server.isAlive(), server.log());
@@ -273,6 +300,13 @@ class FullHeapTest {
       List<Reply<?>> round = IntStream.range(0, perRound).mapToObj(request).toList();
       round.forEach(reply -> reply.handle((result, failure) -> null).join());
       round.forEach(Reply::await);
+    }
+  }
+
+  /** Sends so many requests, twenty at a time. */
+  private static void burst(int count, IntFunction<Reply<?>> request) {
+    for (int from = 0; from < count; from += 20) {
+      IntStream.range(from, from + 20).mapToObj(request).toList().forEach(Reply::await);
     }
   }
 

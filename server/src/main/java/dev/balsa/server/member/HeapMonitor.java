@@ -29,6 +29,9 @@ final class HeapMonitor implements PeriodicTask {
 
   private static final int CLEAR_PERCENT = 95;
 
+  /** What is left of {@code -Xmx64m} with any collector; some do not count a survivor space. */
+  private static final long MIN_HEAP_BYTES = 56 << 20;
+
   private final LocalClusterView cluster;
   private final HeapMeter meter;
   private final HeapGuard guard;
@@ -47,6 +50,12 @@ final class HeapMonitor implements PeriodicTask {
     this.guard = guard;
     this.reports = reports;
     this.nextNanos = nowNanos;
+    if (meter.share().heapBytes() < MIN_HEAP_BYTES) {
+      LOG.warn(
+          "the Java heap is too small for a member, which may run out of memory under load: raise -Xmx to 64m or more",
+          "heap",
+          HeapShare.text(meter.share().heapBytes()));
+    }
   }
 
   @Override

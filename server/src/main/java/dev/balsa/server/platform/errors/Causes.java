@@ -36,6 +36,8 @@ public final class Causes {
     if (isDeniedUnsafe(failure)) {
       return "the JVM denies the use of sun.misc.Unsafe, which a library needs: start Java with"
           + " --sun-misc-unsafe-memory-access=allow";
+    } else if (isFullHeap(failure)) {
+      return failure + ": the Java heap is too small; raise -Xmx";
     } else if (failure instanceof IOException file) {
       return FileErrors.say(file);
     }
@@ -47,6 +49,13 @@ public final class Causes {
             || failure instanceof ReflectiveOperationException
             || failure instanceof UnsupportedOperationException;
     return needsType ? failure.toString() : failure.getMessage();
+  }
+
+  /** Whether the heap has run out, and not another kind of memory, or the threads. */
+  public static boolean isFullHeap(Throwable failure) {
+    String message = failure instanceof OutOfMemoryError ? failure.getMessage() : null;
+    return message != null
+        && (message.startsWith("Java heap space") || message.startsWith("GC overhead limit"));
   }
 
   private static boolean isDeniedUnsafe(Throwable failure) {

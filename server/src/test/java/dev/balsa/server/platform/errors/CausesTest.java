@@ -46,6 +46,16 @@ class CausesTest {
   }
 
   @Test
+  void onlyAFullHeapGetsTheAdviceToRaiseIt() {
+    assertEquals(
+        "java.lang.OutOfMemoryError: Java heap space: the Java heap is too small; raise -Xmx",
+        Causes.describe(new OutOfMemoryError("Java heap space")));
+    assertEquals(
+        "java.lang.OutOfMemoryError: Metaspace",
+        Causes.describe(new OutOfMemoryError("Metaspace")));
+  }
+
+  @Test
   void causesThatFormACycleEnd() {
     Throwable first = new IOException("one");
     first.initCause(new IOException("two", first));
