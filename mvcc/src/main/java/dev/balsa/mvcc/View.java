@@ -225,6 +225,13 @@ public final class View {
     return attachments.keysOf(id);
   }
 
+  /** The lease of a key, or 0, without reading its value. It may be newer than this view. */
+  public long leaseOf(byte[] key) {
+    IndexEntry entry = index().find(key);
+    LeaseKeys lease = entry == null ? null : entry.lease();
+    return lease == null ? 0 : lease.leaseId;
+  }
+
   /** The heap that the store took when this view was published. */
   public HeapUsage heapUsage() {
     return heapUsage;

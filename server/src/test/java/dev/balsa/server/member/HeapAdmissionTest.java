@@ -93,6 +93,17 @@ class HeapAdmissionTest {
   }
 
   @Test
+  void aCounterThatKeepsItsLeaseDoesNotUseTheReserveOfLocks() throws Exception {
+    start(SMALL);
+    assertNull(error(CommandKind.LEASE_GRANT, grant(0xabc, 60)));
+    assertNull(error(CommandKind.PUT, leased("calls#/0", 0xabc)));
+    fill();
+    fillWithShortKeys();
+    PutRequest addition = leased("calls#/0", 0).toBuilder().setIgnoreLease(true).build();
+    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.TXN, txn(addition)));
+  }
+
+  @Test
   void writesResumeAfterADeletionAndACompactionAtItsRevision() throws Exception {
     compactForSpace(SpaceCompaction.NEVER);
     start(SMALL);

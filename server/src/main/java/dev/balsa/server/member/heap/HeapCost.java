@@ -118,7 +118,7 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
     if (op instanceof Op.Put put) {
       return new HeapCost(
           PUT_BYTES + 2L * put.key().length,
-          isOfLock(put) ? Priority.LOCK : Priority.ORDINARY,
+          isOfLock(put, view) ? Priority.LOCK : Priority.ORDINARY,
           0,
           put.lease() == 0 ? 0 : view.revocationHeapBytes(put.lease()));
     } else if (op instanceof Op.Txn txn) {
@@ -156,10 +156,10 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
 
   /**
    * Whether a put is that of a lock or an election. etcd's recipes name the key {@code name/lease}
-   * with the lease in hex; Balsa's client may append a hyphen and a number. A proclamation that
-   * keeps the lease does not tell it, so any number counts.
+   * with the lease in hex; Balsa's client may append a hyphen and a number. A proclamation keeps
+   * the lease of its key; if this member does not know that yet, any number counts.
    */
-  private static boolean isOfLock(Op.Put put) {
+  private static boolean isOfLock(Op.Put put, View view) {
     if (put.lease() == 0 && !put.ignoreLease()) {
       return false;
     }
@@ -172,10 +172,11 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
       return false;
     }
     String last = new String(key, start, key.length - start, StandardCharsets.ISO_8859_1);
-    if (put.ignoreLease()) {
+    long leaseId = put.ignoreLease() ? view.leaseOf(key) : put.lease();
+    if (leaseId == 0) {
       return !last.isEmpty() && last.chars().allMatch(c -> Character.digit(c, 16) >= 0);
     }
-    String lease = Long.toHexString(put.lease());
+    String lease = Long.toHexString(leaseId);
     return last.equals(lease) || last.startsWith(lease + "-");
   }
 }
