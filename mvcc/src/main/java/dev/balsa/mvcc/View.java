@@ -7,6 +7,7 @@ import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -225,11 +226,17 @@ public final class View {
     return attachments.keysOf(id);
   }
 
-  /** The lease of a key, or 0, without reading its value. It may be newer than this view. */
-  public long leaseOf(byte[] key) {
+  /**
+   * The lease of a key, or 0, without reading its value. It may be newer than this view. Empty if
+   * the key does not exist.
+   */
+  public OptionalLong leaseOf(byte[] key) {
     IndexEntry entry = index().find(key);
-    LeaseKeys lease = entry == null ? null : entry.lease();
-    return lease == null ? 0 : lease.leaseId;
+    if (entry == null || !entry.history().isLive()) {
+      return OptionalLong.empty();
+    }
+    LeaseKeys lease = entry.lease();
+    return OptionalLong.of(lease == null ? 0 : lease.leaseId);
   }
 
   /** The heap that the store took when this view was published. */

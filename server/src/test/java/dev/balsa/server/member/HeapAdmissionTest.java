@@ -30,6 +30,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member keeps to its share of the heap, and to those of the other voters. */
 class HeapAdmissionTest {
@@ -92,11 +93,12 @@ class HeapAdmissionTest {
         error(CommandKind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(0xabc).build()));
   }
 
-  @Test
-  void aCounterThatKeepsItsLeaseDoesNotUseTheReserveOfLocks() throws Exception {
+  @ParameterizedTest
+  @ValueSource(longs = {0xabc, 0})
+  void aCounterThatKeepsItsLeaseOrHasNoneDoesNotUseTheReserveOfLocks(long lease) throws Exception {
     start(SMALL);
     assertNull(error(CommandKind.LEASE_GRANT, grant(0xabc, 60)));
-    assertNull(error(CommandKind.PUT, leased("calls#/0", 0xabc)));
+    assertNull(error(CommandKind.PUT, leased("calls#/0", lease)));
     fill();
     fillWithShortKeys();
     PutRequest addition = leased("calls#/0", 0).toBuilder().setIgnoreLease(true).build();

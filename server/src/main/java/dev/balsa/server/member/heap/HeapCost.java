@@ -11,6 +11,7 @@ import dev.balsa.server.state.apply.RequestParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * What a request may take of the heap. A transaction counts with the worse of its branches.
@@ -157,7 +158,7 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
   /**
    * Whether a put is that of a lock or an election. etcd's recipes name the key {@code name/lease}
    * with the lease in hex; Balsa's client may append a hyphen and a number. A proclamation keeps
-   * the lease of its key; if this member does not know that yet, any number counts.
+   * the lease of its key; if this member does not have the key yet, any number counts.
    */
   private static boolean isOfLock(Op.Put put, View view) {
     if (put.lease() == 0 && !put.ignoreLease()) {
@@ -172,11 +173,11 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
       return false;
     }
     String last = new String(key, start, key.length - start, StandardCharsets.ISO_8859_1);
-    long leaseId = put.ignoreLease() ? view.leaseOf(key) : put.lease();
-    if (leaseId == 0) {
+    OptionalLong leaseId = put.ignoreLease() ? view.leaseOf(key) : OptionalLong.of(put.lease());
+    if (leaseId.isEmpty()) {
       return !last.isEmpty() && last.chars().allMatch(c -> Character.digit(c, 16) >= 0);
     }
-    String lease = Long.toHexString(leaseId);
-    return last.equals(lease) || last.startsWith(lease + "-");
+    String lease = Long.toHexString(leaseId.getAsLong());
+    return leaseId.getAsLong() != 0 && (last.equals(lease) || last.startsWith(lease + "-"));
   }
 }
