@@ -152,6 +152,9 @@ final class CheckpointFlow {
       inbox.post(new NodeInbox.Event.StoreFlushed(mark));
     } catch (RuntimeException e) {
       onFailure.accept(e); // a store that cannot write must not continue
+    } catch (Error e) {
+      onFailure.accept(e); // or applying would wait for this checkpoint for ever
+      throw e; // the environment may supervise its tasks
     }
   }
 

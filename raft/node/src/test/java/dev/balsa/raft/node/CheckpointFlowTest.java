@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.raft.Members;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CheckpointFlowTest {
@@ -93,6 +96,26 @@ class CheckpointFlowTest {
     flow.overtaken(150);
     assertFalse(flow.blocksApplying());
     assertEquals(1, wakeUps);
+  }
+
+  @Test
+  void aCheckpointThatEndsWithAnErrorStopsTheNodeInsteadOfBlockingItForEver() {
+    Error error = new OutOfMemoryError("Java heap space");
+    List<Throwable> failures = new ArrayList<>();
+    CheckpointFlow failing =
+        new CheckpointFlow(
+            () -> {
+              throw error;
+            },
+            environment,
+            inbox,
+            new CheckpointFlow.Limits(EVERY_ENTRIES, Long.MAX_VALUE, MAX_REPLAY_BYTES),
+            new CheckpointFlow.Replayed(0, 0),
+            () -> {},
+            failures::add);
+    failing.start(new NodeInbox.Event.CheckpointDue(100, 1), SELF);
+    assertThrows(OutOfMemoryError.class, environment::runBackground);
+    assertEquals(List.of(error), failures);
   }
 
   private long due() {
