@@ -126,8 +126,7 @@ final class PeerPortOpener implements AutoCloseable {
 
   /** Closes the connections of a member that did not finish its start. */
   void closeConnections() {
-    etcd.close();
-    transport.close();
+    CloseSteps.runAll(etcd::close, transport::close);
   }
 
   /** Returns the transport for connections to and from Balsa members. */

@@ -6,6 +6,7 @@ import dev.balsa.raft.node.Agent;
 import dev.balsa.raft.node.AgentHandle;
 import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
 import dev.balsa.server.platform.env.SocketFiles;
 import io.grpc.ManagedChannel;
@@ -26,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
  * The event loops that serve the connections between members, in both directions.
@@ -50,8 +52,10 @@ public final class PeerEventLoops implements AutoCloseable {
   /** The host name for a Unix domain socket whose URL names none. */
   private static final String DEFAULT_SOCKET_HOST = "localhost";
 
-  private final EventLoopGroup messages = group("balsa-peer");
-  private final EventLoopGroup copies = group("balsa-peer-copies");
+  private final EventLoopGroup messages;
+  private final EventLoopGroup copies;
+
+  /** Created first, because it holds no descriptors that a failure would leave open. */
   private final EventLoopGroup inProcess = NettyEventLoops.inProcess("balsa-peer-reverse");
 
   private final PeerTls tls;
@@ -61,7 +65,19 @@ public final class PeerEventLoops implements AutoCloseable {
 
   /** Starts no thread yet. */
   public PeerEventLoops(PeerTls tls) {
+    this(tls, name -> NettyEventLoops.group(1, name));
+  }
+
+  PeerEventLoops(PeerTls tls, Function<String, EventLoopGroup> groups) {
     this.tls = tls;
+    messages = groups.apply("balsa-peer");
+    try {
+      copies = groups.apply("balsa-peer-copies");
+    } catch (RuntimeException | Error e) {
+      HeapProbe.awaitRoomAfter(e);
+      Future<?> unused = messages.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
+      throw e;
+    }
   }
 
   /** The TLS context for calls to https addresses. */
@@ -83,11 +99,6 @@ public final class PeerEventLoops implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** An event loop group with one thread, which starts with its first task. */
-  private EventLoopGroup group(String name) {
-    return NettyEventLoops.group(1, name);
   }
 
   /** The thread for all message streams and all incoming calls. */
