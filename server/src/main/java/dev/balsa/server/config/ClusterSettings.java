@@ -56,10 +56,7 @@ public final class ClusterSettings {
 
   public static final Setting<Boolean> PRE_VOTE =
       Setting.of(
-          "pre-vote",
-          ValueTypes.bool(),
-          "true",
-          "Use Raft's pre-vote, so that a rejoining member disrupts no leader.");
+          "pre-vote", ValueTypes.bool(), "true", "Has no effect: Raft's pre-vote is always on.");
 
   public static final Setting<Long> MAX_LEARNERS =
       Setting.of(
