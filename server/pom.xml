@@ -646,6 +646,7 @@
               <targetTests>
                 <param>dev.balsa.server.member.damage.DamagePolicy*Test</param>
                 <param>dev.balsa.server.member.damage.HashVerdictTest</param>
+                <param>dev.balsa.server.member.damage.TieDeclarationTest</param>
                 <param>dev.balsa.server.member.membership.*Policy*Test</param>
                 <param>dev.balsa.server.member.membership.ReconfigurationCheckTest</param>
                 <param>dev.balsa.server.cluster.join.RemovalPolicyTest</param>

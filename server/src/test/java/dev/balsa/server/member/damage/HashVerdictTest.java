@@ -212,6 +212,12 @@ class HashVerdictTest {
     }
   }
 
+  @Test
+  void theOtherMembersStillAgreeWhenOneIsIsolated() {
+    assertEquals(
+        List.of(List.of(2L, 3L), List.of(1L)), tally("WRR+").isolating(List.of(1L)).groups());
+  }
+
   /** Here a small letter is a member with a lower revision. */
   @Test
   void inNoStateDoSnapshotsEraseAVersionEvenIfAllFollowersAreOfferedOneAtOnce() {

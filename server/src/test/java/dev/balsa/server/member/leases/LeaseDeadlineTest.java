@@ -242,6 +242,12 @@ class LeaseDeadlineTest {
     assertEquals(List.of(0L), renewed);
   }
 
+  @Test
+  void aLeaseCanBeRenewedOnAnotherThreadAfterACheckOfItsTime() {
+    assertFalse(tracker.isOver(1, START));
+    assertEquals(10, renewOnAnotherThread());
+  }
+
   private long renewOnAnotherThread() {
     return CompletableFuture.supplyAsync(
             () -> tracker.renewNow(1, new At(START)), task -> new Thread(task).start())
