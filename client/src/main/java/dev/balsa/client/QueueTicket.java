@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.env.Recovery;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -320,7 +321,21 @@ final class QueueTicket implements QueueWatches.Monitored {
   /** A loss that is still on its way to a callback thread is not hidden by a cancellation. */
   private void endLost() {
     if (loss == null && lease.loss() == null && !lost.isDone()) {
-      lost.cancel(false);
+      lost.completeExceptionally(new GivenUp());
+    }
+  }
+
+  /** Cancels {@link #lost} at every release, and so has no costly stack trace. */
+  private static final class GivenUp extends CancellationException {
+    private static final long serialVersionUID = 1;
+
+    GivenUp() {
+      super("given up by its owner");
+    }
+
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+      return this;
     }
   }
 
