@@ -8,9 +8,12 @@ import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NettyEventLoops;
+import dev.balsa.server.platform.env.PortSockets;
 import dev.balsa.server.platform.env.SocketFiles;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -58,6 +61,7 @@ public final class PeerEventLoops implements AutoCloseable {
   /** Created first, because it holds no descriptors that a failure would leave open. */
   private final EventLoopGroup inProcess = NettyEventLoops.inProcess("balsa-peer-reverse");
 
+  private final PortSockets sockets = new PortSockets();
   private final PeerTls tls;
 
   /** Created for the first call to an https address. */
@@ -116,6 +120,11 @@ public final class PeerEventLoops implements AutoCloseable {
     return inProcess;
   }
 
+  /** Creates the sockets for calls to this kind of address, which end with the loops. */
+  public ChannelFactory<Channel> calling(SocketAddress address) {
+    return sockets.calling(address);
+  }
+
   /** Creates a channel to another member's peer URL; it connects on first use. */
   ManagedChannel open(URI url, EventLoopGroup threads, int connectMillis) {
     return open(url, threads, connectMillis, "");
@@ -130,7 +139,7 @@ public final class PeerEventLoops implements AutoCloseable {
     NettyChannelBuilder builder = file ? toFile(url, socketAddress) : toHost(url);
     builder
         .eventLoopGroup(threads)
-        .channelType(ChannelTypes.calling(socketAddress))
+        .channelFactory(calling(socketAddress))
         .directExecutor()
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .proxyDetector(address -> null)
@@ -196,6 +205,7 @@ public final class PeerEventLoops implements AutoCloseable {
     first.awaitUninterruptibly(800);
     second.awaitUninterruptibly(800);
     third.awaitUninterruptibly(800);
+    sockets.closeLeftovers();
   }
 
   /**

@@ -97,7 +97,7 @@ final class PeerDialer {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loops.messages())
-            .channel(ChannelTypes.calling(address))
+            .channelFactory(loops.calling(address))
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
             .handler(
                 new ChannelInitializer<Channel>() {

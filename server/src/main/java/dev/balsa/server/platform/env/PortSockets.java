@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The listening sockets of a port and their connections. An event loop that dies for lack of memory
- * leaves its sockets open, and a thread that waits for it to close them hangs. Thread-safe.
+ * The listening sockets of a port and their connections, or outgoing ones. An event loop that dies
+ * for lack of memory leaves its sockets open, and a thread that waits for it to close them hangs.
+ * Thread-safe.
  */
 public final class PortSockets {
 
@@ -54,6 +55,30 @@ public final class PortSockets {
         throw e;
       }
     };
+  }
+
+  /** Returns a factory of outgoing connections to this kind of address. */
+  public ChannelFactory<Channel> calling(SocketAddress address) {
+    ChannelFactory<Channel> factory = new ReflectiveChannelFactory<>(ChannelTypes.calling(address));
+    return () -> {
+      Channel connection = factory.newChannel();
+      try {
+        add(connection);
+      } catch (OutOfMemoryError e) {
+        connection.unsafe().closeForcibly();
+        throw e;
+      }
+      return connection;
+    };
+  }
+
+  /** Closes the sockets of event loops that have ended; one may connect during its last turn. */
+  public void closeLeftovers() {
+    for (Channel channel : open) {
+      if (channel.isRegistered() && channel.eventLoop().isTerminated()) {
+        closeDirectly(channel);
+      }
+    }
   }
 
   /** Starts a server. gRPC alone would not say why a socket cannot be created. */

@@ -1,14 +1,55 @@
 package dev.balsa.server.cluster.peer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.platform.env.NettyEventLoops;
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class PeerEventLoopsTest {
+
+  @Test
+  void aConnectionThatIsOpenedWhileTheLoopsEndIsClosed() throws Exception {
+    try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      PeerEventLoops loops = new PeerEventLoops(null);
+      EventLoop loop = loops.messages().next();
+      SocketAddress address = peer.getLocalSocketAddress();
+      Bootstrap late =
+          new Bootstrap()
+              .group(loop)
+              .channelFactory(loops.calling(address))
+              .handler(new ChannelInboundHandlerAdapter());
+      CountDownLatch running = new CountDownLatch(1);
+      loop.execute(
+          () -> {
+            running.countDown();
+            while (!loop.isShuttingDown()) {
+              Thread.onSpinWait();
+            }
+            var unused = late.register().channel().connect(address); // as gRPC does
+          });
+      running.await();
+      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).await(); // close() waits only briefly
+      loops.close();
+      peer.setSoTimeout(10_000);
+      try (Socket connection = peer.accept()) {
+        connection.setSoTimeout(10_000);
+        assertEquals(-1, connection.getInputStream().read());
+      }
+    }
+  }
 
   @Test
   void aLoopIsClosedIfThereIsNoMemoryForTheNextOne() {
