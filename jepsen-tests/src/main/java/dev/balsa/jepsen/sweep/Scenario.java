@@ -197,11 +197,11 @@ enum Scenario {
       super.stop(trial);
     }
 
-    /** A damaged voter may have handed its vote to the receiver, and needs it for its rebuild. */
+    /** A damaged voter may have handed its vote to the receiver. Its files are sound again. */
     @Override
     void beforeRestart(Trial trial) {
       if (trial.hasRecordedDamage()) {
-        join(trial.member, trial.peer); // as its message advises
+        Scratch.delete(trial.member.dataDir().resolve("member/damaged"));
         trial.peer.launch();
       }
     }
