@@ -100,6 +100,11 @@ final class Messages extends Handler {
         .anyMatch(text -> text.contains("yet: this member has stopped because"));
   }
 
+  /** Whether a running member has said that its data are damaged. */
+  boolean reportsDamage() {
+    return warnings.stream().anyMatch(text -> text.contains("has found damage in its data"));
+  }
+
   /** Whether a member stays up so that its data can be saved, as the only voter does. */
   boolean reportsRunningWithDamage() {
     return warnings.stream().anyMatch(text -> text.contains("keeps running despite its damage"));

@@ -200,7 +200,7 @@ enum Scenario {
     /** A damaged voter may have handed its vote to the receiver. Its files are sound again. */
     @Override
     void beforeRestart(Trial trial) {
-      if (trial.hasRecordedDamage()) {
+      if (trial.hasFoundDamage()) {
         Scratch.delete(trial.member.dataDir().resolve("member/damaged"));
         trial.peer.launch();
       }

@@ -291,7 +291,12 @@ final class Trial implements AutoCloseable {
     return member.run().isRunning() || hasRecordedDamage();
   }
 
-  boolean hasRecordedDamage() {
+  /** A member that is stopped before it stops by itself leaves no record of its damage. */
+  boolean hasFoundDamage() {
+    return hasRecordedDamage() || (damage && messages.reportsDamage());
+  }
+
+  private boolean hasRecordedDamage() {
     return damage
         && (messages.reportsWaitForRebuild()
             || Files.exists(member.dataDir().resolve("member/damaged")));

@@ -226,6 +226,15 @@ class SweepTest {
 
   @Test
   @Tag("extended")
+  void aSenderThatHasFoundDamageStartsAgain() throws Exception {
+    check(
+        Scenario.SEND_SNAPSHOT,
+        Variant.STANDALONE,
+        "EIO-once open \\S+/MANIFEST-N .*>RocksBackend.checkpoint");
+  }
+
+  @Test
+  @Tag("extended")
   @Timeout(value = 3, unit = TimeUnit.HOURS)
   void aMemberKeepsItsPromisesWhateverFails() throws Exception {
     try (Sweep all = new Sweep(2 * Runtime.getRuntime().availableProcessors())) {
