@@ -41,7 +41,8 @@ class PeerEventLoopsTest {
             var unused = late.register().channel().connect(address); // as gRPC does
           });
       running.await();
-      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).await(); // close() waits only briefly
+      // The loop has to end first, because close() waits only briefly.
+      assertTrue(loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).await(1, TimeUnit.MINUTES));
       loops.close();
       peer.setSoTimeout(10_000);
       try (Socket connection = peer.accept()) {
