@@ -19,6 +19,7 @@ class ApplicationsTest {
   }
 
   @Test
+  @Tag("extended")
   void aSeedRepeatsExactly() throws InterruptedException {
     assertRepeats(AppSettings.draw(3));
   }

@@ -83,6 +83,7 @@ class LiveTest {
   }
 
   @Test
+  @Tag("extended")
   void aSingleMemberLosesNoAcknowledgedWriteWhenKilledRepeatedly(@TempDir Path directory)
       throws IOException, InterruptedException {
     new Soak(1, 0, 0, KILLS, List.of(LiveWorkload.PUT), List.of(Nemesis.KILL_ALL), WRITERS, 0)
