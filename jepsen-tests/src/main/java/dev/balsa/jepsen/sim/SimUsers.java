@@ -6,6 +6,7 @@ import dev.balsa.api.AuthRoleAddRequest;
 import dev.balsa.api.AuthUserAddRequest;
 import dev.balsa.api.AuthUserGrantRoleRequest;
 import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.auth.AuthConfig;
@@ -66,9 +67,13 @@ final class SimUsers {
             kind,
             request.build().toByteArray(),
             Caller.ANONYMOUS,
-            outcome ->
-                enabled |=
-                    kind == CommandKind.AUTH_ENABLE && !(outcome instanceof CommandOutcome.Failed));
+            outcome -> enabled |= kind == CommandKind.AUTH_ENABLE && showsEnabled(outcome));
+  }
+
+  /** A command that has timed out may have taken effect; its repetition then needs a user. */
+  private static boolean showsEnabled(CommandOutcome outcome) {
+    return !(outcome instanceof CommandOutcome.Failed failed)
+        || failed.error() == EtcdError.USER_EMPTY;
   }
 
   boolean isEnabled() {

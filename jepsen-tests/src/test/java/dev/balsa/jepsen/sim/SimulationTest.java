@@ -73,6 +73,14 @@ class SimulationTest {
 
   @Test
   @Tag("extended")
+  void aRunGoesOnIfAuthenticationWasEnabledByACommandThatTimedOut() {
+    var unused =
+        assertClean(
+            1_683_867_244L, 1, List.of("--features=backups,users", "--mistakes=changed-flags"));
+  }
+
+  @Test
+  @Tag("extended")
   void theOperatorAsksAgainWhenAProcessEndsThatHasHeldItsReadForLong() {
     var unused =
         assertClean(
