@@ -442,12 +442,15 @@ final class Endpoint {
       closed = true;
       state = ConnectivityState.SHUTDOWN;
     }
-    replaced.forEach(this::closeReplaced);
+    replaced.forEach(ManagedChannel::shutdownNow);
     channel.shutdownNow();
   }
 
-  /** Waits until the connection is closed. */
+  /** Waits until all connections are closed, for which gRPC needs the event loops. */
   void awaitClosed(long millis) throws InterruptedException {
+    for (ManagedChannel old : replaced) {
+      boolean ignored = old.awaitTermination(millis, TimeUnit.MILLISECONDS);
+    }
     boolean ignored = channel.awaitTermination(millis, TimeUnit.MILLISECONDS);
   }
 

@@ -340,6 +340,9 @@ final class EndpointPool {
       for (Endpoint each : last) {
         each.awaitClosed(CLOSING_MILLIS);
       }
+      for (Endpoint each : retired) {
+        each.awaitClosed(CLOSING_MILLIS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
