@@ -1,5 +1,7 @@
 package dev.balsa.client.env;
 
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -20,6 +22,25 @@ public final class Recovery {
 
   /** Runs a handler, and blocks for as long as it runs out of memory. Never throws. */
   public static <T> void run(Consumer<T> handler, T argument) {
+    run(handler, argument, PAUSE_NANOS);
+  }
+
+  /**
+   * Takes the way through a full heap once, while there is memory. The JVM needs some to load and
+   * link a class at its first use, so an untried recovery would throw just when it is needed.
+   */
+  static void rehearse() {
+    Iterator<Error> errors = List.<Error>of(new InternalError(new OutOfMemoryError())).iterator();
+    Consumer<Iterator<Error>> throwOnce =
+        left -> {
+          if (left.hasNext()) {
+            throw left.next();
+          }
+        };
+    run(throwOnce, errors, 0);
+  }
+
+  private static <T> void run(Consumer<T> handler, T argument, long pauseNanos) {
     int otherFailures = 0;
     while (true) {
       try {
@@ -27,7 +48,7 @@ public final class Recovery {
         return;
       } catch (Throwable thrown) {
         if (thrown instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) {
-          Waits.forMemory(PAUSE_NANOS);
+          Waits.forMemory(pauseNanos);
         } else if (++otherFailures == MAX_OTHER_FAILURES) {
           log(Recovery.class, "failed to recover from an error", thrown);
           return;

@@ -48,6 +48,7 @@ public class SystemEnvironment implements ClientEnvironment {
 
   @Override
   public Scheduler newScheduler() {
+    Recovery.rehearse();
     return new ThreadScheduler(task -> newThread("balsa-client-timer", task));
   }
 

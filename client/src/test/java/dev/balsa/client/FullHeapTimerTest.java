@@ -1,0 +1,104 @@
+package dev.balsa.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.env.ClientEnvironment;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Without its timer, a client neither renews leases nor replaces a broken connection. */
+class FullHeapTimerTest {
+
+  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  @Test
+  void aPeriodicTaskGoesOnAfterItHasThrown() throws InterruptedException {
+    Semaphore runs = new Semaphore(0);
+    ClientEnvironment.Scheduler scheduler = ClientEnvironment.system().newScheduler();
+    try {
+      Runnable unused =
+          scheduler.every(
+              PERIOD_NANOS,
+              () -> {
+                runs.release();
+                throw new OutOfMemoryError("thrown by the test");
+              });
+      assertTrue(runs.tryAcquire(3, 30, TimeUnit.SECONDS));
+    } finally {
+      scheduler.close();
+    }
+  }
+
+  /** It needs a new JVM, in which no error has been handled yet. */
+  @Test
+  void theTimerSurvivesTheFirstFullHeapOfItsProcess() throws Exception {
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx8m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Application.class.getName())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try {
+      assertTrue(child.waitFor(1, TimeUnit.MINUTES), "the application hangs");
+      assertEquals(0, child.exitValue(), "the timer has stopped");
+    } finally {
+      child.destroyForcibly();
+    }
+  }
+
+  /** Keeps its heap full for a while, and then waits for the timer. */
+  static final class Application {
+
+    private static final int FAILED_ALLOCATIONS = 40;
+
+    private final AtomicInteger runs = new AtomicInteger();
+    private Object[] ballast;
+
+    private Application() {}
+
+    public static void main(String[] none) {
+      System.exit(new Application().survives() ? 0 : 1);
+    }
+
+    private boolean survives() {
+      ClientTimer timer = new ClientTimer(ClientEnvironment.system());
+      ClientTimer.Alarm unused = timer.every(PERIOD_NANOS, runs::incrementAndGet);
+      boolean started = isRunning();
+      fillHeap();
+      return started && isRunning();
+    }
+
+    private boolean isRunning() {
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+      int wanted = runs.get() + 2;
+      while (runs.get() < wanted && System.nanoTime() - end < 0) {
+        Thread.onSpinWait();
+      }
+      return runs.get() >= wanted;
+    }
+
+    private void fillHeap() {
+      int size = 1 << 16;
+      for (int failures = 0; failures < FAILED_ALLOCATIONS; ) {
+        try {
+          Object[] next = new Object[size];
+          next[0] = ballast;
+          ballast = next;
+        } catch (OutOfMemoryError full) {
+          size = Math.max(1, size / 16);
+          failures++;
+        }
+      }
+      ballast = null;
+    }
+  }
+}
