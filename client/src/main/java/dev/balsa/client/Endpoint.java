@@ -391,12 +391,24 @@ final class Endpoint {
       }
       return;
     }
+    if (isTransportFailure(status)) {
+      replaceConnection(suspect, true);
+    }
     responseReceived();
     if (response != null && response.getLeader() == 0) {
       startPenalty();
     } else if (isPenaltyOver(environment.nanoTime())) {
       penalized = false;
     }
+  }
+
+  /**
+   * Whether the transport has thrown; an error from a server has no cause. A full heap can leave a
+   * connection open in a state in which every call ends like this.
+   */
+  private static boolean isTransportFailure(Status status) {
+    return status.getCause() != null
+        && (status.getCode() == Status.Code.UNKNOWN || status.getCode() == Status.Code.INTERNAL);
   }
 
   /**
