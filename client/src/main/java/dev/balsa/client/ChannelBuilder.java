@@ -39,6 +39,7 @@ final class ChannelBuilder implements AutoCloseable {
   private final boolean otherTransport;
   private final OddServers oddServers = new OddServers();
   private final FreshDns names = new FreshDns();
+  private final ClientSockets sockets = new ClientSockets();
 
   /** Null until the first channel needs them, because they hold file descriptors. */
   private ClientEventLoops eventLoops;
@@ -104,7 +105,8 @@ final class ChannelBuilder implements AutoCloseable {
   private NettyChannelBuilder netty(Address address, ChannelCredentials credentials) {
     if (!address.isSocket()) {
       String target = new HostPort(address.host(), address.port()).target();
-      return names.into(eventLoops().into(NettyChannelBuilder.forTarget(target, credentials)));
+      return names.into(
+          eventLoops().into(NettyChannelBuilder.forTarget(target, credentials), sockets));
     }
     String target =
         URI.create("unix://" + Path.of(address.socket()).toUri().getRawPath()).toString();
@@ -129,6 +131,7 @@ final class ChannelBuilder implements AutoCloseable {
 
   /** Drops the event loops if one has died; then all channels have to be replaced. */
   synchronized boolean dropBrokenEventLoops() {
+    sockets.closeLeftovers();
     if (closed || eventLoops == null || !eventLoops.isBroken()) {
       return false;
     }
@@ -152,6 +155,7 @@ final class ChannelBuilder implements AutoCloseable {
     }
     if (last != null) {
       last.close();
+      sockets.closeLeftovers();
     }
   }
 }

@@ -4,9 +4,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import java.util.List;
@@ -49,9 +47,8 @@ final class ClientEventLoops implements AutoCloseable {
   }
 
   /** Makes a TCP channel use these event loops. */
-  NettyChannelBuilder into(NettyChannelBuilder channel) {
-    return configureDomainSocket(channel)
-        .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class);
+  NettyChannelBuilder into(NettyChannelBuilder channel, ClientSockets sockets) {
+    return configureDomainSocket(channel).channelFactory(sockets::create);
   }
 
   /** Makes a channel to a Unix domain socket, whose type is set already, use these event loops. */

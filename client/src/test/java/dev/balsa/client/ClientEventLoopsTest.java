@@ -21,24 +21,56 @@ class ClientEventLoopsTest {
   @Test
   void theClientConnectsAgainAfterItsEventLoopsHaveDied() throws Exception {
     CompletableFuture<EventExecutor> loop = new CompletableFuture<>();
-    Executor onTheLoop =
-        callback -> {
-          loop.complete(ThreadExecutorMap.currentExecutor());
-          callback.run();
-        };
     ScriptedServer server = new ScriptedServer(3_600);
-    try (BalsaClient client =
-        BalsaClient.builder()
-            .endpoints(server.endpoint())
-            .requestTimeout(Duration.ofSeconds(30))
-            .executor(onTheLoop)
-            .build()) {
+    try (BalsaClient client = connect(server, loop)) {
       client.kv().get("connected").await();
       assertTrue(loop.get().parent().shutdownGracefully(0, 0, TimeUnit.SECONDS).await(30_000));
       assertFalse(client.kv().get("again").await().isPresent());
     } finally {
       server.close();
     }
+  }
+
+  @Test
+  void theConnectionOfAnEventLoopThatDiedOfAFullHeapIsClosed() throws Exception {
+    CompletableFuture<EventExecutor> loop = new CompletableFuture<>();
+    ScriptedServer server = new ScriptedServer(3_600);
+    try (BalsaClient client = connect(server, loop)) {
+      client.kv().get("connected").await();
+      loop.get()
+          .execute(
+              () -> {
+                throw new UnloggableError();
+              });
+      assertTrue(server.disconnects.tryAcquire(30, TimeUnit.SECONDS));
+      assertFalse(client.kv().get("again").await().isPresent());
+    } finally {
+      server.close();
+    }
+  }
+
+  /** Ends an event loop as a full heap does: while Netty logs what a task has thrown. */
+  private static final class UnloggableError extends Error {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public String getMessage() {
+      throw new OutOfMemoryError("thrown by the test");
+    }
+  }
+
+  /** Connects a client that tells on which event loop it gets its first response. */
+  private static BalsaClient connect(ScriptedServer server, CompletableFuture<EventExecutor> loop) {
+    Executor onTheLoop =
+        callback -> {
+          loop.complete(ThreadExecutorMap.currentExecutor());
+          callback.run();
+        };
+    return BalsaClient.builder()
+        .endpoints(server.endpoint())
+        .requestTimeout(Duration.ofSeconds(30))
+        .executor(onTheLoop)
+        .build();
   }
 
   @Test

@@ -13,7 +13,9 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
 import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RangeResponse;
+import io.grpc.Attributes;
 import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -40,11 +43,22 @@ final class ScriptedServer {
   /**
    * @param ttlSeconds the time to live of all leases
    */
+  /** Has a permit for each connection that has ended. */
+  final Semaphore disconnects = new Semaphore(0);
+
+  private final class Disconnects extends ServerTransportFilter {
+    @Override
+    public void transportTerminated(Attributes connection) {
+      disconnects.release();
+    }
+  }
+
   ScriptedServer(long ttlSeconds) throws IOException {
     this.ttlSeconds = ttlSeconds;
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
+            .addTransportFilter(new Disconnects())
             .addService(new Keys())
             .addService(new Leases())
             .addService(new Users())
