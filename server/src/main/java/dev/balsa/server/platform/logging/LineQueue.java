@@ -176,13 +176,29 @@ public final class LineQueue implements AutoCloseable {
 
   private void run() {
     try (target) {
-      while (take()) {
+      while (takeWhenThereIsMemory()) {
         writeLoop();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
       // Only closing failed: every line was written, or counted as dropped.
+    }
+  }
+
+  /** The thread outlasts a full heap, because nothing would start another. */
+  private boolean takeWhenThereIsMemory() throws InterruptedException {
+    while (true) {
+      try {
+        return take();
+      } catch (OutOfMemoryError full) {
+        synchronized (this) {
+          if (closed) {
+            throw full;
+          }
+          wait(RETRY_MILLIS);
+        }
+      }
     }
   }
 
@@ -204,7 +220,7 @@ public final class LineQueue implements AutoCloseable {
     try {
       writeFully(batch.duplicate(), target);
       taken = true;
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException | Error e) {
       taken = false; // reported by the line about dropped lines, and by reserve
     }
     synchronized (this) {
@@ -242,6 +258,10 @@ public final class LineQueue implements AutoCloseable {
     }
     idle = false;
     gather();
+    // Reused as long as it is needed: growing a buffer for every batch would cost more than writing
+    // it.
+    boolean tooLarge = batch.capacity() > MAX_KEPT_BYTES && batch.limit() < batch.capacity() / 8;
+    ByteBuffer free = tooLarge ? ByteBuffer.allocateDirect(INITIAL_BYTES) : batch.clear();
     batchLines = dropped + waitingLines;
     if (dropped > 0) {
       byte[] droppedNotice = droppedLine.apply(dropped).getBytes(StandardCharsets.UTF_8);
@@ -249,10 +269,6 @@ public final class LineQueue implements AutoCloseable {
       waiting = ByteBuffer.allocateDirect(bytes).put(droppedNotice).put(waiting.flip());
       dropped = 0;
     }
-    // Reused as long as it is needed: growing a buffer for every batch would cost more than writing
-    // it.
-    boolean tooLarge = batch.capacity() > MAX_KEPT_BYTES && batch.limit() < batch.capacity() / 8;
-    ByteBuffer free = tooLarge ? ByteBuffer.allocateDirect(INITIAL_BYTES) : batch.clear();
     batch = waiting.flip();
     waiting = free;
     waitingLines = 0;

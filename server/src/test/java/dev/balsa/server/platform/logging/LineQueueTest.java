@@ -8,7 +8,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 class LineQueueTest {
@@ -78,6 +83,63 @@ class LineQueueTest {
     queue.add(line, line.length, 1, true);
     queue.close();
     assertEquals("kept\n", out.toString(StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void aQueueThatKeepsRefusedLinesWritesThemAfterAFullHeap() throws InterruptedException {
+    FullHeap out = new FullHeap();
+    try (LineQueue queue =
+        new LineQueue(
+            "test",
+            Channels.newChannel(out),
+            dropped -> LOST + dropped + "\n",
+            new LineQueue.WriteMode(0, true))) {
+      queue.add("kept\n");
+      assertEquals("kept\n", out.next());
+    }
+  }
+
+  @Test
+  void aFullHeapOnlyDelaysTheReportOfDroppedLines() throws InterruptedException {
+    FullHeap out = new FullHeap();
+    AtomicBoolean full = new AtomicBoolean(true);
+    LongFunction<String> report =
+        dropped -> {
+          if (full.getAndSet(false)) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+          return LOST + dropped + "\n";
+        };
+    try (LineQueue queue = new LineQueue(Channels.newChannel(out), report)) {
+      queue.add("lost\n");
+      out.failed.await();
+      queue.add("there is room\n");
+      assertEquals("dropped 1\nthere is room\n", out.next());
+    }
+  }
+
+  /** Its first write runs out of memory. */
+  private static final class FullHeap extends OutputStream {
+    private final CountDownLatch failed = new CountDownLatch(1);
+    private final BlockingQueue<String> written = new LinkedBlockingQueue<>();
+
+    String next() throws InterruptedException {
+      return written.poll(20, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void write(int b) {
+      throw new AssertionError("one byte at a time");
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+      if (failed.getCount() > 0) {
+        failed.countDown();
+        throw new OutOfMemoryError("Java heap space");
+      }
+      written.add(new String(bytes, offset, length, StandardCharsets.UTF_8));
+    }
   }
 
   private static final class FullDisk extends OutputStream {
