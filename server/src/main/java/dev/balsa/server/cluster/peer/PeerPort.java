@@ -143,6 +143,7 @@ public final class PeerPort implements AutoCloseable {
     private final PeerTransport transport;
 
     private final ConnectionLimit connections = ConnectionLimit.forPeers();
+    private final ConnectionLimit handshakes = ConnectionLimit.forPeerHandshakes();
 
     /** Null without TLS. */
     private final TlsServer tls;
@@ -162,8 +163,10 @@ public final class PeerPort implements AutoCloseable {
       if (tls == null) {
         return sniffer(grpcHandler);
       }
-      return new HandshakeHandler(
-          tls, this::inBackground, (ctx, session, event) -> sniffer(grpcHandler), null, true);
+      return new HandshakeAdmission(
+          handshakes,
+          new HandshakeHandler(
+              tls, this::inBackground, (ctx, session, event) -> sniffer(grpcHandler), null, true));
     }
 
     private PeerSniffer sniffer(GrpcHttp2ConnectionHandler grpcHandler) {

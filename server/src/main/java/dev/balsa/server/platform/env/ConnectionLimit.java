@@ -3,6 +3,7 @@ package dev.balsa.server.platform.env;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.balsa.mvcc.backend.OpenFileLimit;
 import dev.balsa.mvcc.backend.RocksConfig;
+import dev.balsa.server.platform.logging.Log;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -17,6 +18,8 @@ public final class ConnectionLimit {
 
   /** The most connections of a peer port: far more than members need. */
   public static final int MAX_OF_PEERS = 512;
+
+  private static final Log LOG = Log.of(ConnectionLimit.class);
 
   /** Kept for the log, snapshots, backups, and the connections that every port always admits. */
   private static final long RESERVED = 200;
@@ -44,6 +47,9 @@ public final class ConnectionLimit {
   private boolean hadRoom = true;
   private long countedNanos;
 
+  /** The open connections at the last warning; 0 once half of them have closed. */
+  private volatile int warnedAt;
+
   /**
    * @param spareDescriptors gets the connections of this port, and returns how many more the
    *     process can afford; negative if it has too many
@@ -65,6 +71,14 @@ public final class ConnectionLimit {
     return ofThisProcess(MIN_OF_PEERS, MAX_OF_PEERS);
   }
 
+  /**
+   * Returns the limit of a peer port with TLS before its handshakes. It has no maximum, because
+   * callers without a certificate could otherwise take all places of the members.
+   */
+  public static ConnectionLimit forPeerHandshakes() {
+    return ofThisProcess(MIN_OF_PEERS, Integer.MAX_VALUE);
+  }
+
   private static ConnectionLimit ofThisProcess(int min, int max) {
     return new ConnectionLimit(
         min, max, ConnectionLimit::spareInThisProcess, SystemEnvironment.SYSTEM_CLOCK::nanoTime);
@@ -74,7 +88,24 @@ public final class ConnectionLimit {
    * Counts a new connection; false if it has to be closed at once. {@link #release} must follow in
    * both cases.
    */
-  public synchronized boolean admit() {
+  public boolean admit() {
+    if (count()) {
+      return true;
+    }
+    if (warnedAt == 0) {
+      int admitted = open() - 1;
+      warnedAt = admitted;
+      LOG.warn(
+          "too many connections; rejecting new ones until others close",
+          "limit",
+          admitted,
+          "advice",
+          "find the client that leaks them, or raise the limit of open files (ulimit -n)");
+    }
+    return false;
+  }
+
+  private synchronized boolean count() {
     open++;
     if (open <= min || open > max) {
       return open <= min;
@@ -93,6 +124,9 @@ public final class ConnectionLimit {
   /** Notes that a connection has closed. */
   public synchronized void release() {
     open--;
+    if (open <= warnedAt / 2) {
+      warnedAt = 0;
+    }
   }
 
   /** The number of open connections. */
