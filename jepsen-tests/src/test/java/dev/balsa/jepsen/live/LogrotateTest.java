@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,28 @@ class LogrotateTest {
     }
     assertEquals(15, Files.readAllLines(audit).stream().filter(l -> l.contains("after")).count());
     assertTrue(Files.readString(log).contains("closed the server"));
+  }
+
+  @Test
+  void theServerSaysWhyItCannotWriteTheAuditLogAndWhenItCanAgain() throws Exception {
+    Path logs = Files.createDirectory(directory.resolve("logs"));
+    Path audit = logs.resolve("audit.log");
+    try (ServerProcess server =
+        new ServerProcess(
+            SERVER,
+            directory.resolve("data"),
+            "--balsa-audit-log=" + audit,
+            "--balsa-audit-strict")) {
+      server.start();
+      Files.move(logs, directory.resolve("moved"));
+      try (BalsaClient client = BalsaClient.connect("127.0.0.1:" + server.clientPort())) {
+        var unused = client.kv().put("key", "1").await();
+      }
+      assertTrue(server.awaitSaid(audit + ": no such file or directory", 20), server::log);
+      Files.createDirectory(logs);
+      assertTrue(server.awaitSaid("the audit log is written again", 20), server::log);
+      assertTrue(Files.readString(audit).contains("\"key\":\"key\""));
+    }
   }
 
   private void rotate(String options, long pid) throws IOException, InterruptedException {

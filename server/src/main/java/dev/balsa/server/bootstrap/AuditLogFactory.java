@@ -38,7 +38,7 @@ public final class AuditLogFactory {
         filter,
         config.get(AuditSettings.AUDIT_STRICT),
         environment.clock(),
-        output(config, environment));
+        new AuditOutput(config.get(AuditSettings.AUDIT_LOG), output(config, environment)));
   }
 
   private static LogTargets output(BalsaConfig config, Environment environment) throws IOException {
