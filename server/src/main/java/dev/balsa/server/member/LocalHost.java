@@ -6,6 +6,7 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
 import dev.balsa.raft.node.Inbound;
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.health.HealthField;
@@ -167,7 +168,11 @@ final class LocalHost implements PeerHost {
 
   @Override
   public void sendSnapshot(Message request, Consumer<Message> whenOver) {
-    inbound.provideSnapshot(request, whenOver);
+    if (DamagePolicy.isDisputed(memberId(), cluster.alarms())) {
+      whenOver.accept(null); // the receiver has weighed only the leader's data
+    } else {
+      inbound.provideSnapshot(request, whenOver);
+    }
   }
 
   @Override

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.AlarmRequest.AlarmAction;
 import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.apply.Alarm;
+import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -119,6 +123,29 @@ class ObserversTest {
     write(stays);
   }
 
+  private void change(Alarm alarm, AlarmAction action) throws Exception {
+    List<CommandOutcome> outcomes = new ArrayList<>();
+    cluster
+        .replica(cluster.leader())
+        .writes()
+        .propose(CommandKind.ALARM, alarm.request(action), outcomes::add);
+    cluster.turnUntil(() -> !outcomes.isEmpty(), "an answer to the alarm");
+    assertFalse(outcomes.get(0) instanceof CommandOutcome.Failed, outcomes::toString);
+  }
+
+  @Test
+  void anAbsentObserverStaysUntilATieIsDecided() throws Exception {
+    form(15, 3);
+    int absent = startObserver("absent");
+    change(DamagePolicy.TIE, AlarmAction.ACTIVATE);
+    cluster.crash(absent);
+    cluster.pass(2 * TIMEOUT_NANOS);
+    assertTrue(members().contains(cluster.ids.get(absent)), "it may have the only right value");
+
+    change(DamagePolicy.TIE, AlarmAction.DEACTIVATE);
+    cluster.turnUntil(() -> members().size() == 3, "the removal");
+  }
+
   @ParameterizedTest
   @CsvSource({"11, true, true", "12, true, false", "13, false, true", "14, false, false"})
   void anObserverTakesThePlaceOfALostVoterWhicheverChangeComesFirst(
@@ -180,6 +207,21 @@ class ObserversTest {
     writeManyAt(0);
     cluster.network.snapshots.clear();
     cluster.network.cut(cluster.ids.get(first), cluster.ids.get(second));
+    cluster.start();
+    cluster.agree();
+    assertEquals(Set.of(cluster.ids.get(cluster.leader())), cluster.network.snapshots.keySet());
+  }
+
+  @Test
+  void anObserverThatAnAlarmNamesPassesItsDataToNoOther() throws Exception {
+    formWithShortLogs(16);
+    int first = startObserver("first");
+    int second = startObserver("second");
+    cluster.crash(second);
+    writeManyAt(0);
+    change(new Alarm(cluster.ids.get(first), Alarm.CORRUPT), AlarmAction.ACTIVATE);
+    cluster.pass(SECOND);
+    cluster.network.snapshots.clear();
     cluster.start();
     cluster.agree();
     assertEquals(Set.of(cluster.ids.get(cluster.leader())), cluster.network.snapshots.keySet());

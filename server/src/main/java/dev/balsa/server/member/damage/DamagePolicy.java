@@ -157,10 +157,10 @@ public final class DamagePolicy {
   // ---- Snapshots.
 
   /**
-   * Whether a leader's data may be wrong, so that its snapshot must not replace the last others.
+   * Whether a member's data may be wrong, so that its snapshot must not replace the last others.
    */
-  public static boolean isDisputed(long leaderId, List<Alarm> alarms) {
-    return alarms.contains(TIE) || isNamed(leaderId, alarms);
+  public static boolean isDisputed(long senderId, List<Alarm> alarms) {
+    return alarms.contains(TIE) || isNamed(senderId, alarms);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.balsa.server.member.maintenance;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -57,7 +58,8 @@ final class ObserverRemoval implements PeriodicTask {
         goneSinceNanos.remove(member.id());
       } else if (nowNanos - goneSinceNanos.computeIfAbsent(member.id(), id -> nowNanos)
               >= timeoutNanos
-          && !inProgress) {
+          && !inProgress
+          && !DamagePolicy.keepsAbsentMembers(memberApi.cluster().alarms())) {
         remove(member);
       }
     }
