@@ -95,7 +95,7 @@ final class RebuildCommand extends CtlCommand {
     StoppedMemberDirectories stopped;
     DirectoryLock lock;
     try {
-      stopped = StoppedMemberDirectories.in(dataDir, walDir, encryption);
+      stopped = StoppedMemberDirectories.toRebuild(dataDir, walDir, encryption);
       lock = stopped.lockToRead();
     } catch (IOException e) {
       String hint = name == null ? "" : "; " + ClusterChange.otherMachineHint(name);

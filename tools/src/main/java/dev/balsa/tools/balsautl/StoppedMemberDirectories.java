@@ -9,9 +9,12 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
 import dev.balsa.raft.Entry;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.encryption.KeyException;
 import dev.balsa.server.storage.restore.FileOwners;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
@@ -53,8 +56,28 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
    */
   public static StoppedMemberDirectories in(Path dataDir, Path walDir, EncryptionFlags key)
       throws IOException {
-    Path log = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
+    Path log = logOf(dataDir, walDir);
     return new StoppedMemberDirectories(dataDir, log, key.unlock(new FileDisk(), dataDir, log));
+  }
+
+  /** As {@link #in}, but damaged data keys only leave the files unreadable. */
+  public static StoppedMemberDirectories toRebuild(Path dataDir, Path walDir, EncryptionFlags key)
+      throws IOException {
+    try {
+      return in(dataDir, walDir, key);
+    } catch (KeyException e) {
+      if (DataDamagedException.in(e).isEmpty()) {
+        throw e;
+      }
+      return new StoppedMemberDirectories(
+          dataDir,
+          logOf(dataDir, walDir),
+          new DataEncryption(BalsaConfig.builder().build(), new FileDisk()));
+    }
+  }
+
+  private static Path logOf(Path dataDir, Path walDir) {
+    return walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
   }
 
   /** For a data directory that is not encrypted. */

@@ -99,6 +99,14 @@ class RebuildTest {
   }
 
   @Test
+  @Order(2)
+  void aDirectoryWhoseDataKeysAreDamagedNeedsOnlyAName(@TempDir Path lost) throws IOException {
+    Files.createFile(Files.createDirectory(lost.resolve("member")).resolve("encryption-keys"));
+    Output output = ctl.balsactl("", "member", "rebuild", "--data-dir", lost.toString());
+    assertTrue(output.err().contains("specify --name"), output.toString());
+  }
+
+  @Test
   @Order(3)
   void changesNothingIfTheClusterWouldLoseItsQuorum() {
     damaged.stop();
