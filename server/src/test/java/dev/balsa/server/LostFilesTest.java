@@ -1,7 +1,9 @@
 package dev.balsa.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +12,9 @@ import dev.balsa.server.platform.errors.DataDamagedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Members that lose files before their store has a trace of what was in them. */
 class LostFilesTest extends ServerCluster {
   private static final String SECOND_SEGMENT = "0000000000000001-";
+  private static final String KEYS = "encryption-keys";
 
   private Path member(String name) {
     return directory.resolve(name).resolve("member");
@@ -103,6 +108,77 @@ class LostFilesTest extends ServerCluster {
     put("m0", "later");
     startBalsa(0);
     assertEquals("later", get("m0"));
+  }
+
+  @ParameterizedTest(name = "a mark covers it: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void verificationMissesAnOlderSegmentExactlyIfTheNextStartDoes(boolean covered) throws Exception {
+    String[] marks = covered ? new String[] {"--snapshot-count=5"} : new String[0];
+    founders = 1;
+    startBalsa(0, marks);
+    beginSecondSegment("m0");
+    for (int i = 0; i < 30; i++) {
+      put("m0", "acknowledged");
+    }
+    startBalsa(0, marks); // now the store's files have every write
+
+    Files.delete(segments("m0").get(0));
+    CompletableFuture<Throwable> finding = new CompletableFuture<>();
+    server(0).memberApi().maintenance().damage().verify(finding::complete);
+
+    if (covered) {
+      assertNull(finding.join());
+      startBalsa(0);
+      assertEquals("acknowledged", get("m0"));
+    } else {
+      assertInstanceOf(DataDamagedException.class, finding.join());
+      assertEquals("acknowledged", get("m0"));
+      assertRefused("no snapshot record covers");
+    }
+  }
+
+  private String[] startEncrypted() throws IOException {
+    Path key = Files.writeString(directory.resolve("key"), "ab".repeat(32));
+    String[] flag = {"--balsa-encryption-key-file=" + key};
+    founders = 1;
+    startBalsa(0, flag);
+    put("m0", "acknowledged");
+    return flag;
+  }
+
+  @Test
+  @Tag("extended")
+  void aRunningMemberWritesLostDataKeysAgain() throws Exception {
+    String[] flag = startEncrypted();
+    Path deleted = member("m0").resolve(KEYS);
+    Path emptied = member("m0").resolve("wal").resolve(KEYS);
+    long size = Files.size(deleted);
+
+    Files.delete(deleted);
+    Files.write(emptied, new byte[0]);
+
+    await("both", () -> deleted.toFile().length() == size && emptied.toFile().length() == size);
+    startBalsa(0, flag);
+    assertEquals("acknowledged", get("m0"));
+  }
+
+  @Test
+  @Tag("extended")
+  void lostDataKeysAreNotReplacedSoThatOneCopyCanBePutBack() throws Exception {
+    String[] flag = startEncrypted();
+    stop(0);
+    Path keys = member("m0").resolve("wal").resolve(KEYS);
+    Path aside = Files.move(keys, directory.resolve("aside"));
+    Files.delete(member("m0").resolve(KEYS));
+
+    IOException refusal = assertThrows(IOException.class, () -> startBalsa(0, flag));
+    assertTrue(DataDamagedException.in(refusal).isPresent(), refusal::toString);
+
+    Files.copy(aside, keys, StandardCopyOption.REPLACE_EXISTING);
+    startBalsa(0, flag);
+    assertEquals("acknowledged", get("m0"));
+    assertTrue(refusal.getMessage().contains(KEYS + " is missing"), refusal.getMessage());
   }
 
   @Test

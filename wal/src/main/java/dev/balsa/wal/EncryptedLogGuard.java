@@ -27,6 +27,12 @@ public final class EncryptedLogGuard {
     return file.endsWith(SEGMENT.fileName()) || (parent != null && parent.endsWith(BUILDING));
   }
 
+  /** Whether a directory has the segment, and a log beside it. */
+  public static boolean guardsLog(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(SEGMENT.fileName()))
+        && LogDirectory.exists(disk, directory);
+  }
+
   /** Puts the segment into the directory of a log, unless it is there. */
   public static void put(Disk disk, Path directory) throws IOException {
     Path segment = directory.resolve(SEGMENT.fileName());

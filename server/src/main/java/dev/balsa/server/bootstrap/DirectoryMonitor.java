@@ -85,6 +85,7 @@ final class DirectoryMonitor implements PeriodicTask {
       requirePresence();
       checkRoom();
       show(EXPOSED_COPY, store.encryption().checkCopies(), member.cluster().health()::notice);
+      store.encryption().repairStoredKeys();
       failing = false;
     } catch (DataDamagedException loss) {
       member.maintenance().damage().report(loss, Effect.LOST_FILES);

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 
 /**
  * Verifies the log of a running member, up to the entry that its store had applied at the first
- * step. Later records may be half written.
+ * step. Later records may be half written. As at a start, a mark must cover the entries before the
+ * first one; it is written before their segment is released, so it may come after that entry.
  *
  * <p>The reader can meet a block that is being extended, or a segment that is being released. So a
  * finding counts only if the next attempt makes the same one.
@@ -36,6 +37,12 @@ public final class LogFileCheck implements FileCheck {
   /** The index that this attempt has reached; 0 before its first entry or mark. */
   private long index;
 
+  /** The lowest entry of this attempt; 0 before the first. */
+  private long firstIndex;
+
+  /** The highest mark of this attempt. */
+  private long markIndex;
+
   public LogFileCheck(Disk disk, Path directory, Store store) {
     this.disk = disk;
     this.directory = directory;
@@ -48,9 +55,11 @@ public final class LogFileCheck implements FileCheck {
       if (reader == null) {
         targetIndex = attempts++ == 0 ? store.appliedIndex() : targetIndex;
         index = 0;
+        firstIndex = 0;
+        markIndex = 0;
         reader = WalReader.open(disk, directory);
       }
-      return index < targetIndex && read();
+      return (index < targetIndex || lacksBeginning()) && read();
     } catch (WalDamagedException e) {
       // A log that turns over faster than it is read has no old records.
       return disk.exists(e.file()) && repeat(e);
@@ -62,17 +71,20 @@ public final class LogFileCheck implements FileCheck {
   private boolean read() throws IOException {
     WalRecord record = reader.next();
     if (record == null) {
-      return disk.exists(reader.segments().get(0)) && repeat(gap("ends at entry " + index));
+      String where = lacksBeginning() ? "begins at entry " + firstIndex : "ends at entry " + index;
+      return disk.exists(reader.segments().get(0)) && repeat(gap(where));
     } else if (record.type() == RecordType.SNAPSHOT) {
-      index = Math.max(index, record.snapshot().index());
+      markIndex = Math.max(markIndex, record.snapshot().index());
+      index = Math.max(index, markIndex);
     } else if (record.type() == RecordType.ENTRY) {
-      long next = record.entry().index();
-      if (index == 0 && next > store.flushedAppliedIndex() + 1) {
-        return repeat(gap("begins at entry " + next));
-      }
-      index = next;
+      index = record.entry().index();
+      firstIndex = firstIndex == 0 ? index : Math.min(firstIndex, index);
     }
     return true;
+  }
+
+  private boolean lacksBeginning() {
+    return firstIndex > markIndex + 1;
   }
 
   private IOException gap(String where) {

@@ -4,6 +4,7 @@ import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.Setting;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.storage.aside.SetAsideData;
 import dev.balsa.wal.EncryptedLogGuard;
@@ -224,6 +225,12 @@ public final class DataEncryption implements FileKeys {
    * @throws IOException if the log is in use, or the disk fails; a later start continues
    */
   public void begin() throws IOException {
+    if (ring == null && EncryptedLogGuard.guardsLog(plainDisk, walDir)) {
+      // New keys would compete with a copy of the lost ones that an operator puts back.
+      throw new KeyException(
+          memberDir.resolve(KeyRing.NAME) + " is missing: restore it from a copy",
+          new DataDamagedException("its data keys are lost"));
+    }
     if (ring == null && wrapper == null) {
       return;
     }
@@ -305,6 +312,25 @@ public final class DataEncryption implements FileKeys {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Writes lost or damaged files of the data keys again, which only a running member can do. Any
+   * thread that may block.
+   */
+  public synchronized void repairStoredKeys() throws IOException {
+    if (ring == null || keys.current() == NONE) {
+      return; // they are deleted when all data is decrypted
+    }
+    for (Path directory : List.of(memberDir, walDir)) {
+      if (KeyRing.readIntact(plainDisk, directory) == null) {
+        ring.write(plainDisk, directory);
+        LOG.warn(
+            "wrote the data keys again, because their file was missing or damaged",
+            "path",
+            directory.resolve(KeyRing.NAME));
+      }
     }
   }
 
