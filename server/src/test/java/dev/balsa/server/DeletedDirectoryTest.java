@@ -175,6 +175,20 @@ class DeletedDirectoryTest extends ServerCluster {
 
   @Test
   @Tag("extended")
+  void aMemberShowsThatACopyHasReplacedItsStore() throws Exception {
+    founders = 1;
+    startBalsa(0);
+    put("m0", "value");
+    Path store = directory.resolve("m0/member/store");
+    LostFilesTest.copy(store, directory.resolve("copy"));
+    Files.move(store, directory.resolve("gone"));
+    Files.move(directory.resolve("copy"), store);
+    awaitReason("m0", "its store was deleted, moved or replaced");
+    assertEquals("value", get("m0"));
+  }
+
+  @Test
+  @Tag("extended")
   void anEmbeddedMemberServesItsLastCopyAndDoesNotStartEmpty() throws Exception {
     Path data = directory.resolve("embedded");
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().directory(data).start()) {

@@ -6,7 +6,6 @@ import dev.balsa.server.member.PeriodicTask;
 import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryIdentity;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.server.storage.store.StoreLocation;
@@ -126,8 +125,13 @@ final class DirectoryMonitor implements PeriodicTask {
     store.requirePresent();
     log = log == null ? DirectoryIdentity.of(config.walDir()) : log;
     log.require("the directory of its log");
-    if (!DataDirectories.hasStore(store.encryption().plainDisk(), config.memberDir())) {
-      throw new DataDamagedException("its store was deleted");
+    DirectoryIdentity checked = store.storeIdentity();
+    try {
+      checked.require("its store");
+    } catch (DataDamagedException gone) {
+      if (checked.equals(store.storeIdentity())) { // otherwise a snapshot has just replaced it
+        throw gone;
+      }
     }
   }
 }

@@ -53,6 +53,8 @@ public final class StoreDirectory implements StoreLocation {
   /** The member's directory; null until the store is opened. */
   private volatile DirectoryIdentity identity;
 
+  private volatile DirectoryIdentity storeIdentity;
+
   // ---- Guarded by this; never held during long operations.
 
   private Store store;
@@ -74,18 +76,12 @@ public final class StoreDirectory implements StoreLocation {
   private IndexFile receivedIndex;
   private boolean closed;
 
-  /**
-   * The store of a member with this configuration; does not access the disk before {@link #open}.
-   */
+  /** The store of a member with this configuration; uses no disk before {@link #open}. */
   public StoreDirectory(BalsaConfig config, Disk disk) {
     this(config, new DataEncryption(config, disk));
   }
 
-  /**
-   * As the other constructor, on a disk that may encrypt.
-   *
-   * @param encryption is ready when {@link #open} is called
-   */
+  /** On a disk that may encrypt; the encryption must be ready when {@link #open} is called. */
   public StoreDirectory(BalsaConfig config, DataEncryption encryption) {
     this(config, encryption, Runnable::run);
   }
@@ -107,10 +103,7 @@ public final class StoreDirectory implements StoreLocation {
         HeapShare.of(config));
   }
 
-  /**
-   * Like the constructor, but saves the key index from this many records on, for tests with few
-   * keys.
-   */
+  /** For tests with few keys: saves the key index from this many records on. */
   public static StoreDirectory withSmallIndex(
       BalsaConfig config, DataEncryption encryption, long minIndexRecords) {
     return new StoreDirectory(
@@ -176,6 +169,7 @@ public final class StoreDirectory implements StoreLocation {
     if (!disk.exists(directory.resolve("CURRENT"))) {
       Directories.createDurably(disk, directory);
     }
+    storeIdentity = DirectoryIdentity.of(directory);
     IndexFile saved = indexIn(StoreGenerations.STORE);
     Backend raw = backends.open(directory);
     Store opened;
@@ -205,6 +199,11 @@ public final class StoreDirectory implements StoreLocation {
     }
   }
 
+  /** The directory of the open store. A snapshot changes it before the former one is removed. */
+  public DirectoryIdentity storeIdentity() {
+    return storeIdentity;
+  }
+
   @Override
   public void noteLog() throws IOException {
     generations.logMark().write(1);
@@ -215,10 +214,7 @@ public final class StoreDirectory implements StoreLocation {
     return generations.logMark().read() != 0;
   }
 
-  /**
-   * Rewrites the store in use after encryption was enabled, re-keyed or disabled; empty if it is
-   * neither encrypted nor was.
-   */
+  /** Rewrites the store in use after a change of its encryption; empty if it never had any. */
   public synchronized Optional<Reencryption> reencryption() {
     return backend instanceof EncryptedBackend encrypted
         ? Optional.of(encrypted.reencryption())
@@ -367,13 +363,15 @@ public final class StoreDirectory implements StoreLocation {
   public void installed() throws IOException {
     Store now;
     String replaced;
+    String name;
     synchronized (this) {
       if (closed) {
         return; // the next start cleans up
       }
       now = store;
       replaced = inUse;
-      inUse = receivedName;
+      name = receivedName;
+      inUse = name;
       backend = receivedBackend;
       index = receivedIndex;
       index.opened(now.view());
@@ -381,6 +379,7 @@ public final class StoreDirectory implements StoreLocation {
       receivedName = null;
     }
     now.closeRetired();
+    storeIdentity = DirectoryIdentity.of(generations.path(name));
     generations.remove(replaced);
   }
 
