@@ -150,6 +150,16 @@ class RestartTest {
   @ValueSource(strings = {"1", "2"})
   @Tag("extended")
   void membersOutlastAHostThatRunsOutOfMemory(String members) throws Exception {
+    assertSucceeds(HeapExhauster.class, members, "all members serve again");
+  }
+
+  @Test
+  @Tag("extended")
+  void aMemberThatIsClosedOnAFullHeapReleasesItsDirectory() throws Exception {
+    assertSucceeds(FullHeapCloser.class, "", "the next member has the data");
+  }
+
+  private void assertSucceeds(Class<?> main, String argument, String success) throws Exception {
     Process application =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -157,9 +167,9 @@ class RestartTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                HeapExhauster.class.getName(),
+                main.getName(),
                 directory.toString(),
-                members)
+                argument)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("output").toFile())
             .start();
@@ -167,7 +177,7 @@ class RestartTest {
       int exit = application.waitFor();
       String output = Files.readString(directory.resolve("output"));
       assertEquals(0, exit, output);
-      assertTrue(output.contains("all members serve again"), output);
+      assertTrue(output.contains(success), output);
     } finally {
       application.destroyForcibly();
     }
