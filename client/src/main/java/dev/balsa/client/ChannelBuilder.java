@@ -39,7 +39,7 @@ final class ChannelBuilder implements AutoCloseable {
   private final boolean otherTransport;
   private final OddServers oddServers = new OddServers();
   private final FreshDns names = new FreshDns();
-  private final ClientSockets sockets = new ClientSockets();
+  private final ClientSockets sockets;
 
   /** Null until the first channel needs them, because they hold file descriptors. */
   private ClientEventLoops eventLoops;
@@ -48,6 +48,7 @@ final class ChannelBuilder implements AutoCloseable {
 
   ChannelBuilder(ClientSettings settings) {
     this.settings = settings;
+    sockets = new ClientSockets(settings.environment());
     NettyDefaults.apply();
     GrpcCompatibility.complete();
     MachineName.settle();

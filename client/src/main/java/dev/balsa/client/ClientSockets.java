@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -10,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A client's TCP sockets. An event loop that dies for lack of memory leaves its sockets open, and
@@ -18,7 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ClientSockets {
 
-  private final Set<Channel> open = ConcurrentHashMap.newKeySet();
+  private final Set<Channel> open;
+
+  ClientSockets(ClientEnvironment environment) {
+    open = environment.newConcurrentSet();
+  }
 
   /** Creates a socket that is not connected yet. */
   Channel create() {
