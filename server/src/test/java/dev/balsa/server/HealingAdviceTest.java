@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.AlarmRequest.AlarmAction;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
+import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -415,6 +417,30 @@ class HealingAdviceTest extends HealingCluster {
     start("b", 1);
     server("b");
     damageWhileRunning("a");
+    flags.add(joinList(0, 1));
+    restartAfterDamage("a");
+    awaitHealthy("a", "b");
+  }
+
+  @ParameterizedTest(name = "{0}, encrypted: {1}")
+  @CsvSource({".*[.]sst, false", ".*/MANIFEST-.*, false", ".*[.]sst, true"})
+  @Tag("extended")
+  void anOnlyVoterThatHasLostAnOpenFilePassesItsDataToOneMoreMember(String lost, boolean encrypted)
+      throws Exception {
+    if (encrypted) {
+      Path key = Files.writeString(directory.resolve("key"), "ab".repeat(32));
+      flags.add("--balsa-encryption-key-file=" + key);
+    }
+    flags.add("--snapshot-catchup-entries=5");
+    startOneVoter();
+    largestFinishedTable("a");
+    Files.delete(files("a", lost).get(0));
+    assertInstanceOf(DataDamagedException.class, verify("a"));
+    awaitStatus("a", "start one more member");
+
+    start("b", 1);
+    server("b");
+
     flags.add(joinList(0, 1));
     restartAfterDamage("a");
     awaitHealthy("a", "b");

@@ -3,8 +3,12 @@ package dev.balsa.server.storage.store;
 import dev.balsa.client.pem.FileErrors;
 import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.BackendSnapshot;
+import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.ContentLog;
+import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterState;
@@ -56,10 +60,46 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
    */
   SnapshotRecordStream(Backend stored, DiskFile index, Path scratch, Closeable cleanup)
       throws IOException {
+    this(stored, stored.snapshot(), index, scratch, cleanup);
+  }
+
+  /**
+   * Sends the records of a store in use, which needs none of its files by name.
+   *
+   * @param records closed with this snapshot, or if this fails
+   */
+  static SnapshotRecordStream of(BackendSnapshot records, Path scratch, Closeable cleanup)
+      throws IOException {
+    try {
+      return new SnapshotRecordStream(positionIn(records), records, null, scratch, cleanup);
+    } catch (IOException | RuntimeException | Error e) {
+      records.close();
+      throw e;
+    }
+  }
+
+  /** The part of the records that {@link #markOf} reads. */
+  private static Backend positionIn(BackendSnapshot records) {
+    Batch batch = new Batch();
+    for (Space space : List.of(Space.META, Space.MEMBERS)) {
+      try (BackendSnapshot.Cursor cursor = records.cursor(space)) {
+        while (cursor.next()) {
+          batch.put(space, cursor.key(), cursor.value());
+        }
+      }
+    }
+    Backend position = new MemoryBackend();
+    position.write(batch);
+    return position;
+  }
+
+  private SnapshotRecordStream(
+      Backend stored, BackendSnapshot records, DiskFile index, Path scratch, Closeable cleanup)
+      throws IOException {
     this.stored = stored;
     this.mark = markOf(stored);
     this.cleanup = cleanup;
-    this.content = new ContentLog(stored.snapshot());
+    this.content = new ContentLog(records);
     this.index = index;
     this.indexBytes = index == null ? 0 : index.sizeBytes();
     if (index != null) {

@@ -1,10 +1,13 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.platform.logging.Log;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * the receiver would otherwise rebuild from every record. Thread-safe.
  */
 final class SnapshotSource {
+
+  private static final Log LOG = Log.of(SnapshotSource.class);
 
   private final Disk disk;
   private final StoreGenerations generations;
@@ -41,6 +46,27 @@ final class SnapshotSource {
     try {
       checkpoint(store, generations.path(name));
       return asRecords ? recordsOf(name) : filesOf(name);
+    } catch (IOException | RuntimeException | Error e) {
+      generations.remove(name);
+      throw e;
+    }
+  }
+
+  /**
+   * As {@link #copy} of records, but also if the store has lost a file. It still reads that through
+   * its open handle, and may have the last copy.
+   */
+  StoreLocation.Outgoing copyDespiteLostFiles(Store store) throws IOException {
+    try {
+      return copy(store, true);
+    } catch (MvccException e) {
+      LOG.warn("cannot copy the store's files; reading the store in use instead", e);
+    }
+    String name = StoreGenerations.copy(copies.incrementAndGet());
+    try {
+      Path scratch = generations.createEmpty(name);
+      Closeable cleanup = () -> generations.remove(name);
+      return SnapshotRecordStream.of(store.snapshot(), scratch, cleanup);
     } catch (IOException | RuntimeException | Error e) {
       generations.remove(name);
       throw e;

@@ -265,21 +265,17 @@ public final class StoreDirectory implements StoreLocation {
 
   @Override
   public StoreLocation.Outgoing copy() throws IOException {
-    return copy(backends.areEncrypted());
+    return snapshots.copy(storeInUse(), backends.areEncrypted());
   }
 
   @Override
   public StoreLocation.Outgoing copyRecords() throws IOException {
-    return copy(true);
+    return snapshots.copyDespiteLostFiles(storeInUse());
   }
 
-  private StoreLocation.Outgoing copy(boolean asRecords) throws IOException {
-    Store source;
-    synchronized (this) {
-      requireOpen();
-      source = store;
-    }
-    return snapshots.copy(source, asRecords);
+  private synchronized Store storeInUse() throws IOException {
+    requireOpen();
+    return store;
   }
 
   @Override

@@ -66,7 +66,7 @@ public interface StoreLocation extends AutoCloseable {
 
   /**
    * As {@link #copy}, in the form that every member accepts: one that encrypts its store refuses
-   * others. May take longer.
+   * others. May take longer, and also works if the store has lost a file that it keeps open.
    */
   default Outgoing copyRecords() throws IOException {
     return copy();
