@@ -108,10 +108,9 @@ final class HalfAliveFaults {
             && world.members().size() > voters.size()
             && ailment != Ailment.SLOW_SYNCS;
     long id = victim.id();
-    long term = leader.api().cluster().status().term();
     episode = new Episode(ailment, victim);
     run.await(
-        () -> hasCoped(id, losesVote, voters.size(), isSilenced(ailment, term)),
+        () -> hasCoped(id, losesVote, voters.size(), isSilenced(ailment, victim)),
         3 * timeoutNanos,
         "the cluster copes with " + ailment + " of member " + Long.toHexString(id));
     world.count(losesVote ? "half-alive voters replaced" : "half-alive voters noticed");
@@ -128,10 +127,10 @@ final class HalfAliveFaults {
   }
 
   /** A member cannot answer the leader of a term that it cannot write to its disk. */
-  private boolean isSilenced(Ailment ailment, long firstTerm) {
+  private boolean isSilenced(Ailment ailment, Machine victim) {
     return ailment == Ailment.HUNG_DISK
         && leader() != null
-        && leader().api().cluster().status().term() > firstTerm;
+        && leader().api().cluster().status().term() > world.logFiles.acknowledgedTerm(victim);
   }
 
   private boolean hasCoped(long id, boolean losesVote, int number, boolean silenced) {

@@ -141,6 +141,12 @@ final class LogFileFaults {
     }
   }
 
+  /** The last term in which a member has acknowledged entries; 0 if it never has. */
+  long acknowledgedTerm(Machine machine) {
+    Message last = acknowledged.get(machine);
+    return last == null ? 0 : last.term();
+  }
+
   /**
    * Checks a member that has started. Only a later leader may have removed entries from its log.
    */

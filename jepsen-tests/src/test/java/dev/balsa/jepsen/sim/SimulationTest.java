@@ -81,6 +81,12 @@ class SimulationTest {
 
   @Test
   @Tag("extended")
+  void aFormerLeaderWhoseDiskHangsBeforeItHasWrittenTheNewTermCountsAsUnreachable() {
+    var unused = assertClean(1_928_477_019L, 1, List.of("--features=none", "--mistakes=none"));
+  }
+
+  @Test
+  @Tag("extended")
   void theOperatorAsksAgainWhenAProcessEndsThatHasHeldItsReadForLong() {
     var unused =
         assertClean(
