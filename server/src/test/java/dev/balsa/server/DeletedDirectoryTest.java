@@ -10,6 +10,7 @@ import dev.balsa.api.KVGrpc;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
+import dev.balsa.client.NotAllowedException;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
 import dev.balsa.programs.Scratch;
@@ -68,6 +69,38 @@ class DeletedDirectoryTest extends ServerCluster {
     assertTrue(saved.toString(StandardCharsets.ISO_8859_1).contains("before"));
     kill("m0");
     assertThrows(ExecutionException.class, write::get);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"simple, m0", "jwt, m0", "simple, m0/member/store"})
+  @Tag("extended")
+  void anOperatorWithAPasswordCanSaveTheLastCopy(String tokens, String lost) throws Exception {
+    Path secret = Files.writeString(directory.resolve("secret"), "ab".repeat(32));
+    founders = 1;
+    startBalsa(
+        0,
+        "--root-password-file=" + Files.writeString(directory.resolve("password"), "right"),
+        "--auth-token=" + tokens.replace("jwt", "jwt,sign-method=HS256,priv-key=" + secret));
+    try (BalsaClient early = logIn("right")) {
+      early.kv().put("key", "before").await();
+      Scratch.delete(Files.move(directory.resolve(lost), directory.resolve("gone")));
+      var unused = early.kv().put("other", "perhaps never written");
+      await("the loss", server(0).memberApi().maintenance()::hasLostFiles);
+    }
+
+    try (BalsaClient guesser = logIn("wrong")) {
+      assertThrows(NotAllowedException.class, () -> guesser.kv().get("key").await());
+    }
+    ByteArrayOutputStream saved = new ByteArrayOutputStream();
+    try (BalsaClient operator = logIn("right")) {
+      operator.maintenance().snapshot(saved).await();
+    }
+    assertTrue(saved.toString(StandardCharsets.ISO_8859_1).contains("before"));
+    kill("m0");
+  }
+
+  private BalsaClient logIn(String password) {
+    return BalsaClient.builder().endpoints(server(0).endpoint()).user("root", password).build();
   }
 
   private void assertRefusesWrites(String name, boolean replaced, String setting) throws Exception {

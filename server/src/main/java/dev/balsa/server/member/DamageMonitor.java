@@ -127,6 +127,11 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     return Optional.ofNullable(damage.get());
   }
 
+  /** Whether files are gone, so that this process may have the last copy of its data. */
+  public boolean hasLostFiles() {
+    return effect.get() == Effect.LOST_FILES;
+  }
+
   /** Begins the background verification; none if the interval is not positive. */
   public void verifyEvery(Duration interval) {
     long nanos = Math.max(0, interval.toNanos());

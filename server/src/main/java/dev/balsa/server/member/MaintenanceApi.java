@@ -38,4 +38,9 @@ public interface MaintenanceApi {
 
   /** What this member knows about damage in its own data. */
   DamageMonitor damage();
+
+  /** See {@link DamageMonitor#hasLostFiles}. */
+  default boolean hasLostFiles() {
+    return damage().hasLostFiles();
+  }
 }

@@ -4,6 +4,7 @@ import dev.balsa.api.AuthenticateResponse;
 import dev.balsa.api.User;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.ReadPath;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -15,6 +16,7 @@ import dev.balsa.server.state.auth.Passwords;
 import dev.balsa.server.state.auth.TokenException;
 import dev.balsa.server.state.command.InternalAuthenticateRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * One {@code Authenticate} call: from a name and a password to a token.
@@ -98,7 +100,9 @@ final class LogInFlow {
               .setSimpleToken(prefix)
               .build()
               .toByteArray();
-      if (context.cluster().isEtcdLog() && !prefix.isEmpty()) {
+      if (context.maintenance().hasLostFiles()) {
+        logInWithoutTheLog(now, prefix);
+      } else if (context.cluster().isEtcdLog() && !prefix.isEmpty()) {
         proposePair(now, body, MAX_PAIRS);
       } else {
         context.writes().propose(CommandKind.AUTHENTICATE, body, outcome -> applied(now, outcome));
@@ -106,6 +110,23 @@ final class LogInFlow {
     } catch (RuntimeException e) {
       call.fail(StatusMapper.of(e));
     }
+  }
+
+  /**
+   * Lets an operator save the last copy from a member that cannot write its log. Only this member
+   * knows a simple token. The read takes the place of the entry: it shows every change of users
+   * that came too early to revoke the token, which is then never handed out.
+   */
+  private void logInWithoutTheLog(AuthSnapshot compared, String prefix) {
+    String token = prefix.isEmpty() ? "" : prefix + ".0";
+    context.authority().tokens().assign(user, token);
+    Consumer<View> confirm =
+        view -> {
+          long authRevision = context.authority().snapshot().revision();
+          applied(
+              compared, new CommandOutcome.LoggedIn(user, authRevision, token, view.revision()));
+        };
+    new ReadPath(context).view(false, confirm, call::fail);
   }
 
   /**

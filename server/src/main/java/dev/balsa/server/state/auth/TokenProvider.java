@@ -43,7 +43,7 @@ public interface TokenProvider {
    */
   String issue(String user, long authRevision, String kept);
 
-  /** Assigns a token to a user, when a log-in is applied. */
+  /** Assigns a token to a user who logs in. Any thread. */
   default void assign(String user, String token) {}
 
   /** Revokes all tokens of a user. */

@@ -326,6 +326,11 @@ public class DirectReplica
   }
 
   @Override
+  public boolean hasLostFiles() {
+    return false;
+  }
+
+  @Override
   public BackendSnapshot pin() {
     openPins.incrementAndGet();
     return new CountedPin(store.snapshot());
