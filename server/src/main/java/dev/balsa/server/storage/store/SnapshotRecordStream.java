@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.store;
 
 import dev.balsa.client.pem.FileErrors;
+import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.BackendSnapshot;
@@ -171,7 +172,7 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
       } else if (indexPosition < indexBytes) {
         return nextOfIndex(maxBytes);
       }
-      byte[] next = waiting.isEmpty() ? content.next() : waiting.poll();
+      byte[] next = waiting.isEmpty() ? nextOfContent() : waiting.poll();
       if (next == null) {
         next = new byte[] {SnapshotFileStream.END};
         ended = true;
@@ -182,6 +183,15 @@ final class SnapshotRecordStream implements StoreLocation.Outgoing {
     int to = from + Math.min(maxBytes, part.remaining());
     part.position(to);
     return Arrays.copyOfRange(part.array(), from, to);
+  }
+
+  /** A store in use can be closed or replaced at any time. */
+  private byte[] nextOfContent() throws IOException {
+    try {
+      return content.next();
+    } catch (MvccException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   private byte[] nextOfIndex(int maxBytes) throws IOException {
