@@ -119,7 +119,7 @@ final class LogInFlow {
    */
   private void logInWithoutTheLog(AuthSnapshot compared, String prefix) {
     String token = prefix.isEmpty() ? "" : prefix + ".0";
-    context.authority().tokens().assign(user, token);
+    context.authority().assignToken(user, token);
     Consumer<View> confirm =
         view -> {
           long authRevision = context.authority().snapshot().revision();

@@ -88,7 +88,7 @@ public final class AuthState {
   }
 
   /** Disables authentication and revokes all tokens. */
-  public EtcdError disable() {
+  public synchronized EtcdError disable() {
     if (!tables.isEnabled()) {
       return null;
     }
@@ -115,6 +115,14 @@ public final class AuthState {
       tokens.assign(userName, token);
     }
     return null;
+  }
+
+  /**
+   * Assigns a token outside the log. A change that revokes tokens is atomic for this call: either
+   * it revokes this one, too, or {@link #snapshot} shows it afterwards. Any thread.
+   */
+  synchronized void assignToken(String userName, String token) {
+    tokens.assign(userName, token);
   }
 
   /**
@@ -146,7 +154,7 @@ public final class AuthState {
   }
 
   /** Removes a user and revokes their tokens. */
-  public EtcdError deleteUser(String name) {
+  public synchronized EtcdError deleteUser(String name) {
     if (tables.isEnabled() && name.equals(ROOT)) {
       return EtcdError.INVALID_AUTH_MGMT;
     } else if (tables.user(name) == null) {
@@ -162,7 +170,7 @@ public final class AuthState {
    *
    * @param requestId as for {@link #addUser}
    */
-  public EtcdError changePassword(AuthUserChangePasswordRequest r, long requestId) {
+  public synchronized EtcdError changePassword(AuthUserChangePasswordRequest r, long requestId) {
     User user = tables.user(r.getName());
     if (user == null) {
       return EtcdError.USER_NOT_FOUND;
@@ -228,7 +236,7 @@ public final class AuthState {
   }
 
   /** Removes a role, also from all users who have it, and revokes their tokens. */
-  public EtcdError deleteRole(String name) {
+  public synchronized EtcdError deleteRole(String name) {
     if (tables.isEnabled() && name.equals(ROOT)) {
       return EtcdError.INVALID_AUTH_MGMT;
     } else if (tables.role(name) == null) {

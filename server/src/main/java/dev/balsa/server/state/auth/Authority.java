@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Authenticates callers and checks their permissions, with the state that this member has applied.
- * Any thread; never blocks.
+ * Any thread; only {@link #assignToken} blocks.
  *
  * <pre>{@code
  * AuthSnapshot now = authority.snapshot();
@@ -55,6 +55,11 @@ public final class Authority {
   /** The provider of tokens. */
   public TokenProvider tokens() {
     return tokens;
+  }
+
+  /** See {@link AuthState#assignToken}. */
+  public void assignToken(String user, String token) {
+    state.assignToken(user, token);
   }
 
   /**
