@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,6 +26,7 @@ class GarbledConnectionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"UNKNOWN", "INTERNAL"})
+  @Tag("extended")
   void aConnectionOnWhichEveryCallThrowsIsReplaced(Status.Code code)
       throws IOException, InterruptedException {
     Status garbled = code.toStatus().withCause(new NullPointerException("a stream has no state"));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -110,6 +111,7 @@ class CutOffTest {
   }
 
   @Test
+  @Tag("extended")
   void aPartitionIsCheapAndAfterwardsWatchesResumeAndLeasesSurviveOrAreReportedLost() {
     far = throughTheProxies().build();
     Recorder seen = Recorder.of(far, Watch.prefix("cut/"));

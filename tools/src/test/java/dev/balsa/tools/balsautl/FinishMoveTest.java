@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,6 +55,7 @@ class FinishMoveTest extends ServerCluster {
   }
 
   @Test
+  @Tag("extended")
   void aClusterWithTlsAndUsersGetsTimesAndObserversAndKeepsItsIds() throws Exception {
     startEtcds();
     operator.ok(0, "put", "key", "from etcd");
