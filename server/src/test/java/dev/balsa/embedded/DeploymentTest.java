@@ -63,7 +63,8 @@ class DeploymentTest {
           "1", next.ready().join().client().kv().get("a").await().orElseThrow().valueText());
     }
     while (first.get(0).client().cluster().members().await().size() != 3) {
-      LockSupport.parkNanos(10_000_000); // limited by the timeout of the test
+      assertFalse(Thread.interrupted(), "the test has timed out");
+      LockSupport.parkNanos(10_000_000);
     }
   }
 

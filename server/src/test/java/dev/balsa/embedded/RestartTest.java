@@ -123,7 +123,8 @@ class RestartTest {
         failInTheBackground(balsa);
         assertSame(passing, states.await(EmbeddedState.FAILED).cause().orElseThrow());
         while (balsa.member(0).isRunning()) {
-          LockSupport.parkNanos(1_000_000); // limited by the timeout of the test
+          assertFalse(Thread.interrupted(), "the test has timed out");
+          LockSupport.parkNanos(1_000_000);
         }
         lock = balsa.member(0).storage().lock();
       }

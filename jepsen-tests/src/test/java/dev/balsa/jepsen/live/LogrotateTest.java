@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -51,7 +52,8 @@ class LogrotateTest {
       }
       while (!Files.exists(log) || !Files.readString(log).contains("SIGHUP")) {
         assertTrue(server.isAlive(), server::log);
-        LockSupport.parkNanos(10_000_000); // limited by the timeout of the test
+        assertFalse(Thread.interrupted(), "the test has timed out");
+        LockSupport.parkNanos(10_000_000);
       }
       server.terminate();
     }
