@@ -50,6 +50,7 @@ final class AppNemesis {
   private final Map<Long, Long> deleted = new HashMap<>();
   private final Map<Application, Long> connectedFrom = new HashMap<>();
 
+  private boolean clusterFaultsEnded;
   private long clusterSoundFrom;
   private long restoredNanos = -1;
 
@@ -123,6 +124,7 @@ final class AppNemesis {
 
   /** Ends the faults of the cluster; those of applications end by themselves. */
   void end() {
+    clusterFaultsEnded = true;
     if (run.settings.has(AppFault.CLUSTER)) {
       run.cluster.endFaults();
       clusterSoundFrom = run.now() + RECONNECT_NANOS;
@@ -263,7 +265,7 @@ final class AppNemesis {
           rewindMirror.run();
           restoredNanos = run.now();
           deleted.clear();
-          if (run.settings.has(AppFault.CLUSTER)) {
+          if (run.settings.has(AppFault.CLUSTER) && !clusterFaultsEnded) {
             run.cluster.startFaults();
           }
         });

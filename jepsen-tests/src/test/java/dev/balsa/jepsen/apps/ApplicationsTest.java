@@ -31,6 +31,12 @@ class ApplicationsTest {
         new AppSettings(1, EnumSet.allOf(WorkloadKind.class), EnumSet.allOf(AppFault.class)));
   }
 
+  @Test
+  @Tag("extended")
+  void aRestoreAtTheEndOfTheFaultsDoesNotStartThemAgain() throws InterruptedException {
+    run(AppSettings.draw(4_202_872_258L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
