@@ -218,7 +218,7 @@ final class Endpoint {
         monitored.notifyWhenStateChanged(now, () -> monitor(monitored));
       }
     } catch (Throwable thrown) {
-      broken = monitored;
+      markBroken(monitored);
       Recovery.log(Endpoint.class, "failed to follow a connection; it will be replaced", thrown);
     }
   }
@@ -369,7 +369,7 @@ final class Endpoint {
             try {
               then.accept(status, response);
             } catch (Throwable thrown) {
-              broken = target;
+              markBroken(target);
               Recovery.log(Endpoint.class, "failed to handle a status response", thrown);
             }
           }
@@ -438,9 +438,16 @@ final class Endpoint {
             monitor(fresh);
           });
     } catch (Throwable thrown) {
-      broken = fresh;
+      markBroken(fresh);
       closeReplaced(suspect);
       throw thrown;
+    }
+  }
+
+  /** A failure on a channel that was replaced must not hide one on its successor. */
+  private synchronized void markBroken(ManagedChannel failed) {
+    if (failed == channel) {
+      broken = failed;
     }
   }
 

@@ -37,6 +37,12 @@ class ApplicationsTest {
     run(AppSettings.draw(4_202_872_258L));
   }
 
+  @Test
+  @Tag("extended")
+  void aClientReconnectsAfterItHadNoMemoryToReplaceAFailedConnection() throws InterruptedException {
+    run(AppSettings.draw(1_030_558_873L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
