@@ -137,6 +137,11 @@ final class AppRun {
       application.spawn("last", this::awaitConnection);
     }
     await(this::unmet);
+    long repairNanos = workloads.stream().mapToLong(Workload::repairNanos).max().orElse(0);
+    if (repairNanos > 0) {
+      pass(repairNanos);
+      await(this::unmet);
+    }
     for (Application application : activeApplications()) {
       application.spawn(
           "quiet",

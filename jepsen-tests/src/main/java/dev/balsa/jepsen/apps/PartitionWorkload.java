@@ -208,6 +208,12 @@ final class PartitionWorkload implements Workload {
         .anyMatch(key -> key.createRevision() == partition.fence());
   }
 
+  /** An instance that has missed a restore joins again after two checks of its cache. */
+  @Override
+  public long repairNanos() {
+    return run.nemesis.restoredNanos() < 0 ? 0 : 45 * SECOND;
+  }
+
   @Override
   public void checkWhenQuiet(Actor actor) throws InterruptedException {
     int before = starts;

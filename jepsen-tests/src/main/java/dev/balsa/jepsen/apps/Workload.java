@@ -19,6 +19,11 @@ interface Workload {
     return Optional.empty();
   }
 
+  /** For how long the client may still repair something by itself when all looks quiet. */
+  default long repairNanos() {
+    return 0;
+  }
+
   /** Uses the client once more, when all is quiet and no other thread runs. */
   default void checkWhenQuiet(Actor actor) throws InterruptedException {}
 

@@ -43,6 +43,12 @@ class ApplicationsTest {
     run(AppSettings.draw(1_030_558_873L));
   }
 
+  @Test
+  @Tag("extended")
+  void aGroupSettlesAfterARestoreThatAnInstanceHasMissed() throws InterruptedException {
+    run(AppSettings.draw(2_983_474_442L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
