@@ -19,9 +19,16 @@ final class LocalFailover {
   private final MemberSync members;
   private final Runnable listener = this::update;
 
-  /** Null unless the client uses other members. Guarded by this. */
-  private ClientTimer.Alarm syncing;
+  /** Which members the client uses. */
+  private enum Use {
+    LOCAL,
+    OTHERS,
+    /** A change has thrown, and has to be repeated or undone. */
+    UNKNOWN
+  }
 
+  // Guarded by this.
+  private Use use = Use.LOCAL;
   private boolean closed;
 
   LocalFailover(
@@ -34,7 +41,20 @@ final class LocalFailover {
 
   void begin() {
     local.addListener(listener);
+    ClientTimer.Alarm ignored = calls.timer().every(SYNC_NANOS, this::tick);
     update();
+  }
+
+  /** Also makes up for an update that had no memory: a full heap is a likely cause of outages. */
+  private void tick() {
+    update();
+    if (usesOthers()) {
+      members.syncQuietly(this::synced);
+    }
+  }
+
+  private synchronized boolean usesOthers() {
+    return use == Use.OTHERS && !closed;
   }
 
   private synchronized void update() {
@@ -42,13 +62,11 @@ final class LocalFailover {
       return;
     }
     List<String> fallback = local.outage().map(Outage::fallback).orElse(List.of());
-    if (syncing == null && !fallback.isEmpty()) {
-      syncing = calls.timer().every(SYNC_NANOS, () -> members.syncQuietly(this::synced));
-      calls.endpoints().replace(fallback);
-    } else if (syncing != null && fallback.isEmpty()) {
-      syncing.cancel();
-      syncing = null;
-      calls.endpoints().replace(calls.settings().endpoints());
+    Use wanted = fallback.isEmpty() ? Use.LOCAL : Use.OTHERS;
+    if (use != wanted) {
+      use = Use.UNKNOWN;
+      calls.endpoints().replace(fallback.isEmpty() ? calls.settings().endpoints() : fallback);
+      use = wanted;
     }
     UnavailableException outage = calls.permanentOutage();
     if (outage != null) {
@@ -58,7 +76,7 @@ final class LocalFailover {
   }
 
   private synchronized void synced(List<String> urls) {
-    if (syncing != null) {
+    if (use == Use.OTHERS) {
       calls.endpoints().replace(urls);
     }
   }

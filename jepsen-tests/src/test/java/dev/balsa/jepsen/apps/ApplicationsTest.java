@@ -49,6 +49,13 @@ class ApplicationsTest {
     run(AppSettings.draw(2_983_474_442L));
   }
 
+  @Test
+  @Tag("extended")
+  void aClientMovesToOtherMembersAlthoughItHadNoMemoryWhenItsOwnFailed()
+      throws InterruptedException {
+    run(AppSettings.draw(2_983_475_349L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
