@@ -29,6 +29,7 @@ final class LocalFailover {
 
   // Guarded by this.
   private Use use = Use.LOCAL;
+  private boolean updateUnfinished;
   private boolean closed;
 
   LocalFailover(
@@ -45,11 +46,22 @@ final class LocalFailover {
     update();
   }
 
-  /** Also makes up for an update that had no memory: a full heap is a likely cause of outages. */
   private void tick() {
-    update();
+    catchUp();
     if (usesOthers()) {
       members.syncQuietly(this::synced);
+    }
+  }
+
+  /**
+   * Makes up for an update that had no memory: a full heap is a likely cause of outages. It does
+   * not end watches ahead of the listener, whose caller holds a lock that their callbacks may need.
+   */
+  private synchronized void catchUp() {
+    if (updateUnfinished) {
+      update();
+    } else if (!closed) {
+      move();
     }
   }
 
@@ -61,17 +73,23 @@ final class LocalFailover {
     if (closed) {
       return;
     }
+    updateUnfinished = true;
+    move();
+    UnavailableException outage = calls.permanentOutage();
+    if (outage != null) {
+      watches.endAll(outage);
+      calls.endpoints().wakeAll();
+    }
+    updateUnfinished = false;
+  }
+
+  private void move() {
     List<String> fallback = local.outage().map(Outage::fallback).orElse(List.of());
     Use wanted = fallback.isEmpty() ? Use.LOCAL : Use.OTHERS;
     if (use != wanted) {
       use = Use.UNKNOWN;
       calls.endpoints().replace(fallback.isEmpty() ? calls.settings().endpoints() : fallback);
       use = wanted;
-    }
-    UnavailableException outage = calls.permanentOutage();
-    if (outage != null) {
-      watches.endAll(outage);
-      calls.endpoints().wakeAll();
     }
   }
 
