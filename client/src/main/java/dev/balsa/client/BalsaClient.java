@@ -305,10 +305,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     }
 
     /**
-     * Sets the executor for callbacks. If callbacks wait for replies, the executor must not run
-     * them on the calling thread, and it must have more threads than there are blocked callbacks.
-     * By default, the client uses threads of its own, on which 255 callbacks may block at the same
-     * time, and any number may wait for requests of their own.
+     * Sets the executor for callbacks. If callbacks wait for replies or locks, the executor must
+     * not run them on the calling thread, and it must have more threads than there are blocked
+     * callbacks. By default, the client uses threads of its own, on which 255 callbacks may block
+     * at the same time, and any number may wait for requests of their own.
      */
     public Builder executor(Executor callbacks) {
       executor = Optional.of(callbacks);
