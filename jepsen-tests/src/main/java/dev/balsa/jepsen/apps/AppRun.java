@@ -79,6 +79,7 @@ final class AppRun {
             settings.has(AppFault.CLUSTER), settings.has(AppFault.RESTORE), random.oneIn(8));
     cluster = new ApplicationCluster(seed, needs, trace);
     store = new StoreMirror(cluster);
+    cluster.beforeStoreCloses(store::update);
     nemesis = new AppNemesis(this);
     ttl = Duration.ofSeconds(random.between(4, 8));
     thinkMillis = random.logBetween(500, 4_000);

@@ -88,6 +88,11 @@ public final class ApplicationCluster {
     }
   }
 
+  /** Sets what runs between the last writes that a stopping member answers and its store's end. */
+  public void beforeStoreCloses(Runnable action) {
+    world.beforeStoreCloses = action;
+  }
+
   /** Starts the members, and returns when they serve clients. */
   public void start() {
     world.machines.forEach(Machine::boot);
@@ -160,6 +165,7 @@ public final class ApplicationCluster {
     earlierEvents += old.trace.events();
     world =
         new SimWorld(SimRandom.mix(seed + earlierEvents), settings, new InjectionPoints(), filter);
+    world.beforeStoreCloses = old.beforeStoreCloses;
     world.schedule.step(old.schedule.nowNanos());
     world.trace.mix(old.trace.hash());
     processes.clear();

@@ -452,6 +452,7 @@ class Machine {
   void closeProcess() {
     if (member != null) {
       member.close();
+      world.beforeStoreCloses.run();
       location.close();
     }
   }

@@ -45,6 +45,9 @@ final class SimWorld {
   final SmallGroupFaults smallGroup;
   final LogFileFaults logFiles;
 
+  /** Runs when a member has answered its last writes, before its store closes. */
+  Runnable beforeStoreCloses = () -> {};
+
   /** Null unless the cluster manages its own membership. */
   final ManagedCluster managed;
 

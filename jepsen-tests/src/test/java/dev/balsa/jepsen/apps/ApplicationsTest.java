@@ -56,6 +56,12 @@ class ApplicationsTest {
     run(AppSettings.draw(2_983_475_349L));
   }
 
+  @Test
+  @Tag("extended")
+  void writesThatAMemberAnswersWhileItStopsAreSeen() throws InterruptedException {
+    run(AppSettings.draw(282_022_899L));
+  }
+
   private static void assertRepeats(AppSettings settings) throws InterruptedException {
     assertEquals(run(settings).traceHash(), run(settings).traceHash(), settings.toString());
   }
