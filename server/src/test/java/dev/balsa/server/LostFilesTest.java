@@ -113,7 +113,8 @@ class LostFilesTest extends ServerCluster {
   @ParameterizedTest(name = "a mark covers it: {0}")
   @ValueSource(booleans = {false, true})
   @Tag("extended")
-  void verificationReportsALostOlderSegmentIfAndOnlyIfAStartWould(boolean covered) throws Exception {
+  void verificationReportsALostOlderSegmentIfAndOnlyIfAStartWould(boolean covered)
+      throws Exception {
     String[] marks = covered ? new String[] {"--snapshot-count=5"} : new String[0];
     founders = 1;
     startBalsa(0, marks);
