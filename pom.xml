@@ -171,6 +171,8 @@
     <fuzz.scale>1</fuzz.scale>
     <!-- Tests that take long have this tag, and only run with -Pextended. -->
     <test.excluded.tags>extended</test.excluded.tags>
+    <!-- The record of the tests that were skipped for lack of a program. -->
+    <test.programs.record>${maven.multiModuleProjectDirectory}/tools/programs/target/skipped-tests.tsv</test.programs.record>
     <!-- Whether tests that have several variants run all of them. -->
     <test.all.variants>false</test.all.variants>
     <!-- The number of JVMs that run a module's tests. Modules raise it if they are built alone or if their tests mostly wait. -->
@@ -493,6 +495,8 @@
               <test.all.variants>${test.all.variants}</test.all.variants>
               <fuzz.seed>${fuzz.seed}</fuzz.seed>
               <fuzz.scale>${fuzz.scale}</fuzz.scale>
+              <test.programs.declared>none</test.programs.declared>
+              <test.programs.skipped>${test.programs.record}</test.programs.skipped>
             </systemPropertyVariables>
             <environmentVariables>
               <BALSA_JAVA_OPTS>${test.jvm.compiler}</BALSA_JAVA_OPTS>
@@ -614,6 +618,7 @@
         </property>
       </activation>
       <modules>
+        <module>tools/programs</module>
         <module>client/spring-boot-4-test</module>
         <module>jepsen-tests</module>
       </modules>
@@ -713,6 +718,39 @@
         <test.all.variants>true</test.all.variants>
         <fuzz.scale>20</fuzz.scale>
       </properties>
+    </profile>
+    <profile>
+      <!-- Also runs every test that needs a program, the extended ones too, with an empty PATH. Each has to skip. -->
+      <id>without-programs</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>without-programs</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>needs-programs</groups>
+                  <excludedGroups>none()</excludedGroups>
+                  <includeJUnit5Engines>junit-jupiter</includeJUnit5Engines>
+                  <forkCount>1</forkCount>
+                  <reportsDirectory>${project.build.directory}/without-programs</reportsDirectory>
+                  <environmentVariables>
+                    <PATH>${project.build.directory}/no-programs</PATH>
+                  </environmentVariables>
+                  <systemPropertyVariables>
+                    <test.programs.skipped>${project.build.directory}/without-programs.tsv</test.programs.skipped>
+                    <test.programs.other.variants>false</test.programs.other.variants>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The quick build, mvn -DskipTests package: it does not even compile the tests. -->

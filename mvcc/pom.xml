@@ -78,6 +78,13 @@
       <dependencies>
         <dependency>
           <groupId>dev.balsa</groupId>
+          <artifactId>balsa-programs</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.balsa</groupId>
           <artifactId>balsa-raft</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

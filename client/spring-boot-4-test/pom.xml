@@ -22,6 +22,13 @@
   <dependencies>
     <dependency>
       <groupId>dev.balsa</groupId>
+      <artifactId>balsa-programs</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.balsa</groupId>
       <artifactId>balsa-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -126,6 +126,13 @@
       <dependencies>
         <dependency>
           <groupId>dev.balsa</groupId>
+          <artifactId>balsa-programs</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.balsa</groupId>
           <artifactId>balsa-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.api.ClusterGrpc;
 import dev.balsa.api.MemberAddRequest;
 import dev.balsa.api.MemberRemoveRequest;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -35,6 +37,7 @@ class LostDisksTest extends ServerCluster {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void wipedMembersOfAClusterThatCameFromEtcdAreRefused() throws Exception {
     startEtcds();
     for (int i = 0; i < SIZE; i++) {

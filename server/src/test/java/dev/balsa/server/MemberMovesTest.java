@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A restarted pod keeps its name but has a new address. Needs permission to create a network
  * namespace.
  */
+@Needs({Program.IP, Program.UNSHARE})
 class MemberMovesTest {
 
   /**
@@ -49,7 +52,6 @@ class MemberMovesTest {
     Path names = Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
     List<String> isolated =
         List.of("unshare", "--mount", "--net", "sh", "-c", IN_A_NETWORK_OF_ITS_OWN, "sh");
-    assumeTrue(Files.exists(Path.of("/usr/bin/unshare")), "no unshare");
     List<String> probe = new java.util.ArrayList<>(isolated);
     probe.addAll(List.of(names.toString(), "true"));
     assumeTrue(start(probe).waitFor() == 0, this::outputOrNothing);

@@ -2,11 +2,11 @@ package dev.balsa.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.OutputLines;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.MemberSettings;
 import java.nio.file.Files;
@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** All peer traffic passes through nginx, which ends HTTP/2 as the proxy of a service mesh does. */
+@Needs(Program.NGINX)
 class ProxiedPeersTest extends ServerCluster {
 
   private final int[] proxyPorts = Ports.free(SIZE);
@@ -22,9 +23,6 @@ class ProxiedPeersTest extends ServerCluster {
 
   @Override
   void portsAreChosen() throws Exception {
-    assumeTrue(
-        OnPath.find("nginx").isPresent(),
-        "nginx is not on the PATH: skipped (Debian: nginx-light, in /usr/sbin)");
     StringBuilder config =
         new StringBuilder(
             """

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyValue;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import dev.balsa.server.api.transport.HttpCalls;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -136,6 +138,7 @@ class RegistryClusterTest extends ServerCluster {
 
   /** The keys are those that etcd members would write: hexadecimal id, name and URL. */
   @Test
+  @Needs(Program.ETCD)
   void membersDiscoverEachOtherThroughARealEtcd() throws Exception {
     try (Subject etcd = Subjects.etcd();
         BalsaClient operatorThere = BalsaClient.connect(etcd.endpoint())) {

@@ -13,7 +13,6 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.StatusRequest;
 import dev.balsa.api.StatusResponse;
 import dev.balsa.client.BalsaClient;
-import dev.balsa.programs.OnPath;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.cluster.join.RestartRequiredException;
@@ -227,9 +226,8 @@ public abstract class ServerCluster {
     start(i, settings(nameOf(i), i, all, variables).build());
   }
 
-  /** Starts the founders as etcd, and waits until they serve; skips the test without etcd. */
+  /** Starts the founders as etcd, and waits until they serve. */
   protected void startEtcds(String... more) throws IOException, InterruptedException {
-    OnPath.assume("etcd");
     for (int i = 0; i < founders; i++) {
       List<String> all = flagsOfBoth(i, more);
       all.add("--initial-cluster=" + listOf(IntStream.range(0, founders)));

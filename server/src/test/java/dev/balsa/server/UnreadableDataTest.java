@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.UnreadableFiles;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file whose reads fail is damaged, like one with wrong bytes. */
 @Tag("extended")
+@Needs(Program.STRACE)
 class UnreadableDataTest extends ServerCluster {
   private static final String SEGMENT = "wal/0.*\\.wal";
   private static final String TABLE = "store/.*\\.sst";

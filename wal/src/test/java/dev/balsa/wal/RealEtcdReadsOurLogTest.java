@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.EntryType;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts a real etcd on a log written by Balsa and checks that it serves the log's content. Skipped
  * with a message if etcd is not installed.
  */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class RealEtcdReadsOurLogTest {
 
   private static final long NODE = 0x8e9e05c52164694dL;
@@ -34,7 +36,6 @@ class RealEtcdReadsOurLogTest {
 
   @Test
   void aRealEtcdServesTheLogAndWeReadWhatItAdds() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     int[] ports = Ports.free(2);
     peer = Ports.url(ports[1]);
     Path walDir = temp.resolve("data/member/wal");

@@ -3,6 +3,8 @@ package dev.balsa.spring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 @Timeout(value = 40, unit = TimeUnit.MINUTES) // several Maven builds, beside other modules' tests
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
+@Needs({Program.GIT, Program.MVN})
 class OutsideApplicationsTest {
 
   private record Result(int exitCode, String output) {}

@@ -10,7 +10,7 @@ import dev.balsa.jepsen.live.scenario.ScenarioRun;
 import dev.balsa.jepsen.live.scenario.Setup;
 import dev.balsa.jepsen.live.scenario.Soak;
 import dev.balsa.jepsen.live.tls.TlsFiles;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -180,7 +180,7 @@ public final class Live implements Callable<Integer> {
       names = "--etcd",
       paramLabel = "FILE",
       description = "The etcd program for mixed scenarios (default: from the PATH).")
-  private Path etcd = OnPath.find("etcd").orElse(Path.of("/usr/bin/etcd"));
+  private Path etcd = Program.ETCD.find().orElse(Path.of("/usr/bin/etcd"));
 
   @Option(
       names = "--balsautl",

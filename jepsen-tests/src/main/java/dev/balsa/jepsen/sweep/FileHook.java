@@ -1,6 +1,6 @@
 package dev.balsa.jepsen.sweep;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ final class FileHook {
 
   /** Whether this is Linux, with a C compiler and the JDK's headers. */
   static boolean isAvailable() {
-    return Files.isDirectory(HEADERS.resolve("linux")) && OnPath.find("gcc").isPresent();
+    return Files.isDirectory(HEADERS.resolve("linux")) && Program.GCC.find().isPresent();
   }
 
   /** Compiles the library into a directory that allows executable files. */

@@ -21,7 +21,9 @@ import dev.balsa.client.Txn;
 import dev.balsa.client.Watch;
 import dev.balsa.client.Watcher;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -90,6 +92,7 @@ class FullHeapTest {
 
   @ParameterizedTest
   @EnumSource
+  @Needs(Program.ETCDCTL)
   void aServerKeepsToItsShare(Filler filler) throws Exception {
     start(SERVER, HEAP, KEEP_HISTORY);
     keepsToItsShare(filler);
@@ -97,6 +100,7 @@ class FullHeapTest {
 
   @ParameterizedTest
   @EnumSource
+  @Needs(Program.ETCDCTL)
   void anEmbeddedMemberKeepsToItsShare(Filler filler) throws Exception {
     start(EmbeddingHost.launcherIn(directory), HEAP, KEEP_HISTORY);
     keepsToItsShare(filler);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -298,8 +300,8 @@ class LauncherTest {
 
   /** The server speaks to a person at a terminal, but a JVM older than 22 cannot recognize one. */
   @Test
+  @Needs(Program.SCRIPT)
   void passesWhichStreamsAreTerminalsToTheServer() throws Exception {
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "nothing here makes terminals");
     String asChild = "; exit";
     String typed = outputAtATerminal(asChild);
     assertTrue(typed.contains("-Dbalsa.terminal.in=true"), typed);

@@ -12,7 +12,8 @@ import dev.balsa.jepsen.live.scenario.ScenarioResult;
 import dev.balsa.jepsen.live.scenario.Setup;
 import dev.balsa.jepsen.live.scenario.Soak;
 import dev.balsa.jepsen.live.tls.TlsFiles;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three real server processes keep their guarantees under faults; the short version. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "finds the owners of sockets in /proc")
+@Needs({Program.ETCD, Program.ETCDCTL})
 class LiveTest {
   private static final long SEED = Long.getLong("live.seed", 20_260_101);
 
@@ -52,7 +54,7 @@ class LiveTest {
     assertTrue(Files.isExecutable(PROGRAM), () -> PROGRAM.toAbsolutePath() + " is not there");
     return new Setup(
         PROGRAM.toAbsolutePath().normalize(),
-        OnPath.find("etcd").orElse(Path.of("/usr/bin/etcd")),
+        Program.ETCD.path(),
         PROGRAM.resolveSibling("../../tools/bin/balsautl").toAbsolutePath().normalize(),
         0,
         0,

@@ -3,9 +3,10 @@ package dev.balsa.jepsen.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,14 +26,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogrotateTest {
 
   private static final Path SERVER = Path.of("../server/bin/balsa").toAbsolutePath().normalize();
-  private static final Path LOGROTATE = Path.of("/usr/sbin/logrotate");
 
   @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(strings = {"create", "nocreate\ndelaycompress"})
+  @Needs(Program.LOGROTATE)
   void laterLinesAreInTheNewFilesAndAHangUpStopsNothing(String options) throws Exception {
-    assumeTrue(Files.isExecutable(LOGROTATE), "needs logrotate");
     Path audit = directory.resolve("audit.log");
     Path log = directory.resolve("server.log");
     try (ServerProcess server =
@@ -101,7 +101,7 @@ class LogrotateTest {
                 .formatted(directory, options, pid));
     Process rotation =
         new ProcessBuilder(
-                LOGROTATE.toString(),
+                Program.LOGROTATE.path().toString(),
                 "--force",
                 "--state=" + directory.resolve("state"),
                 config.toString())

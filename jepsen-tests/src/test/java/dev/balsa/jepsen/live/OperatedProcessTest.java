@@ -3,8 +3,9 @@ package dev.balsa.jepsen.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +17,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +37,6 @@ class OperatedProcessTest {
       Path.of(System.getProperty("live.server", "../server/bin/balsa"))
           .toAbsolutePath()
           .normalize();
-
-  private static final Path ETCD = Path.of("/usr/bin/etcd");
 
   private static final int TIMEOUT_SECONDS = 120;
   private static final String VARIABLE = "NOTIFY_SOCKET";
@@ -94,10 +92,10 @@ class OperatedProcessTest {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void acceptsLogLevelsAsEtcdDoes() throws Exception {
-    assumeTrue(Files.isExecutable(ETCD), "no etcd here (Debian: etcd-server)");
     List<List<String>> responses = new ArrayList<>();
-    for (Path program : List.of(ETCD, PROGRAM)) {
+    for (Path program : List.of(Program.ETCD.path(), PROGRAM)) {
       List<String> all = new ArrayList<>();
       try (ServerProcess server =
           new ServerProcess(program, directory.resolve(program.getFileName().toString()))) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.jepsen.sweep.Sweep.Outcome;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs cases of {@code bin/sweep}: a sample, one for each kind of fault that it has found, or all.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Needs(Program.GCC)
 class SweepTest {
 
   private static final long SEED = Long.getLong("sweep.seed", 1);
@@ -36,7 +39,7 @@ class SweepTest {
 
   @BeforeAll
   void start() throws IOException, InterruptedException {
-    assumeTrue(FileHook.isAvailable(), "needs Linux, gcc and the JDK's C headers");
+    assumeTrue(FileHook.isAvailable(), "needs Linux and the JDK's C headers");
     sweep = new Sweep(1);
   }
 

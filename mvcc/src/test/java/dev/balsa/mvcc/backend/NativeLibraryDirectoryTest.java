@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store opens wherever its process may execute a file at all, and leaves no file behind. */
+@Needs(Program.UNSHARE)
 class NativeLibraryDirectoryTest {
 
   /** A directory that allows execution, which {@code /tmp} may not. */
@@ -46,9 +49,7 @@ class NativeLibraryDirectoryTest {
 
   @BeforeAll
   static void needsMounts() throws Exception {
-    assumeTrue(
-        Files.isExecutable(Path.of("/usr/bin/unshare")) && run(List.of("true")).startsWith("0"),
-        "nobody may mount here");
+    assumeTrue(run(List.of("true")).startsWith("0"), "nobody may mount here");
   }
 
   /** Runs a command with its own mounts and returns its exit code and output. */

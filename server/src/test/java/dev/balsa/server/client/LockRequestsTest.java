@@ -20,6 +20,8 @@ import dev.balsa.client.Reply;
 import dev.balsa.client.SharedCounter;
 import dev.balsa.client.Txn;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -242,6 +244,7 @@ class LockRequestsTest extends OnEachServer {
   }
 
   @Test
+  @Needs(Program.ETCDCTL)
   void etcdctlAndTheClientWaitForEachOther() {
     Etcdctl etcdctl = new Etcdctl(server.endpoints()[0]);
     FencedLock lock = one.locks().reentrant("job", TTL);

@@ -12,6 +12,8 @@ import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Reply;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,7 @@ class NarrowExpiryTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BALSA", "ETCD"})
+  @Needs(value = Program.ETCD, variant = "ETCD")
   void sharingALeaseCostsNobodyAWrite(Server kind) {
     try (var server = kind.start()) {
       BalsaClient.Builder builder =

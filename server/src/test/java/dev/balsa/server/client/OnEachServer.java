@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.interop.ClientTarget;
 import java.time.Duration;
 import java.util.Locale;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 @ParameterizedClass
 @ArgumentsSource(Servers.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Needs(value = Program.ETCD, variant = "ETCD")
 abstract class OnEachServer {
 
   static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -21,7 +21,9 @@ import dev.balsa.client.recipes.MissedRuns;
 import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
@@ -131,6 +133,7 @@ class RestrictedRecipesTest {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void aNarrowUserIsServedByEtcd() throws Exception {
     try (var etcd = Server.ETCD.start()) {
       assertServesANarrowUser(BalsaClient.builder().endpoints(etcd.endpoints()));

@@ -12,7 +12,7 @@ enum Server {
   /** Three members of Balsa, of which the client knows all. */
   THREE;
 
-  /** Starts one; skips the test if it is not installed. */
+  /** Starts one. */
   ClientTarget start() {
     return switch (this) {
       case BALSA -> Subjects.newest();

@@ -14,6 +14,8 @@ import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Reply;
 import dev.balsa.client.RetryLaterException;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,7 @@ class ClientAtQuotaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "balsa"})
+  @Needs(value = Program.ETCD, variant = "etcd")
   void aWriteThatIsSaidToHaveHadNoEffectHadNone(String server) {
     try (Subject subject = start(server);
         BalsaClient client = BalsaClient.connect(subject.endpoint())) {
@@ -68,6 +71,7 @@ class ClientAtQuotaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "balsa"})
+  @Needs(value = Program.ETCD, variant = "etcd")
   void aFullStoreKeepsNoKeyOfARefusedCandidateOrAReleasedLock(String server) {
     try (Subject subject = start(server);
         BalsaClient client = BalsaClient.connect(subject.endpoint())) {

@@ -2,7 +2,8 @@ package dev.balsa.server.interop;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
@@ -11,13 +12,13 @@ import org.junit.jupiter.api.Test;
  * are equal, except for {@link KnownDifferences}. A failure prints its seed; {@code
  * -Dinterop.seed=} repeats it, and {@code -Dinterop.requests=} sets the number of requests.
  */
+@Needs(Program.ETCD)
 class DifferentialTest {
   private static final int REQUESTS = Integer.getInteger("interop.requests", 4_000);
   private static final int REQUESTS_PER_SEQUENCE = 2_000;
 
   @Test
   void everyResponseMatchesEtcd() {
-    OnPath.assume("etcd");
     long seed = Long.getLong("interop.seed", ThreadLocalRandom.current().nextLong());
     System.out.println("differential: -Dinterop.seed=" + seed + " -Dinterop.requests=" + REQUESTS);
     RandomComparison comparison = new RandomComparison(Subjects::balsa);

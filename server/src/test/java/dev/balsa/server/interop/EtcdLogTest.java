@@ -18,6 +18,8 @@ import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.CommandKind;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * -Dinterop.seed=} repeats a failure; to test another release of etcd, put it first on the {@code
  * PATH}.
  */
+@Needs(Program.ETCD)
 class EtcdLogTest {
   private static final int REQUESTS = Integer.getInteger("interop.log-requests", 1_200);
   private static final int QUOTA_BYTES = 1_000_000;
@@ -178,6 +181,7 @@ class EtcdLogTest {
   }
 
   @Test
+  @Needs(Program.ETCDCTL)
   void theSecondLearnerIsRejectedWhenTheLogIsApplied() {
     Etcdctl etcdctl = new Etcdctl(etcd.endpoint());
     Etcdctl.Output first = etcdctl.run(addLearner("first", 18998));

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Watch;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.api.transport.HttpCalls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -122,6 +124,7 @@ class EtcdMetricsTest {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void metricsOfDebiansEtcdHaveTheSameTypeAndLabels() throws Exception {
     try (EtcdProcess etcd = EtcdProcess.start()) {
       GatewayScript.play(etcd);

@@ -1,6 +1,5 @@
 package dev.balsa.server.interop;
 
-import dev.balsa.programs.OnPath;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.ServerProcess;
@@ -48,7 +47,6 @@ final class EtcdProcess implements Subject {
   }
 
   private EtcdProcess(int[] ports, String... flags) {
-    OnPath.assume("etcd");
     peerPort = ports[1];
     process = new ServerProcess(Path.of("etcd"), data, ports, Map.of(), List.of(flags));
     try {

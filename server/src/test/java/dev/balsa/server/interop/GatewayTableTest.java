@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.api.contract.WireTable;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.interop.GatewayScript.Exchange;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +43,7 @@ class GatewayTableTest {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void etcdAnswersTheSame() throws Exception {
     List<String> differences = new ArrayList<>();
     try (Subject etcd = Subjects.etcd()) {

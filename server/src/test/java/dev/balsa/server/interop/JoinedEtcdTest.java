@@ -9,6 +9,8 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Put;
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.client.Proxy;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Test;
  * -Dinterop.seed=} repeats a failure; to test another release of etcd, put it first on the {@code
  * PATH}.
  */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class JoinedEtcdTest {
   private static final int ATTEMPTS = 5_000;
   private static final Pattern HEADER = Pattern.compile("\"header\":\\{\"revision\":(\\d+)");

@@ -3,6 +3,8 @@ package dev.balsa.server.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.MemberSettings;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Balsa member and a real etcd authenticate each other with certificates, in both directions. */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class JoinedOverTlsTest {
   private static final Duration HEARTBEAT = Duration.ofMillis(100);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);

@@ -3,6 +3,8 @@ package dev.balsa.server.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.config.HttpSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Cross-origin requests and host names get the same status, CORS headers and content type from etcd
  * and from Balsa.
  */
+@Needs(Program.ETCD)
 class OriginsAndHostsTest {
 
   private static final String ORIGINS = "http://good.example:8000,http://other.example:8080";

@@ -9,22 +9,18 @@ import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.TxnResponse;
 import dev.balsa.api.WatchResponse;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import io.grpc.Status;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The differential test finds planted faults, and no difference between two etcds. */
 @Tag("extended")
+@Needs(Program.ETCD)
 class PlantedFaultTest {
   private static final long SEED = 20_260_101;
   private static final int STEPS = 800;
-
-  @BeforeEach
-  void etcdIsThere() {
-    OnPath.assume("etcd");
-  }
 
   @Test
   void etcdDoesNotDifferFromItself() {

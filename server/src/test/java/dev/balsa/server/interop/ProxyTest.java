@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** etcd's gateway and gRPC proxy work in front of Balsa. */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class ProxyTest {
 
   private static final long TIMEOUT_NANOS = 60_000_000_000L;
@@ -27,7 +29,6 @@ class ProxyTest {
 
   @BeforeEach
   void start() {
-    OnPath.assume("etcd", "etcdctl");
     balsa = Subjects.newest();
   }
 

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store reaches its quota, and is made usable again as etcd's maintenance guide describes. */
+@Needs(Program.ETCDCTL)
 class QuotaTest {
 
   private static final long QUOTA_BYTES = 16L << 20;
@@ -72,8 +74,8 @@ class QuotaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "balsa"})
+  @Needs(Program.ETCD)
   void aFullStoreIsMadeUsableAgainByTheRecipeOfEtcdsGuide(String server) {
-    OnPath.assume("etcdctl");
     try (Subject subject =
         server.equals("etcd")
             ? Subjects.etcdWithQuota(QUOTA_BYTES)
@@ -98,7 +100,6 @@ class QuotaTest {
 
   @Test
   void spaceIsReclaimedAutomaticallyAndWritesResumeIfConfigured() {
-    OnPath.assume("etcdctl");
     try (Subject balsa = Subjects.balsaWithQuota(QUOTA_BYTES, true)) {
       int puts = fill(balsa, PUTS_AT_LEAST);
       assertTrue(fails(balsa, "put", "small", "1").contains(FULL));
@@ -115,7 +116,6 @@ class QuotaTest {
 
   @Test
   void aQuotaOfFiftyKilobytesIsAsExactAsALargeOne() {
-    OnPath.assume("etcdctl");
     try (Subject balsa = Subjects.balsaWithQuota(50_000, false)) {
       String part = value.substring(0, 4_900);
       int puts = 0;

@@ -8,9 +8,12 @@ import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.HashKVRequest;
 import dev.balsa.api.PutRequest;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import org.junit.jupiter.api.Test;
 
 /** The comparison of hashes waits until etcd has committed a compaction, and for nothing else. */
+@Needs(Program.ETCD)
 class UncommittedRemovalTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

@@ -11,6 +11,8 @@ import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -246,6 +248,7 @@ class MomentResolverTest {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void againstEtcdPointsInTimeMustBeRevisions(@TempDir Path directory)
       throws IOException, InterruptedException {
     try (CommandedServer etcd = CommandedServer.etcd(directory.resolve("etcd"))) {

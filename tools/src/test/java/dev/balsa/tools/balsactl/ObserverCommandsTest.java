@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.ServerCluster;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -70,6 +72,7 @@ class ObserverCommandsTest extends ServerCluster {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void anObserverServesClientsInFrontOfAnEtcd() throws Exception {
     founders = 1;
     startEtcds();

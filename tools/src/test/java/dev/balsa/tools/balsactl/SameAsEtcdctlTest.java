@@ -3,7 +3,8 @@ package dev.balsa.tools.balsactl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.programs.Etcdctl.Output;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code $unstarted} are members. After {@code ~}, balsactl's output may differ, because it says
  * more.
  */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class SameAsEtcdctlTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/etcdctl");
   private static final Pattern ID =
@@ -69,7 +71,6 @@ class SameAsEtcdctlTest {
   }
 
   private void assertSameOutput(String name) throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     List<String> script =
         Files.readAllLines(SCRIPTS.resolve(name + ".txt")).stream()
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Scripts for etcdctl find the same commands and flags in balsactl. */
+@Needs(Program.ETCDCTL)
 class SameFlagsAsEtcdctlTest {
 
   /** What the manual names as missing, and what etcd itself has removed. */
@@ -37,7 +39,6 @@ class SameFlagsAsEtcdctlTest {
 
   @Test
   void balsactlHasEveryCommandAndFlagOfTheInstalledEtcdctl() {
-    OnPath.assume("etcdctl");
     compare("");
     assertTrue(seen.containsAll(Set.of("get", "make-mirror", "member add")), seen.toString());
     missing.removeAll(MISSING);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.BalsaConfig;
@@ -117,6 +119,7 @@ class DirectoryInUseTest extends OwnDirectory {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void aRunningEtcdIsLeftAlone() throws Exception {
     try (ServerProcess etcd = ServerProcess.etcd(data)) {
       Map<String, Object> before = logFiles();

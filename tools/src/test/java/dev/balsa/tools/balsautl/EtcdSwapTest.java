@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaException;
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  *   -Dswap.etcd=/opt/etcd-3.7.1/etcd -Dswap.histories=50 -Dswap.seed=random test
  * </pre>
  */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class EtcdSwapTest extends OwnDirectory {
 
   private static final Path ETCD = Path.of(System.getProperty("swap.etcd", "etcd"));
@@ -43,7 +45,6 @@ class EtcdSwapTest extends OwnDirectory {
 
   @Test
   void balsaResumesFromEtcdsDirectoryAndEtcdFromBalsas() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     long first = firstSeed();
     for (long seed = first; seed < first + HISTORIES; seed++) {
       System.out.println("etcd swap: -Dswap.seed=" + seed + " -Dswap.etcd=" + ETCD);
@@ -53,7 +54,6 @@ class EtcdSwapTest extends OwnDirectory {
 
   @Test
   void rollbackStillWorksAfterEtcdWasStartedByMistake() throws Exception {
-    OnPath.assume("etcd");
     Path data = directory.resolve("mistake");
     try (ServerProcess etcd = start(data, "--snapshot-count=10");
         HeldState state = new HeldState(etcd.clientPort(), KEYS)) {

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What root's tools write into the directory of a service belongs to the service's user. */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class FileOwnersTest extends OwnDirectory {
 
   private static final int SERVICE = 4_242;
@@ -27,7 +29,6 @@ class FileOwnersTest extends OwnDirectory {
   @BeforeEach
   void takeOverAnEtcd() throws Exception {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root can change owners");
-    OnPath.assume("etcd", "etcdctl");
     try (ServerProcess etcd =
         ServerProcess.etcd(data, "--heartbeat-interval=10", "--election-timeout=100")) {
       Etcdctl.output(etcd.clientPort(), "snapshot", "save", backup.toString());

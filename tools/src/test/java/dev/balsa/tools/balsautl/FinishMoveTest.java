@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerCluster;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A cluster that came from a real etcd becomes a full Balsa cluster; see {@link EtcdSwapTest}. */
 @Timeout(300)
+@Needs(Program.ETCD)
 class FinishMoveTest extends ServerCluster {
 
   private final Operator operator = new Operator(this);
@@ -187,6 +190,7 @@ class FinishMoveTest extends ServerCluster {
   }
 
   @Test
+  @Needs(Program.ETCDCTL)
   void backupsContinueAfterTheFinishAndAreTheOnlyRollback() throws Exception {
     Path backups = directory.resolve("backups");
     founders = 1;

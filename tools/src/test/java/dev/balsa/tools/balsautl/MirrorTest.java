@@ -10,7 +10,8 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.ClientClosedException;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.WatchEvent;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.tools.mirror.Mirror;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Mirrors a cluster under load with mirrors that are soon killed. */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class MirrorTest extends OwnDirectory {
 
   private static final String POSITIONS = "balsa.mirror/";
@@ -111,7 +113,6 @@ class MirrorTest extends OwnDirectory {
 
   @Test
   void aRepeatedlyKilledMirrorReplicatesEveryEtcdChangeOnceAndInOrder() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     System.out.println("mirror: -Dfuzz.seed=" + seed);
     try (ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd"));
         BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
@@ -174,7 +175,6 @@ class MirrorTest extends OwnDirectory {
 
   @Test
   void copiesAgainIntoEtcdAfterMissedChangesWereCompacted() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     System.out.println("mirror: -Dfuzz.seed=" + seed);
     try (BalsaServer balsa = Balsa.start(directory.resolve("balsa"));
         ServerProcess etcd = ServerProcess.etcd(directory.resolve("etcd"));

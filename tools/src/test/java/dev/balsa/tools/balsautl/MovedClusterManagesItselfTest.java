@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.ServerCluster;
 import dev.balsa.tools.balsactl.Operator;
 import java.util.Map;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /** {@code --balsa-join} in a cluster that came from a real etcd, with TLS between the members. */
 @Tag("extended")
 @Timeout(300)
+@Needs(Program.ETCD)
 class MovedClusterManagesItselfTest extends ServerCluster {
 
   private final Operator operator = new Operator(this);

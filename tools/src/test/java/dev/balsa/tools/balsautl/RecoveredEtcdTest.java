@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerCluster;
 import dev.balsa.tools.balsactl.Operator;
@@ -12,13 +13,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** An etcd that was once started with {@code --force-new-cluster} can move to Balsa. */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class RecoveredEtcdTest extends ServerCluster {
 
   private final Operator operator = new Operator(this);
 
   @Test
   void aLogWhoseUncommittedEndWasReplacedInTheSameTermIsTakenOverAndMigrated() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     founders = 1;
     peerAutoTls = true;
     startEtcds();

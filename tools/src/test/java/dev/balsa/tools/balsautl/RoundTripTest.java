@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaException;
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *   -Droundtrip.keys=100000 test
  * </pre>
  */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class RoundTripTest extends OwnDirectory {
 
   private static final String ROOT = "--user=root:rootpw";
@@ -37,7 +39,6 @@ class RoundTripTest extends OwnDirectory {
 
   @Test
   void fromEtcdToBalsaAndBackEverythingIsKept() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     System.out.println("round trip: -Droundtrip.seed=" + SEED + " -Droundtrip.keys=" + KEYS);
     Random random = new Random(SEED);
     Path first = directory.resolve("from-etcd.db");
@@ -124,7 +125,6 @@ class RoundTripTest extends OwnDirectory {
 
   @Test
   void theDataOfAnEtcdThatWasKilledIsTakenOverWithTheEndOfItsLog() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     Random random = new Random(SEED);
     Path data = directory.resolve("etcd");
     // This etcd only writes its bbolt file on a compaction: later changes exist only in the log.
@@ -154,7 +154,6 @@ class RoundTripTest extends OwnDirectory {
 
   @Test
   void migratingTheLogTailIncludesAuthenticatedRequests() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     Path data = directory.resolve("etcd");
     try (ServerProcess etcd =
         ServerProcess.etcd(

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.config.EncryptionSettings;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What remains of etcd's files after Balsa has taken over its data directory. */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class TakeoverFilesTest extends OwnDirectory {
 
   private static final String MARK = "mArKeD";
@@ -38,7 +40,6 @@ class TakeoverFilesTest extends OwnDirectory {
 
   @BeforeEach
   void runEtcd() throws Exception {
-    OnPath.assume("etcdctl");
     try (ServerProcess etcd = etcd()) {
       Etcdctl.output(etcd.clientPort(), "put", "a", MARK);
       etcd.terminate();

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Tls;
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.Scratch;
 import dev.balsa.tools.output.LibraryMessages;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * Server, tools and embedded servers work when {@code /tmp} is unusable, with TLS and with their
  * native libraries.
  */
+@Needs(Program.UNSHARE)
 class WithoutTmpTest {
 
   /** The build creates it before these tests. */
@@ -70,9 +73,7 @@ class WithoutTmpTest {
   void makeRoom() throws Exception {
     Path here = Path.of("").toAbsolutePath();
     assumeTrue(!here.startsWith("/tmp"), "the build itself is in /tmp");
-    assumeTrue(
-        Files.isExecutable(Path.of("/usr/bin/unshare")) && output("true").isEmpty(),
-        "nobody may mount here");
+    assumeTrue(output("true").isEmpty(), "nobody may mount here");
     directory = Files.createTempDirectory(here.resolve("target"), "without");
     makeCertificate();
   }

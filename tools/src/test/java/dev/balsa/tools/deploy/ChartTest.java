@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.config.MemberSettings;
@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the Helm chart renders. tools/dist/test/kubernetes installs it. */
+@Needs(Program.HELM)
 class ChartTest {
 
   private static final String CHART = "deploy/helm/balsa";
@@ -42,11 +42,6 @@ class ChartTest {
           + "metrics.serviceMonitor.enabled=true,metrics.prometheusRule.enabled=true";
 
   @TempDir Path directory;
-
-  @BeforeEach
-  void requireHelm() {
-    assumeTrue(OnPath.find("helm").isPresent(), "helm is not on the PATH; Debian has no package");
-  }
 
   private record Output(int exit, String out, String err) {}
 

@@ -8,9 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.bootstrap.Versions;
 import dev.balsa.server.config.BackupSettings;
@@ -251,9 +252,9 @@ class DeployFilesTest {
 
   /** The server notifies systemd when it is ready, so the unit must declare that. */
   @Test
+  @Needs(Program.SYSTEMD_ANALYZE)
   void systemdAcceptsTheUnit() throws IOException, InterruptedException {
-    Path systemd = Path.of("/usr/bin/systemd-analyze");
-    assumeTrue(Files.isExecutable(systemd), "no systemd-analyze here (Debian: systemd)");
+    Path systemd = Program.SYSTEMD_ANALYZE.path();
     String program = Path.of("bin/bench").toAbsolutePath().toString(); // exists and is executable
     String unit =
         Files.readString(FILES.resolve("balsa.service")).replace("/usr/local/bin/balsa", program);

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.tools.deploy.Node.Pod;
 import dev.balsa.tools.manual.Tutorial;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manifests in deploying.md are valid, and the tutorial's application works with them. */
+@Needs({Program.CHROOT, Program.CURL, Program.IP, Program.MVN, Program.NSENTER, Program.UNSHARE})
 class DeployingPageTest {
 
   private static final Pattern OBJECTS = Pattern.compile("(?s)```yaml\n(apiVersion.*?)```");

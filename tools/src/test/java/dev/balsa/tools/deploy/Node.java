@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl.Output;
-import dev.balsa.programs.OnPath;
 import dev.balsa.programs.OutputLines;
 import dev.balsa.tools.manual.Tutorial;
 import java.io.IOException;
@@ -88,7 +87,6 @@ final class Node implements AutoCloseable {
 
   /** Skips the calling test where it may not create such a network. */
   static void assumePossible() throws IOException, InterruptedException {
-    OnPath.assume("unshare", "nsenter", "ip", "chroot", "curl", "mvn");
     Tutorial.assumeAllowed(isolated(BRIDGE));
   }
 

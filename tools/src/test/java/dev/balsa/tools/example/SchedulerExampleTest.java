@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("extended")
 @Timeout(900)
+@Needs(Program.MVN)
 class SchedulerExampleTest {
 
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();

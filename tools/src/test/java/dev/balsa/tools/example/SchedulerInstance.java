@@ -63,7 +63,7 @@ final class SchedulerInstance {
   /** Sends a signal such as STOP or CONT. */
   void signal(String name) throws IOException, InterruptedException {
     assertEquals(
-        0, new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor());
+        0, new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor());
   }
 
   /** Returns the queues that the instance has taken and not given up. */

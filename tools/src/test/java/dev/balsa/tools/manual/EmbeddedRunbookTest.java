@@ -2,7 +2,8 @@ package dev.balsa.tools.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1200) // about ten starts of Spring Boot in each test
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the runbooks are written for Linux")
+@Needs({Program.CURL, Program.MVN})
 class EmbeddedRunbookTest {
 
   private static final String ORDER = "curl -sf -X POST 127.0.0.1:8080/orders";
@@ -30,7 +32,6 @@ class EmbeddedRunbookTest {
 
   @BeforeAll
   void build(@TempDir Path directory) throws Exception {
-    OnPath.assume("mvn", "curl");
     jar = ApplicationSite.build(directory);
   }
 

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.nio.file.Files;
 import java.util.Base64;
 import java.util.List;
@@ -42,9 +43,6 @@ class RunbooksTest {
   }
 
   private void startWithGreeting(String service, int... machines) throws Exception {
-    if (service.equals("etcd")) {
-      OnPath.assume("etcd");
-    }
     site.start(service, machines);
     site.ctl(M1, "put greeting hello");
   }
@@ -161,6 +159,7 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.ETCD)
   void etcdIsReplacedInPlaceAndTheMoveIsFinished() throws Exception {
     startWithGreeting("etcd", 1, 2, 3);
     String members = site.ctl(M1, "member list");
@@ -173,6 +172,7 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.ETCD)
   void etcdReturnsWithWhatWasWrittenSince() throws Exception {
     startWithGreeting("etcd", 1, 2, 3);
     site.follow("migration.md", "Replace etcd in place");
@@ -183,8 +183,8 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs({Program.ETCD, Program.ETCDCTL})
   void aBackupIsRestoredIntoEtcd() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     startWithGreeting("balsa", 1);
     site.follow("migration.md", "Restore a backup into etcd");
     assertEquals("hello", value(M1, "greeting"));
@@ -192,6 +192,7 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.ETCD)
   void aBalsaMemberReplacesAMemberOfARunningEtcd() throws Exception {
     startWithGreeting("etcd", 1, 2, 3);
     site.follow("migration.md", "Add Balsa members to an etcd cluster");
@@ -201,6 +202,7 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.ETCD)
   void aStoppedEtcdIsCopied() throws Exception {
     startWithGreeting("etcd", 1);
     site.follow("migration.md", "Copy a stopped etcd");
@@ -209,6 +211,7 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.ETCD)
   void anEtcdIsMirrored() throws Exception {
     startWithGreeting("etcd", 1);
     site.start("balsa", 4);
@@ -290,8 +293,8 @@ class RunbooksTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.OPENSSL)
   void aServerRequiresClientCertificates() throws Exception {
-    OnPath.assume("openssl");
     String printed = site.follow("security.md", "TLS");
     assertTrue(printed.endsWith("OK\n"), printed);
   }
@@ -299,8 +302,8 @@ class RunbooksTest {
   @Test
   @Tag("extended")
   @Timeout(900) // fifteen server starts, one after another
+  @Needs(Program.OPENSSL)
   void encryptionIsEnabledReKeyedAndDisabledWhileAClientWrites() throws Exception {
-    OnPath.assume("openssl");
     startWithGreeting("balsa", 1, 2, 3);
     AtomicBoolean done = new AtomicBoolean();
     FutureTask<Integer> writer =

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.balsa.programs.Etcdctl.Output;
-import dev.balsa.programs.OnPath;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -33,7 +32,6 @@ final class Terminal implements AutoCloseable {
   private final BufferedReader exitCodes;
 
   Terminal(Path home) throws IOException, InterruptedException {
-    OnPath.assume("unshare", "ip", "bash", "curl", "mvn");
     Tutorial.assumeAllowed(isolated("ip", "link", "set", "lo", "up"));
     this.home = home;
     ProcessBuilder builder =

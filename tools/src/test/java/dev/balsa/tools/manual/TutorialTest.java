@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.balsa.programs.Etcdctl.Output;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.tools.manual.Tutorial.Block;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ class TutorialTest {
   @Test
   @Tag("extended")
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs network namespaces")
+  @Needs({Program.BASH, Program.CURL, Program.IP, Program.MVN, Program.UNSHARE})
   void everyStepPrintsWhatThePageShows(@TempDir Path home) throws Exception {
     List<Block> blocks = Tutorial.blocks();
     try (Terminal terminal = new Terminal(home)) {

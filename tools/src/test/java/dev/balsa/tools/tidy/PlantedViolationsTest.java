@@ -30,6 +30,20 @@ class PlantedViolationsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "String[] all = System.getenv(\"PATH\").split(\":\");, 1",
+    "boolean installed = Program.ETCD.find().isPresent();, 1",
+    "Path etcd = Path.of(\"/usr/bin/etcd\");, 1",
+    "void a() { assumeTrue(Files.isExecutable(etcd)); }, 1",
+    "@Needs(Program.ETCD) void a() { run(Program.ETCD.path()); }, 0",
+  })
+  void detectsATestThatLooksForAProgram(String member, int violations) {
+    Path path = Path.of("server/src/test/java/KvTest.java");
+    SourceFile file = SourceFile.of(path, "class KvTest {\n" + member + "\n}");
+    assertEquals(violations, new ProgramLookups().check(file).size());
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "long t = System.currentTimeMillis();",

@@ -13,7 +13,8 @@ final class TestProfiles implements Rule {
   private static final Pattern SWITCHED_OFF =
       Pattern.compile("@(Disabled|(Enabled|Disabled)If(SystemProperty|EnvironmentVariable))\\b");
 
-  private static final Pattern OTHER_TAG = Pattern.compile("(?m)^ *@Tag\\((?!\"extended\")");
+  private static final Pattern OTHER_TAG =
+      Pattern.compile("(?m)^ *@Tag\\((?!\"(extended|needs-programs)\")");
 
   /** A switch that no profile sets. Those that rewrite a generated file end with ".update". */
   private static final Pattern OWN_SWITCH =

@@ -76,6 +76,11 @@ class TidyTest {
   }
 
   @Test
+  void testsDeclareTheProgramsThatTheyNeed() {
+    check(new ProgramLookups());
+  }
+
+  @Test
   void noTestUnloadsTheNativeLibrariesOfOtherTests() {
     check(PlainRules::noCollectableLoaders);
   }

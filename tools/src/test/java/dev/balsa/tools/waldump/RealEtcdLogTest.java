@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.programs.Etcdctl;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.ServerProcess;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -14,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
  * The log of a real etcd, written with a real etcdctl; skipped with a message if they are not
  * installed.
  */
+@Needs({Program.ETCD, Program.ETCDCTL})
 class RealEtcdLogTest {
 
   @TempDir private Path temp;
 
   @Test
   void dumpsTheRequestsInARealEtcdLog() throws Exception {
-    OnPath.assume("etcd", "etcdctl");
     Path data = temp.resolve("etcd.data");
     runEtcdWith(data);
 

@@ -1,6 +1,6 @@
 package dev.balsa.jepsen.live.cluster;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +48,7 @@ public final class SlowSyncs implements AutoCloseable {
   /** Whether strace is there, and this user may trace a process that is not its descendant. */
   public static boolean isAvailable() {
     try {
-      return OnPath.find("strace").isPresent()
+      return Program.STRACE.find().isPresent()
           && (System.getProperty("user.name").equals("root")
               || !Files.exists(PTRACE_SCOPE)
               || Files.readString(PTRACE_SCOPE).strip().equals("0"));

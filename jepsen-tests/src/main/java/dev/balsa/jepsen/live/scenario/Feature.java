@@ -1,6 +1,6 @@
 package dev.balsa.jepsen.live.scenario;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -39,7 +39,7 @@ public enum Feature {
   /** What the feature needs and this run does not have; null if nothing is missing. */
   public String missing(Path program, Path etcd) {
     if (this == USERS) {
-      return OnPath.find("etcdctl").isPresent() ? null : "etcdctl is not on the PATH";
+      return Program.ETCDCTL.find().isPresent() ? null : "etcdctl is not on the PATH";
     } else if (this != TLS && program.endsWith("etcd")) {
       return "the server is not Balsa";
     }

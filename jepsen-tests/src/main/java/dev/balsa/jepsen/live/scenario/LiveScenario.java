@@ -2,7 +2,7 @@ package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.client.LiveWorkload;
 import dev.balsa.jepsen.live.cluster.SlowSyncs;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,7 +173,7 @@ public enum LiveScenario {
       return "strace is not on the PATH, or may not attach to a process";
     }
     boolean changesMembers = isAmongEtcds() || this == MEMBER_REPLACED;
-    return changesMembers && OnPath.find("etcdctl").isEmpty() ? "etcdctl is not on the PATH" : null;
+    return changesMembers && Program.ETCDCTL.find().isEmpty() ? "etcdctl is not on the PATH" : null;
   }
 
   private void load(ScenarioRun run) throws IOException, InterruptedException {

@@ -1,7 +1,7 @@
 package dev.balsa.jepsen.live.scenario;
 
 import dev.balsa.jepsen.live.cluster.LoopDisk;
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Program;
 import dev.balsa.programs.cluster.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ public enum Nemesis {
   public String missing(Setup setup, int voters) throws IOException {
     return switch (this) {
       case REPLACE, LOG_DAMAGED ->
-          OnPath.find("etcdctl").isPresent() ? null : "etcdctl is not on the PATH";
+          Program.ETCDCTL.find().isPresent() ? null : "etcdctl is not on the PATH";
       case CLOCK_SKEW ->
           FakeClock.library().isPresent()
               ? null

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.balsa.programs.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,11 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -86,20 +85,17 @@ final class Browser implements AutoCloseable {
     this.session = address + "/session/" + answer.getAsJsonObject().get("sessionId").getAsString();
   }
 
-  /** Starts a browser; empty if none is installed. */
-  static Optional<Browser> start() throws IOException {
-    Optional<Path> program = find("chromium");
-    Optional<Path> driver = find("chromedriver");
-    if (program.isEmpty() || driver.isEmpty()) {
-      return Optional.empty();
-    }
+  /** Starts a browser. */
+  static Browser start() throws IOException {
+    Path program = Program.CHROMIUM.path();
+    Path driver = Program.CHROMEDRIVER.path();
     for (int attempt = 1; ; attempt++) {
       Process process =
-          new ProcessBuilder(driver.get().toString(), "--port=0").redirectErrorStream(true).start();
+          new ProcessBuilder(driver.toString(), "--port=0").redirectErrorStream(true).start();
       try {
         String address = "http://127.0.0.1:" + port(process);
         Path profile = Files.createTempDirectory("balsa-browser");
-        return Optional.of(new Browser(process, address, profile, program.get().toString()));
+        return new Browser(process, address, profile, program.toString());
       } catch (IOException | RuntimeException e) {
         process.destroy();
         // The driver chooses a port that is free for IPv6, and ends if IPv4 uses it already.
@@ -108,13 +104,6 @@ final class Browser implements AutoCloseable {
         }
       }
     }
-  }
-
-  private static Optional<Path> find(String program) {
-    return Arrays.stream(System.getenv("PATH").split(":"))
-        .map(directory -> Path.of(directory, program))
-        .filter(Files::isExecutable)
-        .findFirst();
   }
 
   private static String port(Process driver) throws IOException {

@@ -2,15 +2,11 @@ package dev.balsa.server.api.console;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * One browser for all tests of a JVM. If none is installed, the tests are skipped with a message.
- */
+/** One browser for all tests of a JVM. */
 final class BrowserOfTests implements BeforeAllCallback, BeforeEachCallback {
 
   private Browser browser;
@@ -26,9 +22,7 @@ final class BrowserOfTests implements BeforeAllCallback, BeforeEachCallback {
             .getRoot()
             .getStore(ExtensionContext.Namespace.GLOBAL)
             .getOrComputeIfAbsent(Started.class, any -> Started.now(), Started.class);
-    Assumptions.assumeTrue(
-        started.browser().isPresent(), "no chromium and chromedriver here: skipped");
-    browser = started.browser().get();
+    browser = started.browser();
   }
 
   /** Clears errors that the page of an earlier test has logged. */
@@ -39,7 +33,7 @@ final class BrowserOfTests implements BeforeAllCallback, BeforeEachCallback {
   }
 
   /** JUnit closes it after all tests. */
-  private record Started(Optional<Browser> browser) implements AutoCloseable {
+  private record Started(Browser browser) implements AutoCloseable {
 
     static Started now() {
       try {
@@ -51,9 +45,7 @@ final class BrowserOfTests implements BeforeAllCallback, BeforeEachCallback {
 
     @Override
     public void close() throws IOException {
-      if (browser.isPresent()) {
-        browser.get().close();
-      }
+      browser.close();
     }
   }
 }

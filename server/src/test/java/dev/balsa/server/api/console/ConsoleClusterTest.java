@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.EmbeddedMember;
+import dev.balsa.programs.Needs;
 import dev.balsa.programs.Ports;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's cluster pages, in a real browser. */
+@Needs({Program.CHROMEDRIVER, Program.CHROMIUM})
 class ConsoleClusterTest {
 
   @RegisterExtension static final BrowserOfTests BROWSERS = new BrowserOfTests();

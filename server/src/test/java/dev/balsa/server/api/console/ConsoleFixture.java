@@ -1,12 +1,15 @@
 package dev.balsa.server.api.console;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A new server for each test, and a browser that all tests share. */
+@Needs({Program.CHROMEDRIVER, Program.CHROMIUM})
 abstract class ConsoleFixture {
 
   @RegisterExtension static final BrowserOfTests BROWSERS = new BrowserOfTests();

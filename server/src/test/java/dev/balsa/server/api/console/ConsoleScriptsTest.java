@@ -2,15 +2,15 @@ package dev.balsa.server.api.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** The pages' scripts, without a browser. */
@@ -40,11 +40,8 @@ class ConsoleScriptsTest {
           "es2022,dom,dom.iterable");
 
   @Test
+  @Needs(Program.TSC)
   void scriptsPassTheTypeCheck() throws Exception {
-    Assumptions.assumeTrue(
-        Arrays.stream(System.getenv("PATH").split(":"))
-            .anyMatch(directory -> Files.isExecutable(Path.of(directory, "tsc"))),
-        "no tsc here (Debian: node-typescript): skipped");
     List<String> command = new ArrayList<>(List.of("tsc"));
     command.addAll(RULES);
     scripts().forEach(script -> command.add(script.toString()));

@@ -11,6 +11,8 @@ import dev.balsa.client.tls.ContextRecipe;
 import dev.balsa.client.tls.OddServers;
 import dev.balsa.client.tls.OutgoingTrust;
 import dev.balsa.client.tls.TlsLibrary;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.platform.tls.CertificateShapes.Change;
 import dev.balsa.server.platform.tls.CertificateShapes.Shape;
 import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
@@ -88,6 +90,7 @@ class CertificateRulesTest {
 
   @Test
   @Tag("extended")
+  @Needs(Program.ETCD)
   void theTableHasEtcdsVerdicts() throws Exception {
     EtcdVerdicts etcd = new EtcdVerdicts(directory, ordinary);
     int go = etcd.goVersion();
@@ -179,6 +182,7 @@ class CertificateRulesTest {
   }
 
   @Test
+  @Needs(Program.ETCD)
   void hostNamesMatchLikeInEtcd() throws Exception {
     String host = "etcd_1.shop.test";
     List<String> matching = List.of(host, "ETCD_1.Shop.test", "*.shop.test");

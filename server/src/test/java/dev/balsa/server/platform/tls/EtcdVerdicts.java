@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.tls.KeyPairFiles;
 import dev.balsa.client.tls.OwnKeys;
 import dev.balsa.client.x509.ParsedCertificate;
-import dev.balsa.programs.OnPath;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
 import dev.balsa.server.platform.tls.TlsConfig.KeyFiles;
@@ -46,9 +45,6 @@ final class EtcdVerdicts {
   private final KeyFiles own;
 
   EtcdVerdicts(Path directory, KeyFiles own) {
-    if (!program.isAbsolute()) {
-      OnPath.assume("etcd");
-    }
     this.directory = directory;
     this.own = own;
   }

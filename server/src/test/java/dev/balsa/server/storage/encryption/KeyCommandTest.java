@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.programs.OnPath;
+import dev.balsa.programs.Needs;
+import dev.balsa.programs.Program;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.MemberSettings;
@@ -18,11 +19,11 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing depends on the output of a key command before that has been checked. */
+@Needs(Program.SH)
 class KeyCommandTest {
 
   private static final Path MEMBER = Path.of("/data/member");
@@ -32,11 +33,6 @@ class KeyCommandTest {
 
   private final Disk disk = new MemoryDisk();
   private final Random random = new Random(12);
-
-  @BeforeEach
-  void needsShell() {
-    OnPath.assume("sh");
-  }
 
   private String command(String name, String wrap, String unwrap) throws IOException {
     String script = "case $1 in\n wrap) %s ;;\n unwrap) %s ;;\nesac\n".formatted(wrap, unwrap);

@@ -105,7 +105,8 @@ public final class ServerProcess implements AutoCloseable {
     this.clientPort = clientPort;
     this.logFile = logFile;
     this.environment = Map.copyOf(environment);
-    command = new ArrayList<>(List.of(program.toString(), "--data-dir=" + data));
+    Path file = program.equals(Path.of("etcd")) ? Program.ETCD.path() : program;
+    command = new ArrayList<>(List.of(file.toString(), "--data-dir=" + data));
     String clientUrl = url(clientPort, "--cert-file=", flags);
     command.addAll(
         List.of(
@@ -129,10 +130,9 @@ public final class ServerProcess implements AutoCloseable {
     return secured ? Ports.url(port).replace("http:", "https:") : Ports.url(port);
   }
 
-  /** Starts a real single-member etcd; skips the calling test if etcd is not installed. */
+  /** Starts a real single-member etcd. */
   public static ServerProcess etcd(Path data, String... flags)
       throws IOException, InterruptedException {
-    OnPath.assume("etcd");
     ServerProcess etcd = new ServerProcess(Path.of("etcd"), data, flags);
     etcd.start();
     return etcd;
@@ -327,7 +327,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   private void signal(String name) throws IOException, InterruptedException {
-    Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start();
+    Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
     if (kill.waitFor() != 0) {
       throw new IOException("kill -" + name + " " + pid() + " failed");
     }

@@ -17,10 +17,10 @@ public final class UnreadableFiles implements AutoCloseable {
 
   private final Process tracer;
 
-  /** Returns when the reads fail; skips the test if strace is missing, or may not attach. */
+  /** Returns when the reads fail; skips the test if strace may not attach. */
   public UnreadableFiles(List<Path> files) throws IOException {
-    OnPath.assume("strace");
-    List<String> command = new ArrayList<>(List.of("strace", "-f", "--output=/dev/null"));
+    List<String> command =
+        new ArrayList<>(List.of(Program.STRACE.path().toString(), "-f", "--output=/dev/null"));
     command.addAll(List.of("--trace=" + READS, "--inject=" + READS + ":error=EIO"));
     command.add("--attach=" + ProcessHandle.current().pid());
     for (Path file : files) {

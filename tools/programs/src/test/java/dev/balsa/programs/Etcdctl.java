@@ -35,8 +35,7 @@ public final class Etcdctl {
    * @param flags such as those for certificates
    */
   public Etcdctl(String endpoint, List<String> flags) {
-    OnPath.assume("etcdctl");
-    common = new ArrayList<>(List.of("etcdctl", "--endpoints=" + endpoint));
+    common = new ArrayList<>(List.of(Program.ETCDCTL.path().toString(), "--endpoints=" + endpoint));
     common.addAll(flags);
   }
 
@@ -174,7 +173,7 @@ public final class Etcdctl {
     /** Sends Ctrl-C, after which lock and elect release what they hold; returns the exit code. */
     public int interrupt() {
       try {
-        new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
+        new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start().waitFor();
         if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
           throw new AssertionError("etcdctl does not stop");
         }

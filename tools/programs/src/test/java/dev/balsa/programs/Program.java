@@ -1,0 +1,76 @@
+package dev.balsa.programs;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** An installed program that some tests use. A test declares it with {@link Needs}. */
+public enum Program {
+  BASH("bash"),
+  CHROMEDRIVER("chromium-driver"),
+  CHROMIUM("chromium"),
+  CHROOT("coreutils"),
+  CURL("curl"),
+  ETCD("etcd-server"),
+  ETCDCTL("etcd-client"),
+  GCC("gcc"),
+  GIT("git"),
+  HELM(""),
+  IP("iproute2"),
+  LOGROTATE("logrotate"),
+  MVN("maven"),
+  NGINX("nginx-light"),
+  NSENTER("util-linux"),
+  OPENSSL("openssl"),
+  PROMTOOL("prometheus"),
+  SCRIPT("bsdutils"),
+  SH("dash"),
+  STRACE("strace"),
+  SYSTEMD_ANALYZE("systemd"),
+  TSC("node-typescript"),
+  UNSHARE("util-linux");
+
+  /** The system property with the programs that the running test has declared; unset elsewhere. */
+  static final String DECLARED = "test.programs.declared";
+
+  private final String debianPackage;
+
+  Program(String debianPackage) {
+    this.debianPackage = debianPackage;
+  }
+
+  /** The name of the executable file. */
+  public String command() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Empty if Debian has no package. */
+  String debianPackage() {
+    return debianPackage;
+  }
+
+  /** The file that a shell would start. This is for commands; tests use {@link Needs}. */
+  public Optional<Path> find() {
+    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+        .filter(directory -> !directory.isEmpty())
+        .map(directory -> Path.of(directory, command()))
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+
+  /**
+   * The file that a shell would start. It fails a test that has not declared the program even where
+   * it is installed, because that test would fail on other machines.
+   */
+  public Path path() {
+    String declared = System.getProperty(DECLARED);
+    if (declared != null && !List.of(declared.split(",", -1)).contains(name())) {
+      throw new IllegalStateException("annotate this test with @Needs(Program." + name() + ")");
+    }
+    return find().orElseThrow(() -> new IllegalStateException(command() + " is not on the PATH"));
+  }
+}

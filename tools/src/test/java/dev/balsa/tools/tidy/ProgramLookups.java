@@ -1,0 +1,28 @@
+package dev.balsa.tools.tidy;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Finds tests that look for an installed program themselves, and so skip too late or not at all.
+ */
+final class ProgramLookups implements Rule {
+
+  private static final Pattern LOOKUP =
+      Pattern.compile(
+          "getenv\\(\"PATH\"\\)\\s*\\.split|Program\\.\\w+\\s*\\.find\\(|Program::find"
+              + "|assume\\w+\\([^;]*Files\\.isExecutable"
+              + "|Path\\.of\\(\"/(usr/)?(local/)?s?bin/(?!balsa)\\w"
+              + "|\"which\"|\"command -v ");
+
+  @Override
+  public List<Violation> check(SourceFile file) {
+    if (!file.isJava()
+        || file.isMain()
+        || file.packageName().equals("dev.balsa.programs")
+        || file.packageName().equals(getClass().getPackageName())) {
+      return List.of();
+    }
+    return file.violations(file.text(), LOOKUP, "declare the program with @Needs");
+  }
+}
