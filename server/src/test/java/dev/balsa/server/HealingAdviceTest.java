@@ -99,7 +99,7 @@ class HealingAdviceTest extends HealingCluster {
   @Test
   @Tag("extended")
   void aCopyIsNoWitnessAndTheOperatorDecidesTheTie() throws Exception {
-    try (LogTap log = new LogTap("dev.balsa.server.member.maintenance.CorruptAlarms")) {
+    try (LogTap log = new LogTap("dev.balsa.server.member.hashes.CorruptAlarms")) {
       spreadAWrongValue();
       awaitStatus("c", TIE);
       assertTrue(log.lines.stream().anyMatch(line -> line.contains(TIE)), log.lines::toString);
@@ -125,7 +125,7 @@ class HealingAdviceTest extends HealingCluster {
   void aDifferenceThatWasSeenOnceLeavesAnAlarmAlthoughTheSoundMemberGoes() {
     leadWithAWrongValue();
     server("a").close();
-    try (LogTap log = new LogTap("dev.balsa.server.member.maintenance.HashCheckResponse")) {
+    try (LogTap log = new LogTap("dev.balsa.server.member.hashes.HashCheckResponse")) {
       start("a", 0, CHECK);
       await(
           "a second look at the difference",
@@ -282,7 +282,7 @@ class HealingAdviceTest extends HealingCluster {
   void alarmsForMostVotersStopNoneOfThem() {
     startWithData();
     List<Long> ids = ALL.stream().map(name -> cluster(name).memberId()).toList();
-    try (LogTap log = new LogTap("dev.balsa.server.member.maintenance.SelfHashCheck")) {
+    try (LogTap log = new LogTap("dev.balsa.server.member.hashes.SelfHashCheck")) {
       change(new Alarm(ids.get(0), Alarm.CORRUPT), AlarmAction.ACTIVATE);
       change(new Alarm(ids.get(1), Alarm.CORRUPT), AlarmAction.ACTIVATE);
       await("some comparisons", () -> log.lines.size() >= 4 || server("a").hasEnded());

@@ -8,7 +8,7 @@ import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.NodeConfig;
-import dev.balsa.server.member.maintenance.MaintenanceTasks;
+import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.MemberIds;
@@ -327,7 +327,7 @@ class Machine {
             location,
             new Metrics(),
             world.network.port(place),
-            MaintenanceTasks::tasks);
+            MemberTasks::of);
     store = member.store();
     world.logFiles.started(this);
     if (world.settings.has(SimFeature.BACKUPS)) {

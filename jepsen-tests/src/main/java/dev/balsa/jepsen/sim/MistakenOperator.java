@@ -3,7 +3,7 @@ package dev.balsa.jepsen.sim;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.maintenance.MaintenanceTasks;
+import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.wal.disk.SimulatedCrash;
@@ -93,7 +93,7 @@ final class MistakenOperator {
               location,
               new Metrics(),
               network,
-              MaintenanceTasks::tasks);
+              MemberTasks::of);
     } catch (IOException refusal) {
       world.trace.line(Kind.MEMBER, machine.place, what + " refuses: " + refusal.getMessage());
     } catch (SimulatedCrash crash) {

@@ -32,8 +32,7 @@ import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.maintenance.MaintenanceTasks;
-import dev.balsa.server.member.maintenance.UpgradeFinisher;
+import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NetworkLibraries;
@@ -337,7 +336,7 @@ public final class ServerComponents implements AutoCloseable {
           peerPort.network(
               memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
     }
-    var tasks = DirectoryMonitor.addedTo(MaintenanceTasks::tasks, config, platform.store());
+
     member =
         Member.start(
             memberConfig,
@@ -345,7 +344,7 @@ public final class ServerComponents implements AutoCloseable {
             platform.store(),
             metrics,
             network,
-            config.get(ClusterSettings.FINISH_UPGRADE) ? UpgradeFinisher.addedTo(tasks) : tasks,
+            parts -> MemberTasks.of(parts, config.get(ClusterSettings.FINISH_UPGRADE)),
             audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
     if (peerPort != null && expectsPeers(config)) {
       peerPort.open();

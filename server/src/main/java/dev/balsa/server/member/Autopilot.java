@@ -6,6 +6,8 @@ import dev.balsa.raft.RaftStatus;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.member.membership.OptInPolicy;
 import dev.balsa.server.member.membership.Step;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterSnapshot;
@@ -22,7 +24,7 @@ import java.util.stream.Collectors;
  * policy for the next step, logs it with its reason, and executes it. One step at a time, and only
  * in the term in which it was decided.
  */
-final class Autopilot implements PeriodicTask {
+public final class Autopilot implements PeriodicTask {
 
   private static final Log LOG = Log.of(Autopilot.class);
 
@@ -34,7 +36,7 @@ final class Autopilot implements PeriodicTask {
   private final AutopilotConfig config;
   private final NodeConfig node;
 
-  /** Null while this member does not lead. Written by the node agent. */
+  /** Null until this member leads. Written by the node agent. */
   private volatile Leadership leadership;
 
   /**
@@ -62,59 +64,55 @@ final class Autopilot implements PeriodicTask {
 
   private String waitingFor() {
     Leadership now = leadership;
-    return now == null ? "" : now.waitingFor;
+    ConsensusStatus status = cluster.status();
+    return now != null && status.leader() && status.term() == now.term && isOn()
+        ? now.waitingFor
+        : "";
+  }
+
+  /** Whether the cluster manages its membership, or this member's settings ask for that. */
+  public boolean isOn() {
+    return config.enabled() || cluster.autopilot().enabled();
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (!leads || !(config.enabled() || cluster.autopilot().enabled())) {
-      leadership = null;
-      return;
-    }
+  public void run(TaskRun run) {
     long term = cluster.node().status().term();
     if (leadership == null || leadership.term != term) {
-      leadership = new Leadership(term, nowNanos);
+      leadership = new Leadership(term, run);
     }
-    leadership.tick(nowNanos);
+    leadership.step();
   }
 
   /** The autopilot's work in one term. */
   private final class Leadership {
     private final long term;
-    private long nextSampleNanos;
+    private final TaskRun run;
     private long nextQueryNanos;
-
-    /** Whether a step or a query is in progress; its result arrives on another thread. */
-    private volatile boolean busy;
 
     private volatile String waitingFor = "";
 
-    Leadership(long term, long nowNanos) {
+    Leadership(long term, TaskRun run) {
       this.term = term;
-      nextSampleNanos = nowNanos;
-      nextQueryNanos = nowNanos;
+      this.run = run;
+      nextQueryNanos = run.nowNanos();
     }
 
-    void tick(long nowNanos) {
-      if (nowNanos - nextSampleNanos < 0) {
-        return;
-      }
-      nextSampleNanos = nowNanos + node.heartbeatTicks() * node.tickNanos();
+    void step() {
       if (cluster.autopilot().enabled()) {
-        cluster.node().awaitRaftStatus(status -> true, this::decide);
-      } else if (!busy && nowNanos - nextQueryNanos >= 0) {
-        nextQueryNanos = nowNanos + node.electionNanos();
-        optIn();
+        cluster.node().awaitRaftStatus(status -> true, run.awaiting(this::decide));
+      } else if (run.nowNanos() - nextQueryNanos >= 0) {
+        nextQueryNanos = run.nowNanos() + node.electionNanos();
+        queryMembers();
       }
     }
 
-    private void optIn() {
+    private void queryMembers() {
       if (cluster.etcdMode().isOn()) {
         waitFor("an operator to run balsactl finish-move: the cluster may have etcd members");
         return;
       }
-      busy = true;
-      MemberStatus.ofOthers(cluster, peers::queriesTo, this::optIn);
+      MemberStatus.ofOthers(cluster, peers::queriesTo, run.awaiting(this::optIn));
     }
 
     private void optIn(Map<Long, StatusResponse> statuses) {
@@ -130,9 +128,6 @@ final class Autopilot implements PeriodicTask {
       if (status.role() != RaftRole.LEADER || status.term() != term) {
         return;
       }
-      if (busy) { // read before the state, which has the effect of a step that has ended
-        return;
-      }
       ClusterSnapshot now = cluster.state().cluster().snapshot();
       long self = cluster.memberId();
       // After a restart, the log says that this member is stopping until it has published.
@@ -145,10 +140,8 @@ final class Autopilot implements PeriodicTask {
     private void execute(Step step, ClusterSnapshot now) {
       if (step instanceof Step.Wait) {
         waitFor(step.reason());
-        busy = false;
         return;
       }
-      busy = true;
       waitingFor = "";
       if (step instanceof Step.Promote promote) {
         log("promoting an observer", label(now, promote.memberId()), step);
@@ -167,9 +160,10 @@ final class Autopilot implements PeriodicTask {
         cluster
             .node()
             .transferLeadership(
-                transfer.memberId(), why -> ended(why == null ? null : NodeFailures.toError(why)));
+                transfer.memberId(),
+                run.awaiting(why -> ended(why == null ? null : NodeFailures.toError(why))));
       } else {
-        writes.proposeUpdate(update(step, now), term, this::applied);
+        writes.proposeUpdate(update(step, now), term, CommandReply.during(run, this::applied));
       }
     }
 
@@ -188,7 +182,7 @@ final class Autopilot implements PeriodicTask {
     }
 
     private void propose(Change.Builder change) {
-      writes.proposeAutomatic(change, term, this::applied);
+      writes.proposeAutomatic(change, term, CommandReply.during(run, this::applied));
     }
 
     private void applied(CommandOutcome outcome) {
@@ -201,7 +195,6 @@ final class Autopilot implements PeriodicTask {
       } else if (error != null && error != EtcdError.STOPPED) {
         LOG.warn("autopilot: the step failed; deciding again", "error", error.text());
       }
-      busy = false;
     }
 
     private void waitFor(String what) {

@@ -3,12 +3,18 @@ package dev.balsa.server.member;
 import dev.balsa.raft.node.Failure;
 import dev.balsa.raft.node.ProposalCallback;
 import dev.balsa.raft.node.RequestSource;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.function.Consumer;
 
 /** Receives the outcome of a proposed command. Called exactly once; must not block. */
 @FunctionalInterface
 public interface CommandReply extends ProposalCallback<CommandOutcome> {
+
+  /** A reply that a run of a periodic task waits for. */
+  static CommandReply during(TaskRun run, Consumer<CommandOutcome> whenDone) {
+    return run.awaiting(whenDone)::accept;
+  }
 
   @Override
   default void onFailure(Failure failure) {

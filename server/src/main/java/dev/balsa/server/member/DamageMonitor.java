@@ -15,6 +15,8 @@ import dev.balsa.server.member.damage.Verifier;
 import dev.balsa.server.member.health.ClusterHealth;
 import dev.balsa.server.member.health.Condition;
 import dev.balsa.server.member.health.HealthField;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
@@ -44,7 +46,7 @@ import java.util.stream.Stream;
  * and stops the member when {@link DamagePolicy} allows it. Thread-safe; only {@link #close}
  * blocks.
  */
-public final class DamageMonitor implements PeriodicTask, AutoCloseable {
+public final class DamageMonitor implements AutoCloseable {
   /**
    * The revision in a peer's request for a hash that asks this member to compare its data with the
    * majority's. Older releases answer with their newest hash.
@@ -53,7 +55,6 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
 
   private static final Log LOG = Log.of(DamageMonitor.class);
   private static final String ALARM = "damage";
-  private static final long SURVEY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** Snapshots also fail with the network, and a quick pass is not free. */
   private static final long SNAPSHOT_CHECK_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -79,7 +80,6 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
   private String obstacle = "";
   private boolean leaving;
   private long surveys;
-  private long nextSurveyNanos;
 
   /** The applied index at the previous survey. */
   private long surveyedIndex;
@@ -108,8 +108,7 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
           }
         };
     verifier = new Verifier(this::checks, environment.clock(), environment, listener);
-    nextSurveyNanos = environment.clock().nanoTime();
-    nextSnapshotCheckNanos = nextSurveyNanos;
+    nextSnapshotCheckNanos = environment.clock().nanoTime();
   }
 
   private List<FileCheck> checks() {
@@ -203,23 +202,26 @@ public final class DamageMonitor implements PeriodicTask, AutoCloseable {
     return unwritable;
   }
 
-  @Override
-  public void tick(long nowNanos, boolean leads) {
-    verifier.tick(nowNanos);
-    snapshots.tick(nowNanos, leads);
-    if (damage.get() == null) {
-      integrity.damage().flatMap(DataDamagedException::in).ifPresent(this::report);
-    } else if (!leaving && nowNanos - nextSurveyNanos >= 0) {
-      nextSurveyNanos = nowNanos + SURVEY_NANOS;
-      survey();
-    }
+  /** The task that verifies the files. */
+  public PeriodicTask verifier() {
+    return verifier;
+  }
+
+  /** The task that collects the damage that reads of the store have met. */
+  public void checkStore(TaskRun run) {
+    integrity.damage().flatMap(DataDamagedException::in).ifPresent(this::report);
+  }
+
+  /** Whether this member is damaged, and has not begun to stop. Node agent. */
+  public boolean waitsToStop() {
+    return damage.get() != null && !leaving;
   }
 
   /**
-   * This member shows its damage before it asks the others. So of two that find damage at the same
-   * time, at least one learns of the other.
+   * The task that asks the others whether this member may stop. It shows its damage before it asks.
+   * So of two that find damage at the same time, at least one learns of the other.
    */
-  private void survey() {
+  public void survey(TaskRun run) {
     Map<Long, StatusResponse> received = new TreeMap<>(answers);
     answers.clear();
     if (surveys >= 2) {

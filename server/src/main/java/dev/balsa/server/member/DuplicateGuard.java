@@ -2,6 +2,8 @@ package dev.balsa.server.member;
 
 import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.health.Condition;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
@@ -76,10 +78,10 @@ public final class DuplicateGuard implements PeriodicTask {
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
     seenNanos.forEach(
         (id, seen) -> {
-          if (nowNanos - seen > SHOWN_NANOS && seenNanos.remove(id, seen)) {
+          if (run.nowNanos() - seen > SHOWN_NANOS && seenNanos.remove(id, seen)) {
             cluster.health().clear(id, Condition.DUPLICATE);
           }
         });

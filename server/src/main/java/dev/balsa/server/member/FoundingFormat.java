@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -22,7 +24,7 @@ import java.util.Map;
  *   otherwise                             gives up; it has started empty in an existing cluster
  * </pre>
  */
-final class FoundingFormat implements PeriodicTask {
+public final class FoundingFormat implements PeriodicTask {
 
   private final LocalClusterView cluster;
   private final WriteApi writes;
@@ -32,7 +34,6 @@ final class FoundingFormat implements PeriodicTask {
   /** The value of the mark. */
   private volatile int wanted;
 
-  private volatile boolean asking;
   private volatile boolean givenUp;
 
   // Node agent only.
@@ -56,50 +57,43 @@ final class FoundingFormat implements PeriodicTask {
     return wanted;
   }
 
-  /** The followers wait, so that they act only if the leader is no founder of this release. */
-  @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (wanted == 0) {
-      return;
-    } else if (givenUp || cluster.format() >= wanted || cluster.etcdMode().beganWithEtcd()) {
-      settle();
-    } else if (askedNanos == null || !cluster.status().hasLeader()) {
-      askedNanos = nowNanos;
-    } else if (nowNanos - askedNanos >= cluster.config().node().electionNanos()) {
-      askedNanos = nowNanos;
-      ask();
-    } else if (leads) {
-      askIfConnectionsChanged();
-    }
+  /** Whether the format of a new cluster is not settled yet. */
+  public boolean isPending() {
+    return wanted != 0;
   }
 
   /**
-   * Lets a leader act without delay. A member without peers has the format before it is ready. Node
-   * agent.
+   * A leader acts without delay, so a member without peers has the format before it is ready. The
+   * followers wait, so that they act only if the leader is no founder of this release.
    */
-  void askIfConnectionsChanged() {
-    if (wanted == 0 || asking || cluster.members().isEmpty() || cluster.isEtcdLog()) {
+  @Override
+  public void run(TaskRun run) {
+    if (givenUp || cluster.format() >= wanted || cluster.etcdMode().beganWithEtcd()) {
+      settle();
       return;
     }
-    long connected = cluster.members().stream().filter(m -> peers.isConnected(m.id())).count();
-    if (connected != connectedWhenAsked) {
-      connectedWhenAsked = connected;
-      ask();
+    if (askedNanos == null || !cluster.status().hasLeader()) {
+      askedNanos = run.nowNanos();
+    }
+    if (run.nowNanos() - askedNanos >= cluster.config().node().electionNanos()) {
+      askedNanos = run.nowNanos();
+      ask(run);
+    } else if (run.leads() && !cluster.members().isEmpty() && !cluster.isEtcdLog()) {
+      long connected = cluster.members().stream().filter(m -> peers.isConnected(m.id())).count();
+      if (connected != connectedWhenAsked) {
+        connectedWhenAsked = connected;
+        ask(run);
+      }
     }
   }
 
-  private void ask() {
+  private void ask(TaskRun run) {
     ConsensusStatus status = cluster.status();
-    boolean knowsMembers = status.leader() || status.appliedIndex() >= status.committedIndex();
-    if (!asking && knowsMembers) {
-      asking = true;
+    if (status.leader() || status.appliedIndex() >= status.committedIndex()) { // knows the members
       MemberStatus.ofOthers(
           cluster,
           id -> peers.isConnected(id) ? peers.queriesTo(id) : PeerQueryService.UNREACHABLE,
-          responses -> {
-            decide(responses);
-            asking = false;
-          });
+          run.awaiting(this::decide));
     }
   }
 

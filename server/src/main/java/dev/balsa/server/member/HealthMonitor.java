@@ -14,6 +14,8 @@ import dev.balsa.server.member.membership.ClusterObservation;
 import dev.balsa.server.member.membership.ClusterObservation.Observed;
 import dev.balsa.server.member.membership.HealthAssessor;
 import dev.balsa.server.member.membership.ProgressTracker;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.MemberInfo;
@@ -28,7 +30,7 @@ import java.util.TreeMap;
  * judges them, and hands over if it should not lead; the others ask the leader, so that all give
  * the same answer. Node agent only, unless a method says otherwise.
  */
-final class HealthMonitor implements PeriodicTask {
+public final class HealthMonitor implements PeriodicTask {
 
   private static final Log LOG = Log.of(HealthMonitor.class);
 
@@ -41,7 +43,6 @@ final class HealthMonitor implements PeriodicTask {
   private final PeerReports reports;
   private final LeaderHandover handover;
   private final long firstPollNanos;
-  private long nextSampleNanos;
 
   /** Null while this member does not lead. */
   private HealthAssessor assessor;
@@ -62,19 +63,16 @@ final class HealthMonitor implements PeriodicTask {
     reports = new PeerReports(node.electionNanos(), peers::health);
     handover = new LeaderHandover(cluster);
     firstPollNanos = nowNanos + node.electionNanos(); // the start has more urgent work
-    nextSampleNanos = nowNanos;
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
+    long nowNanos = run.nowNanos();
+    boolean leads = run.leads();
     if (!leads && assessor != null) {
       assessor = null;
       verdicts = Map.of();
     }
-    if (nowNanos - nextSampleNanos < 0) {
-      return;
-    }
-    nextSampleNanos = nowNanos + node.heartbeatTicks() * node.tickNanos();
     ClusterSnapshot now = cluster.state().cluster().snapshot();
     ConsensusStatus status = cluster.status();
     local.sample(
@@ -89,8 +87,7 @@ final class HealthMonitor implements PeriodicTask {
     }
   }
 
-  @Override
-  public void onDeposed() {
+  void onDeposed() {
     handover.deposed();
   }
 
@@ -211,7 +208,7 @@ final class HealthMonitor implements PeriodicTask {
    *
    * @param fresh reports that have just arrived
    */
-  Map<Long, HealthReport> reports(Map<Long, HealthReport> fresh) {
+  public Map<Long, HealthReport> reports(Map<Long, HealthReport> fresh) {
     Map<Long, HealthReport> direct = reports.recent();
     direct.putAll(fresh);
     Map<Long, HealthReport> all = new TreeMap<>();

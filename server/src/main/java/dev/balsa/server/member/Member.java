@@ -12,6 +12,7 @@ import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.member.leases.LocalLeases;
 import dev.balsa.server.member.membership.MembershipEntries;
 import dev.balsa.server.member.membership.MembershipPolicy;
+import dev.balsa.server.member.tasks.TaskRunner;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.HeapProbe;
@@ -31,10 +32,10 @@ import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.watch.WatchStats;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -85,7 +86,7 @@ public final class Member implements AutoCloseable {
       StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
-      PeriodicTask.Factory periodicTasks)
+      Function<MemberParts, TaskRunner> periodicTasks)
       throws IOException {
     return start(
         config,
@@ -100,7 +101,7 @@ public final class Member implements AutoCloseable {
   /**
    * Opens the log and the store, and starts the agents.
    *
-   * @param periodicTasks periodic tasks that the member runs for its cluster
+   * @param periodicTasks builds the list of periodic tasks
    * @param ownCommands is notified of the commands that the member proposes by itself
    * @throws StartException if log and store do not belong together
    * @throws MemberRemovedException if the member was removed from its cluster
@@ -112,7 +113,7 @@ public final class Member implements AutoCloseable {
       StoreLocation location,
       Metrics metrics,
       PeerLink.Network network,
-      PeriodicTask.Factory periodicTasks,
+      Function<MemberParts, TaskRunner> periodicTasks,
       OwnCommandListener ownCommands)
       throws IOException {
     Bootstrap.Start start =
@@ -134,7 +135,7 @@ public final class Member implements AutoCloseable {
       KvState state = KvState.load(start, location, config, environment, leaseProposer);
       member = new Member(config, environment, metrics, network, ownCommands, start, state);
       leaseProposer.connect(member.writes);
-      member.startNode(config, environment, metrics, periodicTasks, start.restored());
+      member.startNode(config, environment, metrics, location, periodicTasks, start.restored());
       return member;
     } catch (Throwable e) {
       HeapProbe.awaitRoomAfter(e);
@@ -253,31 +254,35 @@ public final class Member implements AutoCloseable {
       MemberConfig config,
       Environment environment,
       Metrics metrics,
-      PeriodicTask.Factory periodicTasks,
+      StoreLocation location,
+      Function<MemberParts, TaskRunner> periodicTasks,
       RestoredState restored) {
-    String version = config.clusterVersion();
-    List<PeriodicTask> tasks =
-        new ArrayList<>(periodicTasks.of(api, peers, version, config.node(), environment.clock()));
-    tasks.add((nowNanos, leads) -> snapshotReceiver.tick());
-    NumberedMark mark = NumberedMark.clusterFormat(environment.disk(), config.walDirectory());
-    tasks.add(new FormatMonitor(cluster, mark, () -> ready.isDone() && founding.wanted() == 0));
-    tasks.add(profile);
-    long nowNanos = environment.clock().nanoTime();
-    tasks.add(new HeapMonitor(cluster, heap, heapGuard, () -> health.reports(Map.of()), nowNanos));
-    tasks.add(new HeapCompactor(api, heap, heapGuard, config.node().maintenance(), nowNanos));
-    tasks.add(health);
-    tasks.add(autopilot);
-    tasks.add(promotions);
-    tasks.add(claims);
-    tasks.add(duplicates);
-    tasks.add(damage);
-    tasks.add(new StaleAlarmReset(cluster, writes));
     MemberAttributesPublisher publisher =
         new MemberAttributesPublisher(
             config,
             cluster,
             writes,
             () -> becomeReady(cluster.etcdMode().isOn() && !config.membership().observer()));
+    MemberParts parts =
+        new MemberParts(
+            config,
+            environment,
+            location,
+            api,
+            peers,
+            cluster.state().cluster()::snapshot,
+            ready::isDone,
+            heap,
+            heapGuard,
+            founding,
+            publisher,
+            profile,
+            health,
+            autopilot,
+            promotions,
+            claims,
+            duplicates,
+            snapshotReceiver::tick);
     LongSupplier random = () -> environment.secrets("history").nextLong();
     node.start(
         peers,
@@ -285,9 +290,8 @@ public final class Member implements AutoCloseable {
             start.memberId(),
             metrics,
             cluster.health(),
-            publisher,
-            founding,
-            tasks,
+            periodicTasks.apply(parts),
+            health::onDeposed,
             this::fail,
             damage,
             ready::isDone),

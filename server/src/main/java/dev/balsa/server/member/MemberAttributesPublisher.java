@@ -1,12 +1,10 @@
 package dev.balsa.server.member;
 
-import dev.balsa.raft.node.NodeStatus;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.state.apply.ClusterSnapshot;
-import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.EtcdMode;
-import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.Attributes;
 import dev.balsa.server.state.command.ClusterMemberAttrSetRequest;
 import dev.balsa.server.state.command.ClusterVersionSetRequest;
@@ -15,35 +13,20 @@ import java.util.List;
 /**
  * Publishes this member's name and client URLs through the log, and the cluster version if it
  * leads. Only then is the member ready: there is a leader, and clients see everything that was
- * acknowledged before the restart.
- *
- * <p>Node agent only; called at every tick and at every change of leader until everything is
- * published.
+ * acknowledged before the restart. Node agent only.
  */
-final class MemberAttributesPublisher {
+public final class MemberAttributesPublisher {
 
   private final long memberId;
   private final String name;
   private final List<String> clientUrls;
   private final String clusterVersion;
-  private final ClusterState cluster;
+  private final LocalClusterView cluster;
   private final EtcdMode etcdMode;
   private final WriteApi writes;
   private final Runnable whenReady;
 
-  /**
-   * Ticks without an answer after which the proposal is repeated: a message to the leader may have
-   * been lost, and publishing twice does no harm. About a second.
-   */
-  private static final int RETRY_TICKS = 40;
-
-  private volatile boolean inFlight;
-
-  /** Ticks since the last proposal. Node agent. */
-  private int waitedTicks;
-
   private volatile boolean published;
-  private volatile boolean versionInFlight;
 
   /** Whether a downgrade was started and the version is not back to normal yet. Node agent. */
   private boolean lowered;
@@ -54,45 +37,46 @@ final class MemberAttributesPublisher {
     this.name = config.name();
     this.clientUrls = List.copyOf(config.clientUrls());
     this.clusterVersion = config.clusterVersion();
-    this.cluster = cluster.state().cluster();
+    this.cluster = cluster;
     this.etcdMode = cluster.etcdMode();
     this.writes = writes;
     this.whenReady = whenReady;
   }
 
-  /** Called at each tick. */
-  void tick(NodeStatus status) {
-    waitedTicks++;
-    step(status);
-  }
-
-  /** Proposes what has not been published yet. */
-  void step(NodeStatus status) {
-    if (status.leaderId() == 0) {
-      return;
-    }
-    ClusterSnapshot snapshot = cluster.snapshot();
+  /** The leader's task that sets the cluster version, if necessary. */
+  public void publishVersion(TaskRun run) {
+    ClusterSnapshot snapshot = cluster.state().cluster().snapshot();
     String wanted =
         snapshot.downgrade().enabled()
             ? snapshot.downgrade().targetVersion()
             : etcdMode.version(clusterVersion);
-    if (status.leader() && !versionInFlight && mustChange(snapshot, wanted)) {
-      versionInFlight = true;
+    if (mustChange(snapshot, wanted)) {
       byte[] body = ClusterVersionSetRequest.newBuilder().setVer(wanted).build().toByteArray();
-      writes.propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> versionInFlight = false);
+      writes.propose(
+          CommandKind.CLUSTER_VERSION_SET, body, CommandReply.during(run, outcome -> {}));
     }
-    if (published || !isMember(snapshot) || (inFlight && waitedTicks < RETRY_TICKS)) {
-      return;
-    }
-    inFlight = true;
-    waitedTicks = 0;
+  }
+
+  /** Whether the attributes still have to be published, and can be. */
+  public boolean isDue() {
+    return !published
+        && cluster.status().hasLeader()
+        && cluster.members().stream().anyMatch(member -> member.id() == memberId);
+  }
+
+  /**
+   * Proposes the attributes. The next run does not wait for the outcome: a message to the leader
+   * may have been lost, and publishing twice does no harm.
+   */
+  public void publish(TaskRun run) {
     byte[] body =
         ClusterMemberAttrSetRequest.newBuilder()
             .setMemberID(memberId)
             .setMemberAttributes(Attributes.newBuilder().setName(name).addAllClientUrls(clientUrls))
             .build()
             .toByteArray();
-    writes.propose(CommandKind.CLUSTER_MEMBER_ATTR_SET, body, this::attributesDone);
+    writes.propose(
+        CommandKind.CLUSTER_MEMBER_ATTR_SET, body, outcome -> attributesDone(run, outcome));
   }
 
   /**
@@ -105,20 +89,12 @@ final class MemberAttributesPublisher {
     return differs && (snapshot.version() == null || lowered);
   }
 
-  private void attributesDone(CommandOutcome outcome) {
+  private void attributesDone(TaskRun run, CommandOutcome outcome) {
     if (outcome instanceof CommandOutcome.Done) {
       published = true;
       whenReady.run();
+    } else {
+      run.againWithin(0);
     }
-    inFlight = false; // a refused or lost proposal is repeated at the next tick
-  }
-
-  private boolean isMember(ClusterSnapshot snapshot) {
-    for (MemberInfo member : snapshot.members()) {
-      if (member.id() == memberId) {
-        return true;
-      }
-    }
-    return false;
   }
 }

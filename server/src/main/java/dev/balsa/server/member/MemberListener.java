@@ -5,6 +5,7 @@ import dev.balsa.raft.SoftState;
 import dev.balsa.raft.node.NodeListener;
 import dev.balsa.raft.node.NodeStatus;
 import dev.balsa.server.member.health.HealthBoard;
+import dev.balsa.server.member.tasks.TaskRunner;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import java.io.IOException;
@@ -25,25 +26,23 @@ final class MemberListener implements NodeListener {
   private final long memberId;
   private final Metrics metrics;
   private final HealthBoard health;
-  private final MemberAttributesPublisher publisher;
-  private final FoundingFormat founding;
-  private final List<PeriodicTask> tasks;
+  private final TaskRunner tasks;
+  private final Runnable deposed;
   private final Consumer<Throwable> stop;
   private final DamageMonitor damage;
   private final BooleanSupplier isReady;
   private long lastLeaderId;
 
   /**
-   * @param tasks called at each tick, in this order
+   * @param deposed called when another member has taken leadership without a transfer
    * @param stop stops the member for the given reason
    */
   MemberListener(
       long memberId,
       Metrics metrics,
       HealthBoard health,
-      MemberAttributesPublisher publisher,
-      FoundingFormat founding,
-      List<PeriodicTask> tasks,
+      TaskRunner tasks,
+      Runnable deposed,
       Consumer<Throwable> stop,
       DamageMonitor damage,
       BooleanSupplier isReady) {
@@ -52,9 +51,8 @@ final class MemberListener implements NodeListener {
     this.memberId = memberId;
     this.metrics = metrics;
     this.health = health;
-    this.publisher = publisher;
-    this.founding = founding;
-    this.tasks = List.copyOf(tasks);
+    this.tasks = tasks;
+    this.deposed = deposed;
     this.stop = stop;
   }
 
@@ -112,24 +110,17 @@ final class MemberListener implements NodeListener {
 
   @Override
   public void onStatusChange(NodeStatus status) {
-    if (status.leader()) {
-      founding.askIfConnectionsChanged();
-    }
-    publisher.step(status);
+    tasks.statusChanged(status.leader());
   }
 
   @Override
   public void onTick(long nowNanos, NodeStatus status) {
-    founding.tick(nowNanos, status.leader());
-    publisher.tick(status);
-    for (PeriodicTask task : tasks) {
-      task.tick(nowNanos, status.leader());
-    }
+    tasks.tick(nowNanos, status.leader());
   }
 
   @Override
   public void onDeposed() {
-    tasks.forEach(PeriodicTask::onDeposed);
+    deposed.run();
   }
 
   @Override

@@ -137,7 +137,7 @@ public record NodeConfig(
   }
 
   /** Nanoseconds without a leader after which a member campaigns at the earliest. */
-  long electionNanos() {
+  public long electionNanos() {
     return electionTicks * tickNanos;
   }
 

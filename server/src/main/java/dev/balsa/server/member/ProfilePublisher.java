@@ -2,6 +2,8 @@ package dev.balsa.server.member;
 
 import dev.balsa.raft.node.Proposal;
 import dev.balsa.server.member.membership.AutopilotConfig;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.AutopilotCodec;
 import dev.balsa.server.state.apply.AutopilotState;
@@ -19,7 +21,7 @@ import java.util.function.BooleanSupplier;
  * with it. The announcement goes through the log, so that no later entry can promote a member that
  * is stopping, however many stop at once.
  */
-final class ProfilePublisher implements PeriodicTask {
+public final class ProfilePublisher implements PeriodicTask {
 
   private static final Log LOG = Log.of(ProfilePublisher.class);
 
@@ -71,12 +73,12 @@ final class ProfilePublisher implements PeriodicTask {
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
     ClusterSnapshot now = cluster.state().cluster().snapshot();
-    if (retiring && (retired.isDone() || isOver(now, nowNanos))) {
+    if (retiring && (retired.isDone() || isOver(now, run.nowNanos()))) {
       retired.complete(null);
     } else if (now.autopilot().enabled() && (retiring || isReady.getAsBoolean())) {
-      publish(now.autopilot(), nowNanos);
+      publish(now.autopilot(), run.nowNanos());
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -11,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * requests, and the operator's next step is to send one. The promotion is in force in any case, so
  * the answer waits for an election timeout at most. Thread-safe.
  */
-final class PromotionAnswers implements PeriodicTask {
+public final class PromotionAnswers implements PeriodicTask {
 
   private final PeerLink peers;
   private final int timeoutTicks;
@@ -37,7 +39,7 @@ final class PromotionAnswers implements PeriodicTask {
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
     for (Waiting each : waiting) {
       if (++each.ticks >= timeoutTicks) {
         each.answer();

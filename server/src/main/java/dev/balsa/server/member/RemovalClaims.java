@@ -1,6 +1,8 @@
 package dev.balsa.server.member;
 
 import dev.balsa.server.member.damage.DamagePolicy;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
@@ -13,7 +15,7 @@ import java.util.stream.Collectors;
  * nothing: after {@code --force-new-cluster}, a member says so to all the others. So this member
  * stops only if so many voters say it that the rest are no majority.
  */
-final class RemovalClaims implements PeriodicTask {
+public final class RemovalClaims implements PeriodicTask {
   private static final Log LOG = Log.of(RemovalClaims.class);
   private static final String ALARM = "split";
 
@@ -37,13 +39,13 @@ final class RemovalClaims implements PeriodicTask {
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
     if (claimants.isEmpty()) {
       return;
     }
     ConsensusStatus status = cluster.status();
     if (status.hasLeader() && !claimants.contains(status.leaderId())) {
-      dispute(nowNanos);
+      dispute(run.nowNanos());
       return;
     }
     ledSinceNanos = null;

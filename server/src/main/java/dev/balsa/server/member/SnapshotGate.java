@@ -5,6 +5,8 @@ import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.damage.HashTally;
 import dev.balsa.server.member.damage.Remedy;
 import dev.balsa.server.member.health.ClusterHealth;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import java.util.Collection;
 import java.util.Optional;
@@ -88,7 +90,7 @@ public final class SnapshotGate implements PeriodicTask {
 
   /** Another leader may still have the entries that this member lacks. */
   @Override
-  public synchronized void tick(long nowNanos, boolean leads) {
+  public synchronized void run(TaskRun run) {
     if (waiting != null && waiting.appliedIndex() != cluster.status().appliedIndex()) {
       endWait();
     }

@@ -13,13 +13,15 @@
  *       members.
  *   <li>{@link dev.balsa.server.member.HistoryGuard} keeps two foundings of a cluster with the same
  *       IDs apart.
- *   <li>{@link dev.balsa.server.member.MemberListener} logs changes of leader, and runs the {@link
- *       dev.balsa.server.member.PeriodicTask}s.
+ *   <li>{@link dev.balsa.server.member.MemberListener} logs changes of leader, and drives the
+ *       periodic tasks.
  * </ul>
  *
  * <p>Each interface of {@link dev.balsa.server.member.MemberApi} has one implementation, named
  * {@code Local...}. Other members reach this one through {@link dev.balsa.server.member.PeerHost}.
- * The subpackages {@code leases} and {@code membership} are used by this package and do not use it;
- * {@code maintenance} has the periodic tasks, which bootstrap passes in.
+ * The subpackages {@code damage}, {@code health}, {@code heap}, {@code leases}, {@code membership}
+ * and {@code tasks} are used by this package and do not use it. The others, {@code hashes}, {@code
+ * space} and {@code upgrade}, are periodic tasks on top of it; {@code maintenance} has the list of
+ * all tasks, which bootstrap passes in.
  */
 package dev.balsa.server.member;

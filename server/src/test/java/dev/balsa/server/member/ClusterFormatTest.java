@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.balsa.server.member.maintenance.UpgradeFinisher;
+import dev.balsa.server.member.upgrade.UpgradeFinisher;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus.Notice;

@@ -2,6 +2,7 @@ package dev.balsa.server.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.server.member.space.HeapMonitor;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.storage.store.HeapShare;
 import org.junit.jupiter.params.ParameterizedTest;

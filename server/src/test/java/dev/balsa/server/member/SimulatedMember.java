@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.PutRequest;
 import dev.balsa.mvcc.Store;
-import dev.balsa.server.member.maintenance.MaintenanceTasks;
+import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.env.ManualEnvironment;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.CommandKind;
@@ -103,8 +103,7 @@ final class SimulatedMember {
             membership,
             AuthConfig.DEFAULT,
             heap);
-    member =
-        Member.start(config, environment, home, new Metrics(), network, MaintenanceTasks::tasks);
+    member = Member.start(config, environment, home, new Metrics(), network, MemberTasks::of);
     store = member.store();
   }
 

@@ -9,7 +9,7 @@ import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.wire.AutopilotMethods;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.CommandReply;
-import dev.balsa.server.member.maintenance.UpgradeFinisher;
+import dev.balsa.server.member.upgrade.UpgradeFinisher;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.ClusterFormat;

@@ -2,6 +2,8 @@ package dev.balsa.server.member.damage;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.FileCheck;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.env.BackgroundExecutor;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.DataDamagedException;
@@ -21,7 +23,7 @@ import java.util.function.Supplier;
  * Verifies a member's files in passes: soon after the start, then once per interval, and on
  * request. A pass works in short slices on a thread of low priority. Thread-safe.
  */
-public final class Verifier implements AutoCloseable {
+public final class Verifier implements PeriodicTask, AutoCloseable {
   private static final Log LOG = Log.of(Verifier.class);
 
   /** Leaves the processors to the start, and to the clients that have waited for it. */
@@ -63,7 +65,6 @@ public final class Verifier implements AutoCloseable {
   /** 0 for passes on request only. */
   private volatile long intervalNanos;
 
-  private volatile boolean sliceRuns;
   private volatile boolean closed;
   private volatile long nextSliceNanos;
 
@@ -103,16 +104,11 @@ public final class Verifier implements AutoCloseable {
   }
 
   /** Starts the next slice if it is due. Never blocks. */
-  public void tick(long nowNanos) {
-    if (sliceRuns) {
-      return;
-    }
-    boolean scheduled = (pass != null || intervalNanos > 0) && nowNanos - nextSliceNanos >= 0;
+  @Override
+  public void run(TaskRun run) {
+    boolean scheduled = (pass != null || intervalNanos > 0) && run.nowNanos() - nextSliceNanos >= 0;
     if (scheduled || takesRequests()) {
-      sliceRuns = true;
-      if (!background.executeLongRead(this::runSlice)) {
-        sliceRuns = false;
-      }
+      run.inBackground(background::executeLongRead, this::runSlice);
     }
   }
 
@@ -128,8 +124,6 @@ public final class Verifier implements AutoCloseable {
       }
     } catch (IOException | RuntimeException | OutOfMemoryError e) { // requests wait for the pass
       failed(e);
-    } finally {
-      sliceRuns = false;
     }
   }
 

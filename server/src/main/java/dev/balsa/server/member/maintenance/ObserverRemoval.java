@@ -1,10 +1,12 @@
 package dev.balsa.server.member.maintenance;
 
+import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.PeriodicTask;
 import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.membership.MemberChange;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberIds;
@@ -19,34 +21,25 @@ import java.util.TreeMap;
 final class ObserverRemoval implements PeriodicTask {
 
   private static final Log LOG = Log.of(ObserverRemoval.class);
-  private static final long INTERVAL_NANOS = 1_000_000_000L;
 
   private final MemberApi memberApi;
   private final PeerLink peers;
   private final long timeoutNanos;
   private final Map<Long, Long> goneSinceNanos = new TreeMap<>();
-  private long nextNanos;
-
-  /** Whether a removal is pending; its result arrives on another thread. */
-  private volatile boolean inProgress;
 
   /**
    * @param timeoutNanos the time without a connection after which observers are removed
    */
-  ObserverRemoval(MemberApi memberApi, PeerLink peers, long timeoutNanos, long nowNanos) {
+  ObserverRemoval(MemberApi memberApi, PeerLink peers, long timeoutNanos) {
     this.memberApi = memberApi;
     this.peers = peers;
     this.timeoutNanos = timeoutNanos;
-    this.nextNanos = nowNanos;
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (nowNanos - nextNanos < 0) {
-      return;
-    }
-    nextNanos = nowNanos + INTERVAL_NANOS;
-    if (!leads || memberApi.cluster().autopilot().enabled()) {
+  public void run(TaskRun run) {
+    long nowNanos = run.nowNanos();
+    if (!run.leads() || memberApi.cluster().autopilot().enabled()) {
       goneSinceNanos.clear();
       return;
     }
@@ -58,28 +51,29 @@ final class ObserverRemoval implements PeriodicTask {
         goneSinceNanos.remove(member.id());
       } else if (nowNanos - goneSinceNanos.computeIfAbsent(member.id(), id -> nowNanos)
               >= timeoutNanos
-          && !inProgress
           && !DamagePolicy.keepsAbsentMembers(memberApi.cluster().alarms())) {
-        remove(member);
+        remove(run, member);
+        return;
       }
     }
   }
 
-  private void remove(MemberInfo observer) {
-    inProgress = true;
+  private void remove(TaskRun run, MemberInfo observer) {
     LOG.info(
         "removing an observer that has been disconnected for too long",
         "member-id",
         Long.toHexString(observer.id()),
         "name",
         observer.name());
-    memberApi.membership().changeMembers(new MemberChange.Remove(observer.id()), this::ended);
+    memberApi
+        .membership()
+        .changeMembers(
+            new MemberChange.Remove(observer.id()), CommandReply.during(run, this::ended));
   }
 
   private void ended(CommandOutcome outcome) {
     if (outcome instanceof CommandOutcome.Failed failed) {
       LOG.warn("failed to remove the observer; will retry", "error", failed.error().text());
     }
-    inProgress = false;
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.backend.FileCheck;
+import dev.balsa.server.member.tasks.TaskRunner;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import java.time.Duration;
@@ -73,8 +74,10 @@ class VerifierTest implements Clock, Verifier.Listener {
   }
 
   private void run(Verifier verifier, Duration time) {
+    TaskRunner runner = new TaskRunner(now);
+    runner.eachTick(verifier);
     for (long end = now + time.toNanos(); now < end; now += TICK_NANOS) {
-      verifier.tick(now);
+      runner.tick(now, false);
     }
   }
 

@@ -1,10 +1,13 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.space;
 
 import dev.balsa.api.AlarmRequest;
 import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.MaintenanceApi;
-import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.WriteApi;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.CommandKind;
@@ -20,10 +23,9 @@ import java.util.function.LongPredicate;
  * itself. If that member returns without room, it raises the alarm again. An alarm that names no
  * member is an operator's, and stays.
  */
-final class NoSpaceAlarmReset implements PeriodicTask {
+public final class NoSpaceAlarmReset implements PeriodicTask {
 
   private static final Log LOG = Log.of(NoSpaceAlarmReset.class);
-  private static final long INTERVAL_NANOS = 1_000_000_000L;
   private static final int FREE_PART = 10;
 
   private final ClusterView cluster;
@@ -31,24 +33,13 @@ final class NoSpaceAlarmReset implements PeriodicTask {
   private final MaintenanceApi maintenance;
   private final LongPredicate connected;
   private final long quotaBytes;
-  private long nextNanos;
 
-  /** Whether a proposal is pending; its result arrives on another thread. */
-  private volatile boolean inProgress;
-
-  NoSpaceAlarmReset(
-      ClusterView cluster,
-      WriteApi writes,
-      MaintenanceApi maintenance,
-      LongPredicate connected,
-      long quotaBytes,
-      long nowNanos) {
-    this.cluster = cluster;
-    this.writes = writes;
-    this.maintenance = maintenance;
+  public NoSpaceAlarmReset(MemberApi api, LongPredicate connected, long quotaBytes) {
+    this.cluster = api.cluster();
+    this.writes = api.writes();
+    this.maintenance = api.maintenance();
     this.connected = connected;
     this.quotaBytes = quotaBytes;
-    this.nextNanos = nowNanos;
   }
 
   /** Returns how much of the quota must be free. */
@@ -57,25 +48,24 @@ final class NoSpaceAlarmReset implements PeriodicTask {
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (inProgress || nowNanos - nextNanos < 0) {
-      return;
-    }
-    nextNanos = nowNanos + INTERVAL_NANOS;
+  public void run(TaskRun run) {
     Optional<Alarm> alarm =
         cluster.alarms().stream()
             .filter(each -> each.type() == Alarm.NOSPACE)
             .filter(
                 each ->
                     each.memberId() == cluster.memberId()
-                        || (leads && each.memberId() != 0 && !connected.test(each.memberId())))
+                        || (run.leads()
+                            && each.memberId() != 0
+                            && !connected.test(each.memberId())))
             .findFirst();
     if (alarm.isEmpty() || maintenance.storeSizeBytes() > quotaBytes - marginBytes(quotaBytes)) {
       return;
     }
-    inProgress = true;
     writes.propose(
-        CommandKind.ALARM, alarm.get().request(AlarmRequest.AlarmAction.DEACTIVATE), this::ended);
+        CommandKind.ALARM,
+        alarm.get().request(AlarmRequest.AlarmAction.DEACTIVATE),
+        CommandReply.during(run, this::ended));
   }
 
   private void ended(CommandOutcome outcome) {
@@ -84,6 +74,5 @@ final class NoSpaceAlarmReset implements PeriodicTask {
     } else {
       LOG.info("the store is below its quota again; disarmed the NOSPACE alarm");
     }
-    inProgress = false;
   }
 }

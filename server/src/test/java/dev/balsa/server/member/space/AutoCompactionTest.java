@@ -1,4 +1,4 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.space;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -11,11 +11,10 @@ import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.NodeConfig;
-import dev.balsa.server.member.PeriodicTask;
 import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.WriteApi;
+import dev.balsa.server.member.tasks.TaskRunner;
 import dev.balsa.server.platform.env.StandIn;
-import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.time.Duration;
@@ -139,9 +138,7 @@ class AutoCompactionTest {
   @Test
   void byDefaultNothingIsForgotten() {
     NodeConfig config = NodeConfig.of(100, 1_000, 50, 20, 1 << 20, 0);
-    List<PeriodicTask> tasks =
-        MaintenanceTasks.tasks(null, null, "3.7.0", config, SystemEnvironment.SYSTEM_CLOCK);
-    assertEquals(List.of(SelfHashCheck.class), tasks.stream().map(Object::getClass).toList());
+    assertEquals(new AutoCompaction.Off(), config.autoCompaction());
   }
 
   @Test
@@ -158,7 +155,8 @@ class AutoCompactionTest {
               ((CommandReply) arguments[3]).done(new CommandOutcome.Failed(EtcdError.COMPACTED));
               return null;
             });
-    AutoCompactor follower = new AutoCompactor(reads, writes, byAge(Duration.ofHours(1)));
+    TaskRunner follower = new TaskRunner(0);
+    follower.eachTick(new AutoCompactor(reads, writes, byAge(Duration.ofHours(1))));
     for (long minute = 0; minute <= 150; minute++) {
       revision[0] = 1 + minute;
       follower.tick(minute * MINUTE, minute > 130);

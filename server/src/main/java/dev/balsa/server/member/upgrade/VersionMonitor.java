@@ -1,7 +1,10 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.upgrade;
 
+import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.Downgrade;
@@ -31,25 +34,22 @@ import java.util.regex.Pattern;
  * downgrade is enabled, are not handled here: a member proposes them as soon as it becomes the
  * leader.
  */
-final class VersionMonitor extends LeaderCheckTask {
+public final class VersionMonitor implements PeriodicTask {
 
   private static final Log LOG = Log.of(VersionMonitor.class);
 
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,5}\\.[0-9]{1,5}\\.[0-9]{1,5}");
 
+  private final MemberApi memberApi;
+  private final PeerLink peers;
   private final String configuredVersion;
 
   /**
    * @param configuredVersion the version of this member, such as {@code 3.6.0}
-   * @param intervalNanos the time between two checks
    */
-  VersionMonitor(
-      MemberApi memberApi,
-      PeerLink peers,
-      String configuredVersion,
-      long intervalNanos,
-      long nowNanos) {
-    super(memberApi, peers, intervalNanos, nowNanos);
+  public VersionMonitor(MemberApi memberApi, PeerLink peers, String configuredVersion) {
+    this.memberApi = memberApi;
+    this.peers = peers;
     this.configuredVersion = configuredVersion;
   }
 
@@ -58,12 +58,12 @@ final class VersionMonitor extends LeaderCheckTask {
   }
 
   @Override
-  void begin() {
-    new Round().ask();
+  public void run(TaskRun run) {
+    new Round(run).ask();
   }
 
-  @Override
-  boolean isNeeded() {
+  /** Whether the cluster version may have to change. */
+  public boolean isNeeded() {
     Downgrade job = memberApi.cluster().downgrade();
     String cluster = memberApi.cluster().clusterVersion();
     return job.enabled()
@@ -83,10 +83,16 @@ final class VersionMonitor extends LeaderCheckTask {
   /** One round of requests to all other members. */
   private final class Round {
 
+    private final TaskRun run;
+
     /** Both fields are guarded by this. */
     private final List<String> versions = new ArrayList<>();
 
     private int missing;
+
+    Round(TaskRun run) {
+      this.run = run;
+    }
 
     void ask() {
       List<MemberInfo> others =
@@ -94,7 +100,7 @@ final class VersionMonitor extends LeaderCheckTask {
               .filter(member -> member.id() != memberApi.cluster().memberId())
               .toList();
       missing = others.size() + 1;
-      others.forEach(other -> peers.queriesTo(other.id()).version(this::answered));
+      others.forEach(other -> peers.queriesTo(other.id()).version(run.awaiting(this::answered)));
       answered(ownVersion());
     }
 
@@ -114,7 +120,7 @@ final class VersionMonitor extends LeaderCheckTask {
 
     private void conclude() {
       if (versions.contains(null) || !isNeeded()) {
-        ended();
+        return;
       } else if (memberApi.cluster().downgrade().enabled()) {
         endIfArrived();
       } else {
@@ -124,7 +130,6 @@ final class VersionMonitor extends LeaderCheckTask {
 
     private void endIfArrived() {
       if (!versions.stream().allMatch(ownVersion()::equals)) {
-        ended();
         return;
       }
       LOG.info("the cluster has been downgraded", "cluster-version", ownVersion());
@@ -134,18 +139,21 @@ final class VersionMonitor extends LeaderCheckTask {
               .setVer(ownVersion())
               .build()
               .toByteArray();
-      memberApi.writes().propose(CommandKind.DOWNGRADE_INFO_SET, body, outcome -> ended());
+      memberApi
+          .writes()
+          .propose(CommandKind.DOWNGRADE_INFO_SET, body, CommandReply.during(run, outcome -> {}));
     }
 
     private void rise(String lowest) {
       if (compare(lowest, memberApi.cluster().clusterVersion()) <= 0) {
-        ended();
         return;
       }
       LOG.info(
           "updating cluster version", "from", memberApi.cluster().clusterVersion(), "to", lowest);
       byte[] body = ClusterVersionSetRequest.newBuilder().setVer(lowest).build().toByteArray();
-      memberApi.writes().propose(CommandKind.CLUSTER_VERSION_SET, body, outcome -> ended());
+      memberApi
+          .writes()
+          .propose(CommandKind.CLUSTER_VERSION_SET, body, CommandReply.during(run, outcome -> {}));
     }
   }
 }

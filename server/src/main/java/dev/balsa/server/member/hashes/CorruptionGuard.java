@@ -1,4 +1,4 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.hashes;
 
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
@@ -6,6 +6,8 @@ import dev.balsa.mvcc.View;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.ReadReply;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import java.util.Map;
 import java.util.SortedSet;
@@ -26,69 +28,69 @@ import java.util.function.Consumer;
  * <p>Hashes are only comparable if they were taken at the same revision and after the same
  * compaction (see {@link HashKv}). The checks are etcd's: {@code server/etcdserver/corrupt.go}.
  */
-final class CorruptionGuard extends LeaderCheckTask {
+public final class CorruptionGuard implements PeriodicTask {
 
   private static final Log LOG = Log.of(CorruptionGuard.class);
 
-  private final HashCheckResponse response = new HashCheckResponse(this);
+  private final MemberApi memberApi;
+  private final PeerLink peers;
+  private final HashCheckResponse response;
 
-  CorruptionGuard(MemberApi memberApi, PeerLink peers, long intervalNanos, long nowNanos) {
-    super(memberApi, peers, intervalNanos, nowNanos);
+  public CorruptionGuard(MemberApi memberApi, PeerLink peers) {
+    this.memberApi = memberApi;
+    this.peers = peers;
+    response = new HashCheckResponse(memberApi, peers);
   }
 
-  @Override
-  boolean isNeeded() {
+  /** Whether there is anything to compare. */
+  public boolean isNeeded() {
     return memberApi.cluster().members().size() > 1;
   }
 
   @Override
-  void begin() {
-    hash(memberApi.reads().view(), this::queryPeers);
+  public void run(TaskRun run) {
+    hash(
+        run,
+        memberApi.reads().view(),
+        mine ->
+            PeerHashRound.ask(
+                peers, memberApi, mine, run.awaiting(result -> hashAgain(run, mine, result))));
   }
 
-  private void queryPeers(HashKv mine) {
-    PeerHashRound.ask(
-        peers,
-        memberApi,
-        mine,
-        result ->
-            memberApi
-                .reads()
-                .linearize(
-                    ReadReply.of(
-                        view -> hash(view, later -> conclude(mine, later, result)),
-                        error -> giveUp(error.text()))));
+  private void hashAgain(TaskRun run, HashKv mine, PeerHashRound.Result result) {
+    Consumer<Runnable> next = run.awaiting(Runnable::run);
+    Consumer<HashKv> conclusion = later -> conclude(run, mine, later, result);
+    memberApi
+        .reads()
+        .linearize(
+            ReadReply.of(
+                view -> next.accept(() -> hash(run, view, conclusion)),
+                error -> next.accept(() -> giveUp(error.text()))));
   }
 
   /** Hashes the whole key space on a background thread. */
-  private void hash(View view, Consumer<HashKv> next) {
-    boolean taken =
-        memberApi
-            .background()
-            .execute(
-                () -> {
-                  HashKv hash;
-                  try {
-                    hash = view.hashKv(0);
-                  } catch (MvccException e) {
-                    giveUp(e.getMessage());
-                    return;
-                  }
-                  next.accept(hash);
-                });
-    if (!taken) {
+  private void hash(TaskRun run, View view, Consumer<HashKv> next) {
+    Runnable work =
+        () -> {
+          try {
+            next.accept(view.hashKv(0));
+          } catch (MvccException e) {
+            giveUp(e.getMessage());
+          }
+        };
+    if (!run.inBackground(memberApi.background(), work)) {
       giveUp("too many background tasks");
     }
   }
 
-  private void giveUp(String why) {
+  private static void giveUp(String why) {
     LOG.warn("failed to check the hashes of the members; will retry", "error", why);
-    ended();
   }
 
-  private void conclude(HashKv mine, HashKv later, PeerHashRound.Result result) {
+  private void conclude(TaskRun run, HashKv mine, HashKv later, PeerHashRound.Result result) {
     Map<Long, HashKv> others = result.others();
     response.actOn(
+        run,
         result.tally().isolating(impossible(memberApi.cluster().memberId(), mine, later, others)));
     LOG.info(
         "finished corruption check",
@@ -96,7 +98,6 @@ final class CorruptionGuard extends LeaderCheckTask {
         others.size(),
         "revision",
         mine.hashRevision());
-    ended();
   }
 
   /** The members whose answers are impossible if the leader's data are right. */

@@ -1,10 +1,16 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.space;
 
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.mvcc.View;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.ConsensusStatus;
+import dev.balsa.server.member.MaintenanceConfig;
 import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
+import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.heap.HeapGuard;
 import dev.balsa.server.member.heap.HeapMeter;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
@@ -20,10 +26,9 @@ import dev.balsa.server.state.auth.Caller;
  * compaction that was asked for at the current revision of a full cluster: the keys deleted at
  * exactly that revision would stay.
  */
-final class HeapCompactor implements PeriodicTask {
+public final class HeapCompactor implements PeriodicTask {
 
   private static final Log LOG = Log.of(HeapCompactor.class);
-  private static final long INTERVAL_NANOS = 1_000_000_000L;
 
   /** If few versions can go, history is only given up after this many intervals. */
   private static final int SLOW_INTERVALS = 10;
@@ -32,7 +37,6 @@ final class HeapCompactor implements PeriodicTask {
   private final HeapMeter meter;
   private final HeapGuard guard;
   private final SpaceCompaction mode;
-  private long nextNanos;
   private long earlierRevision;
   private int intervalsSinceCompaction = SLOW_INTERVALS;
 
@@ -41,21 +45,15 @@ final class HeapCompactor implements PeriodicTask {
 
   private boolean warned;
 
-  HeapCompactor(
-      MemberApi api, HeapMeter meter, HeapGuard guard, MaintenanceConfig config, long nowNanos) {
+  public HeapCompactor(MemberApi api, HeapMeter meter, HeapGuard guard, MaintenanceConfig config) {
     this.api = api;
     this.meter = meter;
     this.guard = guard;
     this.mode = config.spaceCompaction();
-    this.nextNanos = nowNanos;
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (nowNanos - nextNanos < 0) {
-      return;
-    }
-    nextNanos = nowNanos + INTERVAL_NANOS;
+  public void run(TaskRun run) {
     intervalsSinceCompaction = Math.min(intervalsSinceCompaction + 1, SLOW_INTERVALS);
     pressed = isPressed();
     View view = api.reads().view();

@@ -1,9 +1,11 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.space;
 
 import dev.balsa.api.CompactionRequest;
-import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.WriteApi;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.CommandKind;
@@ -15,7 +17,7 @@ import dev.balsa.server.state.auth.Caller;
  * of the rule, but only the leader proposes, so that a new leader continues where the old one
  * stopped.
  */
-final class AutoCompactor implements PeriodicTask {
+public final class AutoCompactor implements PeriodicTask {
 
   private static final Log LOG = Log.of(AutoCompactor.class);
 
@@ -23,25 +25,25 @@ final class AutoCompactor implements PeriodicTask {
   private final WriteApi writes;
   private final CompactionRule rule;
 
-  /** Whether a proposed compaction is pending; its result arrives on another thread. */
-  private volatile boolean inProgress;
-
-  AutoCompactor(ReadApi reads, WriteApi writes, CompactionRule rule) {
+  public AutoCompactor(ReadApi reads, WriteApi writes, CompactionRule rule) {
     this.reads = reads;
     this.writes = writes;
     this.rule = rule;
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
+    long nowNanos = run.nowNanos();
     long revision = rule.sample(nowNanos, reads.view().revision());
-    if (revision <= 0 || !leads || inProgress) {
+    if (revision <= 0 || !run.leads()) {
       return;
     }
-    inProgress = true;
     byte[] body = CompactionRequest.newBuilder().setRevision(revision).build().toByteArray();
     writes.propose(
-        CommandKind.COMPACTION, body, Caller.SERVER, outcome -> ended(nowNanos, revision, outcome));
+        CommandKind.COMPACTION,
+        body,
+        Caller.SERVER,
+        CommandReply.during(run, outcome -> ended(nowNanos, revision, outcome)));
   }
 
   private void ended(long startedNanos, long revision, CommandOutcome outcome) {
@@ -52,6 +54,5 @@ final class AutoCompactor implements PeriodicTask {
       rule.compacted(startedNanos, revision);
       LOG.info("completed auto compaction", "revision", revision);
     }
-    inProgress = false;
   }
 }

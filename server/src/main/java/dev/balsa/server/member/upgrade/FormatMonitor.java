@@ -1,5 +1,8 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.upgrade;
 
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.ClusterFormat;
@@ -13,12 +16,12 @@ import java.util.function.BooleanSupplier;
  * Follows the {@link ClusterFormat}: marks the member's directory with it, and tells the operator
  * while an upgrade is unfinished. Node agent only.
  */
-final class FormatMonitor implements PeriodicTask {
+public final class FormatMonitor implements PeriodicTask {
 
   private static final Log LOG = Log.of(FormatMonitor.class);
   private static final String NOTICE = "upgrade";
 
-  private final LocalClusterView cluster;
+  private final ClusterView cluster;
   private final NumberedMark mark;
   private final BooleanSupplier isDecided;
   private int marked = ClusterFormat.FIRST;
@@ -27,14 +30,14 @@ final class FormatMonitor implements PeriodicTask {
   /**
    * @param isDecided whether the member has caught up, and the cluster is not being founded
    */
-  FormatMonitor(LocalClusterView cluster, NumberedMark mark, BooleanSupplier isDecided) {
+  public FormatMonitor(ClusterView cluster, NumberedMark mark, BooleanSupplier isDecided) {
     this.cluster = cluster;
     this.mark = mark;
     this.isDecided = isDecided;
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
     int format = cluster.format();
     if (format > marked) {
       mark(format);

@@ -1,11 +1,12 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.space;
 
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.MaintenanceApi;
-import dev.balsa.server.member.PeriodicTask;
 import dev.balsa.server.member.ReadApi;
 import dev.balsa.server.member.WriteApi;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
@@ -27,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>The store counts as full only if several compactions in a row leave less than a tenth free,
  * which is also what {@link NoSpaceAlarmReset} waits for.
  */
-final class EarlyCompactor implements PeriodicTask {
+public final class EarlyCompactor implements PeriodicTask {
 
   private static final Log LOG = Log.of(EarlyCompactor.class);
 
@@ -63,7 +64,7 @@ final class EarlyCompactor implements PeriodicTask {
   private long defragmentedNanos;
   private volatile int futileAttempts;
 
-  EarlyCompactor(
+  public EarlyCompactor(
       ReadApi reads, WriteApi writes, MaintenanceApi maintenance, Clock clock, long quotaBytes) {
     this.reads = reads;
     this.writes = writes;
@@ -76,14 +77,18 @@ final class EarlyCompactor implements PeriodicTask {
   }
 
   /** Whether a request that does not fit now is expected to fit soon. */
-  boolean makesRoomFor(long costBytes) {
-    tick(clock.nanoTime(), false); // an idle member rarely ticks
+  public boolean makesRoomFor(long costBytes) {
+    step(clock.nanoTime()); // an idle member rarely ticks
     return futileAttempts < MAX_FUTILE_ATTEMPTS
         && costBytes <= NoSpaceAlarmReset.marginBytes(quotaBytes);
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
+    step(run.nowNanos());
+  }
+
+  private void step(long nowNanos) {
     if (!busy.compareAndSet(false, true)) {
       return;
     }

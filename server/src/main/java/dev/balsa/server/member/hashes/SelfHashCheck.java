@@ -1,17 +1,18 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.hashes;
 
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
-import dev.balsa.server.member.PeriodicTask;
 import dev.balsa.server.member.SnapshotGate;
 import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.damage.DamagePolicy.Effect;
 import dev.balsa.server.member.damage.DamagePolicy.Verdict;
 import dev.balsa.server.member.damage.HashTally;
 import dev.balsa.server.member.damage.Situation.Mode;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * {@link SnapshotGate} holds a snapshot back, and on the leader during a tie. No member is judged
  * on the leader's word, because the leader may be the one that differs.
  */
-final class SelfHashCheck implements PeriodicTask {
+public final class SelfHashCheck implements PeriodicTask {
   private static final Log LOG = Log.of(SelfHashCheck.class);
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -42,7 +43,6 @@ final class SelfHashCheck implements PeriodicTask {
   private final MemberApi memberApi;
   private final PeerLink peers;
 
-  private volatile boolean inProgress;
   private volatile boolean decided;
 
   /** It waits for a tick, so that the others have reached its revision. */
@@ -54,7 +54,7 @@ final class SelfHashCheck implements PeriodicTask {
   private long pauseNanos = MIN_PAUSE_NANOS;
   private long nextNanos;
 
-  SelfHashCheck(MemberApi memberApi, PeerLink peers, long nowNanos) {
+  public SelfHashCheck(MemberApi memberApi, PeerLink peers, long nowNanos) {
     this.memberApi = memberApi;
     this.peers = peers;
     this.nextNanos = nowNanos;
@@ -65,13 +65,17 @@ final class SelfHashCheck implements PeriodicTask {
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
+  public void run(TaskRun run) {
+    long nowNanos = run.nowNanos();
     Own own = mine;
     if (own != null) {
       mine = null;
-      PeerHashRound.ask(peers, memberApi, own.hash(), result -> conclude(own, result));
-    }
-    if (inProgress) {
+      PeerHashRound.ask(
+          peers,
+          memberApi,
+          own.hash(),
+          run.awaiting(
+              result -> run.inBackground(memberApi.background(), () -> conclude(own, result))));
       return;
     }
     if (decided) {
@@ -90,52 +94,32 @@ final class SelfHashCheck implements PeriodicTask {
         attemptsLeft > 0 || DamagePolicy.isNamed(memberApi.cluster().memberId(), alarms);
     boolean needed =
         (suspected && damage().found().isEmpty())
-            || (leads && alarms.contains(DamagePolicy.TIE))
+            || (run.leads() && alarms.contains(DamagePolicy.TIE))
             || damage().snapshots().waiting().isPresent();
     if (needed && nowNanos - nextNanos >= 0) {
       attemptsLeft = Math.max(0, attemptsLeft - 1);
       nextNanos = nowNanos + pauseNanos;
       pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
-      inProgress = true;
-      if (!memberApi.background().execute(this::hash)) {
-        inProgress = false;
-      }
+      run.inBackground(memberApi.background(), this::hash);
     }
   }
 
   private void hash() {
-    Own own = null;
     try {
       long generation = damage().provenance().generation();
       Optional<SnapshotGate.Offer> offer = damage().snapshots().waiting();
-      own = new Own(memberApi.reads().view().hashKv(0), generation, offer);
+      mine = new Own(memberApi.reads().view().hashKv(0), generation, offer);
     } catch (MvccException e) {
       LOG.warn("failed to hash this member's data; will retry", "error", e.getMessage());
-    } finally {
-      inProgress = own != null;
-      mine = own;
     }
   }
 
   /** In the background, because a confirmation is written to the disk. */
   private void conclude(Own own, PeerHashRound.Result result) {
-    Runnable conclusion =
-        () -> {
-          try {
-            if (own.offer()
-                .isPresent()) { // its alarms and members are too old for other conclusions
-              damage()
-                  .snapshots()
-                  .compared(own.offer().get(), result.tally(), result.aheadOf(own.hash()));
-            } else if (own.generation() == damage().provenance().generation()) {
-              actOn(own, result);
-            }
-          } finally {
-            inProgress = false;
-          }
-        };
-    if (!memberApi.background().execute(conclusion)) {
-      inProgress = false;
+    if (own.offer().isPresent()) { // its alarms and members are too old for other conclusions
+      damage().snapshots().compared(own.offer().get(), result.tally(), result.aheadOf(own.hash()));
+    } else if (own.generation() == damage().provenance().generation()) {
+      actOn(own, result);
     }
   }
 

@@ -1,10 +1,12 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.hashes;
 
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 
 /**
@@ -22,54 +24,48 @@ import dev.balsa.server.platform.logging.Log;
  * <p>{@link CorruptionGuard} checks the newest revision; this class checks an older one, so it
  * works for members that lag.
  */
-final class CompactHashCheck extends LeaderCheckTask {
+public final class CompactHashCheck implements PeriodicTask {
 
   private static final Log LOG = Log.of(CompactHashCheck.class);
 
-  private final HashCheckResponse response = new HashCheckResponse(this);
+  private final MemberApi memberApi;
+  private final PeerLink peers;
+  private final HashCheckResponse response;
 
   /** The last compacted revision at which all members had equal data. */
   private volatile long checkedRevision;
 
-  CompactHashCheck(MemberApi memberApi, PeerLink peers, long intervalNanos, long nowNanos) {
-    super(memberApi, peers, intervalNanos, nowNanos);
+  public CompactHashCheck(MemberApi memberApi, PeerLink peers) {
+    this.memberApi = memberApi;
+    this.peers = peers;
+    response = new HashCheckResponse(memberApi, peers);
   }
 
-  @Override
-  boolean isNeeded() {
+  /** Whether there is anything to compare. */
+  public boolean isNeeded() {
     return memberApi.cluster().members().size() > 1
         && memberApi.reads().view().compactRevision() > checkedRevision;
   }
 
   @Override
-  void begin() {
+  public void run(TaskRun run) {
     View view = memberApi.reads().view();
-    if (!memberApi.background().execute(() -> compare(view))) {
-      ended(); // the executor is full: try again next time
-    }
+    run.inBackground(memberApi.background(), () -> compare(run, view));
   }
 
-  private void compare(View view) {
+  private void compare(TaskRun run, View view) {
     HashKv mine;
     try {
       mine = view.hashKv(view.compactRevision());
     } catch (MvccException e) {
       LOG.warn("failed to hash what is compacted; will retry", "error", e.getMessage());
-      ended();
       return;
     }
-    PeerHashRound.ask(
-        peers,
-        memberApi,
-        mine,
-        result -> {
-          conclude(mine, result);
-          ended();
-        });
+    PeerHashRound.ask(peers, memberApi, mine, run.awaiting(result -> conclude(run, mine, result)));
   }
 
-  private void conclude(HashKv mine, PeerHashRound.Result result) {
-    response.actOn(result.tally());
+  private void conclude(TaskRun run, HashKv mine, PeerHashRound.Result result) {
+    response.actOn(run, result.tally());
     if (result.tally().isUnanimous()) {
       checkedRevision = mine.hashRevision();
       LOG.info(

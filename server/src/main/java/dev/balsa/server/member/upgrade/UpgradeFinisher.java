@@ -1,14 +1,13 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.upgrade;
 
 import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.MemberApi;
-import dev.balsa.server.member.PeriodicTask;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -21,26 +20,10 @@ public final class UpgradeFinisher implements PeriodicTask {
   private static final Log LOG = Log.of(UpgradeFinisher.class);
 
   private final MemberApi member;
-  private final long intervalNanos;
-  private long nextNanos;
-  private volatile boolean inProgress;
   private volatile String lastObstacles = "";
 
-  private UpgradeFinisher(MemberApi member, long intervalNanos, long nowNanos) {
+  public UpgradeFinisher(MemberApi member) {
     this.member = member;
-    this.intervalNanos = intervalNanos;
-    this.nextNanos = nowNanos;
-  }
-
-  /** Returns a member's tasks with this one. */
-  public static PeriodicTask.Factory addedTo(PeriodicTask.Factory others) {
-    return (member, peers, version, config, clock) -> {
-      List<PeriodicTask> tasks = new ArrayList<>(others.of(member, peers, version, config, clock));
-      tasks.add(
-          new UpgradeFinisher(
-              member, config.electionTicks() * config.tickNanos(), clock.nanoTime()));
-      return tasks;
-    };
   }
 
   /**
@@ -84,27 +67,24 @@ public final class UpgradeFinisher implements PeriodicTask {
                 : "runs an older release: upgrade it");
   }
 
-  @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (inProgress
-        || nowNanos - nextNanos < 0
-        || member.cluster().format() == ClusterFormat.LATEST) {
-      return;
-    }
-    nextNanos = nowNanos + intervalNanos;
-    // A member that lags behind may not know all members.
+  /** Whether the upgrade is unfinished. A member that lags behind may not know all members. */
+  public boolean isNeeded() {
     var status = member.cluster().status();
-    if (status.hasLeader() && status.appliedIndex() >= status.committedIndex()) {
-      inProgress = true;
-      finish(member, this::refused, outcome -> inProgress = false);
-    }
+    return member.cluster().format() != ClusterFormat.LATEST
+        && status.hasLeader()
+        && status.appliedIndex() >= status.committedIndex();
   }
 
-  private void refused(String obstacles) {
+  @Override
+  public void run(TaskRun run) {
+    Consumer<String> ended = run.awaiting(this::logChange);
+    finish(member, ended, outcome -> ended.accept(lastObstacles));
+  }
+
+  private void logChange(String obstacles) {
     if (!obstacles.equals(lastObstacles)) {
       lastObstacles = obstacles;
       LOG.info("waiting to finish the upgrade: " + obstacles);
     }
-    inProgress = false;
   }
 }

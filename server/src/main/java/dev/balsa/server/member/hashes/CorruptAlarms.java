@@ -1,4 +1,4 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.hashes;
 
 import dev.balsa.api.AlarmRequest.AlarmAction;
 import dev.balsa.server.member.ClusterView;

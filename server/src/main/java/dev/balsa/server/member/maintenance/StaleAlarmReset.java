@@ -1,12 +1,17 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.maintenance;
 
 import dev.balsa.api.AlarmRequest;
+import dev.balsa.server.member.CommandReply;
+import dev.balsa.server.member.WriteApi;
 import dev.balsa.server.member.damage.DamagePolicy;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.Alarm;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
+import java.util.function.Supplier;
 
 /**
  * The leader's task that disarms the alarms of removed members, which would otherwise stop writes
@@ -15,30 +20,23 @@ import dev.balsa.server.state.apply.CommandOutcome;
 final class StaleAlarmReset implements PeriodicTask {
   private static final Log LOG = Log.of(StaleAlarmReset.class);
 
-  private final LocalClusterView cluster;
+  private final Supplier<ClusterSnapshot> cluster;
   private final WriteApi writes;
 
-  /** Whether a proposal is pending; its result arrives on another thread. */
-  private volatile boolean inProgress;
-
-  StaleAlarmReset(LocalClusterView cluster, WriteApi writes) {
+  StaleAlarmReset(Supplier<ClusterSnapshot> cluster, WriteApi writes) {
     this.cluster = cluster;
     this.writes = writes;
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (!leads || inProgress) {
-      return;
-    }
-    ClusterSnapshot now = cluster.state().cluster().snapshot();
+  public void run(TaskRun run) {
+    ClusterSnapshot now = cluster.get();
     for (Alarm alarm : now.alarms()) {
       if (DamagePolicy.isStale(alarm, now.removed())) {
-        inProgress = true;
         writes.propose(
             CommandKind.ALARM,
             alarm.request(AlarmRequest.AlarmAction.DEACTIVATE),
-            outcome -> ended(alarm, outcome));
+            CommandReply.during(run, outcome -> ended(alarm, outcome)));
         return;
       }
     }
@@ -55,6 +53,5 @@ final class StaleAlarmReset implements PeriodicTask {
           "member-id",
           Long.toHexString(alarm.memberId()));
     }
-    inProgress = false;
   }
 }

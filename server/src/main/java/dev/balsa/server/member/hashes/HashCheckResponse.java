@@ -1,12 +1,14 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.hashes;
 
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.damage.DamagePolicy;
 import dev.balsa.server.member.damage.HashTally;
 import dev.balsa.server.member.damage.Situation.Mode;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ final class HashCheckResponse {
 
   private static final Log LOG = Log.of(HashCheckResponse.class);
 
-  private final LeaderCheckTask check;
+  private final PeerLink peers;
   private final MemberApi memberApi;
 
   /** When each member that is still outside a majority was first seen there. */
@@ -36,15 +38,15 @@ final class HashCheckResponse {
   /** When a difference was last seen that has neither a majority nor its alarm yet. */
   private OptionalLong doubtedNanos = OptionalLong.empty();
 
-  HashCheckResponse(LeaderCheckTask check) {
-    this.check = check;
-    this.memberApi = check.memberApi;
+  HashCheckResponse(MemberApi memberApi, PeerLink peers) {
+    this.memberApi = memberApi;
+    this.peers = peers;
   }
 
-  void actOn(HashTally tally) {
+  void actOn(TaskRun run, HashTally tally) {
     ClusterView cluster = memberApi.cluster();
     Mode mode = Mode.of(cluster.autopilot());
-    long nowNanos = check.nowNanos();
+    long nowNanos = run.nowNanos();
     List<Long> suspects = tally.differs() ? tally.outsiders() : List.of();
     suspectedNanos.keySet().retainAll(suspects);
     suspects.forEach(id -> suspectedNanos.putIfAbsent(id, nowNanos));
@@ -56,7 +58,7 @@ final class HashCheckResponse {
           "independent",
           hex(tally.witnesses()));
       if (mode != Mode.MANUAL) {
-        check.checkAgainWithin(GRACE_NANOS);
+        run.againWithin(GRACE_NANOS);
       }
     }
     List<Long> overdue =
@@ -66,10 +68,10 @@ final class HashCheckResponse {
     DamagePolicy.toAsk(tally, cluster.alarms(), mode).forEach(this::ask);
     DamagePolicy.toRaise(tally, cluster.alarms(), overdue)
         .forEach(alarm -> CorruptAlarms.raise(memberApi, alarm));
-    settleDoubt(tally, nowNanos);
+    settleDoubt(run, tally, nowNanos);
   }
 
-  private void settleDoubt(HashTally tally, long nowNanos) {
+  private void settleDoubt(TaskRun run, HashTally tally, long nowNanos) {
     ClusterView cluster = memberApi.cluster();
     if (tally.hasMajority() || cluster.alarms().contains(DamagePolicy.TIE)) {
       doubtedNanos = OptionalLong.empty();
@@ -79,14 +81,14 @@ final class HashCheckResponse {
     boolean again = doubtedNanos.stream().anyMatch(then -> nowNanos - then < GRACE_NANOS);
     List<Long> connected =
         tally.voters().stream()
-            .filter(id -> id == cluster.memberId() || check.peers.isConnected(id))
+            .filter(id -> id == cluster.memberId() || peers.isConnected(id))
             .toList();
     if (DamagePolicy.declaresTie(tally, connected, again)) {
       CorruptAlarms.raise(memberApi, DamagePolicy.TIE);
     }
     if (tally.differs()) {
       doubtedNanos = OptionalLong.of(nowNanos);
-      check.checkAgainWithin(RETRY_NANOS);
+      run.againWithin(RETRY_NANOS);
     } else {
       doubtedNanos = OptionalLong.empty();
     }
@@ -102,7 +104,7 @@ final class HashCheckResponse {
     if (id == memberApi.cluster().memberId()) {
       memberApi.maintenance().damage().requestComparison();
     } else { // the next check shows whether the request has arrived
-      check.peers.hashKv(id, DamageMonitor.COMPARE_REVISION, HashReply.of(hash -> {}, error -> {}));
+      peers.hashKv(id, DamageMonitor.COMPARE_REVISION, HashReply.of(hash -> {}, error -> {}));
     }
   }
 }

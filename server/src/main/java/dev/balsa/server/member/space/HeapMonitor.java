@@ -1,8 +1,11 @@
-package dev.balsa.server.member;
+package dev.balsa.server.member.space;
 
+import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.member.health.HealthBoard;
 import dev.balsa.server.member.heap.HeapGuard;
 import dev.balsa.server.member.heap.HeapMeter;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.HealthProto.HealthReport;
@@ -16,13 +19,12 @@ import java.util.function.Supplier;
  * Exchanges the state of the heap with the other members, and tells the operator when this member's
  * share is full. Node agent only.
  */
-final class HeapMonitor implements PeriodicTask {
+public final class HeapMonitor implements PeriodicTask {
 
   /** The kind of the alarm in the cluster's status. */
   private static final String ALARM = "heap";
 
   private static final Log LOG = Log.of(HeapMonitor.class);
-  private static final long INTERVAL_NANOS = 200_000_000L;
 
   /** The alarm begins and ends a little below the limit, which a large write need not reach. */
   private static final int ALARM_PERCENT = 98;
@@ -32,24 +34,24 @@ final class HeapMonitor implements PeriodicTask {
   /** What is left of {@code -Xmx64m} with any collector; some do not count a survivor space. */
   private static final long MIN_HEAP_BYTES = 56 << 20;
 
-  private final LocalClusterView cluster;
+  private final ClusterView cluster;
+  private final String name;
   private final HeapMeter meter;
   private final HeapGuard guard;
   private final Supplier<Map<Long, HealthReport>> reports;
-  private long nextNanos;
   private boolean full;
 
-  HeapMonitor(
-      LocalClusterView cluster,
+  public HeapMonitor(
+      ClusterView cluster,
+      String name,
       HeapMeter meter,
       HeapGuard guard,
-      Supplier<Map<Long, HealthReport>> reports,
-      long nowNanos) {
+      Supplier<Map<Long, HealthReport>> reports) {
     this.cluster = cluster;
+    this.name = name;
     this.meter = meter;
     this.guard = guard;
     this.reports = reports;
-    this.nextNanos = nowNanos;
     if (meter.share().heapBytes() < MIN_HEAP_BYTES) {
       LOG.warn(
           "the Java heap is too small for a member, which may run out of memory under load: raise -Xmx to 64m or more",
@@ -59,11 +61,7 @@ final class HeapMonitor implements PeriodicTask {
   }
 
   @Override
-  public void tick(long nowNanos, boolean leads) {
-    if (nowNanos - nextNanos < 0) {
-      return;
-    }
-    nextNanos = nowNanos + INTERVAL_NANOS;
+  public void run(TaskRun run) {
     long used = meter.totalBytes();
     HealthBoard board = cluster.health();
     board.setHeap(
@@ -108,7 +106,7 @@ final class HeapMonitor implements PeriodicTask {
     long share = meter.share().bytes();
     return "member %s %s: keys and versions take %s, leases %s and watchers %s of its share of %s;"
             .formatted(
-                cluster.config().name(),
+                name,
                 usedBytes > share
                     ? "has too little Java heap for the cluster's data"
                     : "has no Java heap left for writes",

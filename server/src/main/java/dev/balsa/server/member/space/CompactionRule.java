@@ -1,4 +1,4 @@
-package dev.balsa.server.member.maintenance;
+package dev.balsa.server.member.space;
 
 import dev.balsa.server.config.AutoCompaction;
 import java.util.ArrayDeque;
@@ -8,7 +8,7 @@ import java.util.function.LongUnaryOperator;
  * Decides up to which revision the history is compacted. {@link #sample} is called by the node
  * agent only; {@link #compacted} may be called from any thread.
  */
-interface CompactionRule {
+public interface CompactionRule {
 
   /**
    * Creates the configured rule, starting now.

@@ -1,0 +1,170 @@
+package dev.balsa.server.member.maintenance;
+
+import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.DamageMonitor;
+import dev.balsa.server.member.FoundingFormat;
+import dev.balsa.server.member.MaintenanceConfig;
+import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
+import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.member.MemberAttributesPublisher;
+import dev.balsa.server.member.MemberParts;
+import dev.balsa.server.member.NodeConfig;
+import dev.balsa.server.member.PeerLink;
+import dev.balsa.server.member.hashes.CompactHashCheck;
+import dev.balsa.server.member.hashes.CorruptionGuard;
+import dev.balsa.server.member.hashes.SelfHashCheck;
+import dev.balsa.server.member.space.AutoCompactor;
+import dev.balsa.server.member.space.CompactionRule;
+import dev.balsa.server.member.space.EarlyCompactor;
+import dev.balsa.server.member.space.HeapCompactor;
+import dev.balsa.server.member.space.HeapMonitor;
+import dev.balsa.server.member.space.NoSpaceAlarmReset;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRunner;
+import dev.balsa.server.member.upgrade.FormatMonitor;
+import dev.balsa.server.member.upgrade.UpgradeFinisher;
+import dev.balsa.server.member.upgrade.VersionMonitor;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.state.history.HistoryAge;
+import dev.balsa.server.storage.store.NumberedMark;
+import dev.balsa.server.storage.store.StoreDirectory;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The list of a member's periodic tasks, with their intervals and conditions. A new task needs a
+ * line here, and neither a timer nor a flag of its own.
+ */
+public final class MemberTasks {
+  private static final long SECOND = 1_000_000_000L;
+
+  private final MemberParts member;
+  private final MemberApi api;
+  private final PeerLink peers;
+  private final NodeConfig node;
+  private final MaintenanceConfig settings;
+  private final Clock clock;
+  private final TaskRunner tasks;
+
+  private MemberTasks(MemberParts member) {
+    this.member = member;
+    api = member.api();
+    peers = member.peers();
+    node = member.config().node();
+    settings = node.maintenance();
+    clock = member.environment().clock();
+    tasks = new TaskRunner(clock.nanoTime());
+  }
+
+  /** The tasks of a member that leaves the end of an upgrade to the operator. */
+  public static TaskRunner of(MemberParts member) {
+    return of(member, false);
+  }
+
+  /**
+   * The tasks of a member.
+   *
+   * @param finishesUpgrade {@code --balsa-finish-upgrade}
+   */
+  public static TaskRunner of(MemberParts member, boolean finishesUpgrade) {
+    MemberTasks list = new MemberTasks(member);
+    list.start();
+    list.upgrade(finishesUpgrade);
+    list.space();
+    list.membership();
+    list.damage();
+    list.hashes();
+    return list.tasks;
+  }
+
+  /** What makes a member ready. */
+  private void start() {
+    FoundingFormat founding = member.founding();
+    MemberAttributesPublisher attributes = member.attributes();
+    tasks.eachTick(founding).when(founding::isPending).alsoBetweenTicks();
+    tasks.eachTick(attributes::publishVersion).onLeader().alsoBetweenTicks();
+    tasks.every(SECOND, attributes::publish).when(attributes::isDue).alsoBetweenTicks();
+  }
+
+  private void upgrade(boolean finishes) {
+    var mark =
+        NumberedMark.clusterFormat(member.environment().disk(), member.config().walDirectory());
+    BooleanSupplier isDecided =
+        () -> member.isReady().getAsBoolean() && !member.founding().isPending();
+    tasks.eachTick(new FormatMonitor(api.cluster(), mark, isDecided));
+    if (finishes) {
+      var finisher = new UpgradeFinisher(api);
+      tasks.every(node.electionNanos(), finisher).when(finisher::isNeeded);
+    }
+    var versions = new VersionMonitor(api, peers, member.config().clusterVersion());
+    leaderCheck(settings.downgradeCheckNanos(), versions, versions::isNeeded);
+  }
+
+  private void space() {
+    var heap =
+        new HeapMonitor(
+            api.cluster(),
+            member.config().name(),
+            member.heap(),
+            member.heapGuard(),
+            () -> member.health().reports(Map.of()));
+    tasks.every(SECOND / 5, heap);
+    tasks.every(SECOND, new HeapCompactor(api, member.heap(), member.heapGuard(), settings));
+    if (!node.autoCompaction().equals(new AutoCompaction.Off())) {
+      HistoryAge past = new HistoryAge(api.reads().times(), clock);
+      var rule = CompactionRule.of(node.autoCompaction(), clock.nanoTime(), past::revisionAgo);
+      tasks.eachTick(new AutoCompactor(api.reads(), api.writes(), rule));
+    }
+    long quota = node.quotaBytes();
+    if (quota > 0 && settings.spaceCompaction() == SpaceCompaction.EARLY) {
+      var early = new EarlyCompactor(api.reads(), api.writes(), api.maintenance(), clock, quota);
+      api.writes().beforeAlarm(early::makesRoomFor);
+      tasks.eachTick(early);
+    }
+    if (quota > 0 && settings.autoDisarm()) {
+      tasks.every(SECOND, new NoSpaceAlarmReset(api, peers::isConnected, quota));
+    }
+  }
+
+  private void membership() {
+    long heartbeat = node.heartbeatTicks() * node.tickNanos();
+    tasks.eachTick(member.profile());
+    tasks.every(heartbeat, member.health());
+    tasks.every(heartbeat, member.autopilot()).onLeader().when(member.autopilot()::isOn);
+    tasks.eachTick(member.promotions());
+    tasks.eachTick(member.claims());
+    tasks.every(SECOND, member.duplicates());
+    tasks.eachTick(new StaleAlarmReset(member.cluster(), api.writes())).onLeader();
+    if (settings.observerTimeoutNanos() > 0) {
+      tasks.every(SECOND, new ObserverRemoval(api, peers, settings.observerTimeoutNanos()));
+    }
+  }
+
+  /** The member's own files. */
+  private void damage() {
+    DamageMonitor damage = api.maintenance().damage();
+    tasks.eachTick(run -> member.snapshotCleanup().run());
+    tasks.eachTick(damage.verifier());
+    tasks.eachTick(damage.snapshots());
+    tasks.eachTick(damage::checkStore).when(() -> damage.found().isEmpty());
+    tasks.every(SECOND / 2, damage::survey).when(damage::waitsToStop);
+    if (member.location() instanceof StoreDirectory store) {
+      tasks.every(SECOND, new DirectoryMonitor(member.config(), store, api));
+    }
+  }
+
+  private void hashes() {
+    tasks.eachTick(new SelfHashCheck(api, peers, clock.nanoTime()));
+    var newest = new CorruptionGuard(api, peers);
+    leaderCheck(node.corruptCheckNanos(), newest, newest::isNeeded);
+    var compacted = new CompactHashCheck(api, peers);
+    leaderCheck(settings.compactHashCheckNanos(), compacted, compacted::isNeeded);
+  }
+
+  /** A check in which the leader queries all members; none if the interval is 0. */
+  private void leaderCheck(long intervalNanos, PeriodicTask check, BooleanSupplier isNeeded) {
+    if (intervalNanos > 0) {
+      tasks.every(intervalNanos, check).onLeader().when(isNeeded).skippingMissedRuns();
+    }
+  }
+}
