@@ -147,6 +147,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
   /**
    * Returns how often this client has found its cluster restored from a backup or replaced. When
    * the number changes, revisions and fencing tokens from before cannot be compared with new ones.
+   *
+   * <p>The client notices another cluster ID, a revision that went back, and a change that it saw
+   * and the cluster does not have. It can miss a restore without {@code --bump-revision} if the
+   * cluster has passed the client's revision before it reconnects.
    */
   public long restoresDetected() {
     return calls.restores().epoch();
@@ -319,7 +323,9 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
      * Makes requests fail with {@link RetryLaterException} instead of blocking the calling thread
      * when thousands of requests are queued already. By default, the method blocks until the queue
      * is shorter and then returns its {@link Reply}, so a loop may send any number of requests
-     * without waiting for responses.
+     * without waiting for responses. The client keeps 1,024 in flight and queues about 8,000 more.
+     * Time in the queue does not count towards a request's timeout as long as servers answer
+     * others, and the threads that run callbacks are never blocked.
      */
     public Builder refuseWhenBusy() {
       refuseWhenBusy = true;
@@ -345,6 +351,10 @@ public final class BalsaClient extends EnvironmentHolder implements AutoCloseabl
     /**
      * Adds gRPC interceptors, for metrics, tracing or extra headers. They see each attempt of a
      * request as a call of its own. The first interceptor given sees a call first.
+     *
+     * <p>They see the values of the caller's {@code io.grpc.Context}, except in requests that
+     * several callers share or that have waited for a lease. Cancelling that context does not
+     * cancel a request; cancel its reply instead.
      */
     public Builder interceptors(ClientInterceptor... observers) {
       interceptors = List.of(observers);

@@ -5,32 +5,55 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Distributed locks, semaphores, read-write locks and barriers. Locks use the key layout of etcd's
- * lock recipe, so etcd's clients can share them.
+ * Distributed locks, semaphores, read-write locks and barriers. Thread-safe.
  *
- * <p>The lock {@code orders} is independent of the lock {@code orders/7} and of ordinary keys such
- * as {@code orders/1}, but it has to read them. Other clients of etcd wait for all of them when
- * they lock {@code orders}.
- *
- * <p>To limit the wait, use {@code tryAcquire} or {@link Reply#await(Duration)}. After a timeout of
- * {@code get(timeout, unit)} the client stays in the queue and later holds a lock that no code
- * releases, unless you cancel the reply.
+ * <pre>{@code
+ * client.locks().withLock("locks/printer", Duration.ofSeconds(10), lock -> {
+ *   print(document, lock.fence());                  // the printer rejects smaller ones
+ *   return null;
+ * });
+ * }</pre>
  *
  * <p>A lock depends on a lease, so it can be lost while its owner still believes that it holds it,
  * for example after a long pause of the process. Therefore also protect the resource itself: in the
  * store, use {@link HeldLock#held()} as a condition of each transaction; elsewhere, pass {@link
- * HeldLock#fence()} along as a fencing token and reject smaller ones. Thread-safe.
+ * HeldLock#fence()} along as a fencing token and reject smaller ones.
  *
- * <pre>{@code
- * try (HeldLock lock = client.locks().acquire("printer", Duration.ofSeconds(10)).await()) {
- *   print(document, lock.fence());                  // the printer rejects smaller ones
- * }
- * Optional<HeldLock> now = client.locks().tryAcquire("printer", lease).await();
- * Optional<HeldLock> soon =
- *     client.locks().tryAcquire("printer", lease, Duration.ofMillis(500)).await();
- * }</pre>
+ * <h2>Handles</h2>
+ *
+ * <p>{@link #withLock} and {@link #withLockAsync} release the lock however the work ends. With
+ * {@code acquire} and {@code tryAcquire} that is your task, and the client renews a lock whose
+ * handle you drop for as long as it runs. {@link Reply#await(Duration)} either returns the lock or
+ * leaves the queue. Cancelling or completing the reply, as {@code orTimeout} does, also leaves the
+ * queue. A timeout of {@code get(timeout, unit)}, of a derived stage, of a coroutine or of a
+ * reactive subscription can drop the handle: cancel the reply itself, and release the lock if
+ * {@code cancel} returns false.
+ *
+ * <p>The timeout of {@code tryAcquire} limits the wait for other owners, not the requests, so
+ * {@code Duration.ZERO} means "only if it is free". With less than 100 ms, the client first tries
+ * without joining the queue, which costs a third write if it then waits. During an outage, the call
+ * lasts until its requests time out, and its result is empty if the timeout has passed by then.
+ *
+ * <h2>Keys and leases</h2>
+ *
+ * <p>Locks use the key layout of etcd's lock recipe, so etcd's clients can share them. The keys of
+ * the lock {@code orders} are called {@code orders/} and a lease ID. It is independent of the lock
+ * {@code orders/7} and of ordinary keys such as {@code orders/1}, but it has to read them, and
+ * other clients of etcd wait for all of them. So give locks a prefix of their own.
+ *
+ * <p>A lock takes one write to acquire and one to release; a waiter learns of its turn from a
+ * watch. A holder that keeps the lock for more than half a second also reads and watches its own
+ * key. To save grants, the client keeps leases between locks. Except for {@linkplain #reentrant
+ * reentrant} ones, each lock has a lease to itself while it is held.
+ *
+ * <p>Each acquisition waits its turn, also under the same lease, and also behind a key that an
+ * earlier process left under that lease. etcd's own clients differ: if a lock is held under their
+ * lease, they consider it theirs.
  */
 public final class Locks {
 
@@ -48,6 +71,35 @@ public final class Locks {
     this.watches = watches;
     this.queues = queues;
     this.sessions = sessions;
+  }
+
+  /**
+   * Waits for a lock, runs a function on this thread, and releases the lock however the function
+   * ends. An interrupt ends the wait. Not reentrant. If the lock is lost, the function goes on and
+   * its result is returned, so protect its writes with {@link HeldLock#held()}.
+   *
+   * @param ttl how long the lock stays held after its owner died
+   * @throws BalsaException if the lock could not be acquired; the function has not run then
+   */
+  public <T extends @Nullable Object> T withLock(
+      String name, Duration ttl, Function<? super HeldLock, ? extends T> work) {
+    return lock(name).withLock(ttl, work);
+  }
+
+  /**
+   * Starts asynchronous work when a lock is acquired, and releases the lock when the work's stage
+   * completes in any way, or the function throws. The reply then has the work's outcome. Use this
+   * in coroutines and reactive code.
+   *
+   * <p>Cancelling or completing the reply, as a timeout does, ends the wait for the lock. It does
+   * not cancel work that has begun, which keeps the lock until its stage completes.
+   *
+   * @param ttl how long the lock stays held after its owner died
+   * @param work runs like a callback of a {@link Reply}
+   */
+  public <T extends @Nullable Object> Reply<T> withLockAsync(
+      String name, Duration ttl, Function<? super HeldLock, ? extends CompletionStage<T>> work) {
+    return lock(name).withLockAsync(ttl, work);
   }
 
   /**
@@ -100,7 +152,8 @@ public final class Locks {
   /**
    * Returns the lock with this name as a reentrant {@link java.util.concurrent.locks.Lock} that
    * belongs to a thread. It excludes the holders of {@link #lock} with the same name. All of a
-   * client's reentrant locks with the same time to live share one lease.
+   * client's reentrant locks with the same time to live share one lease, so revoking it ends all of
+   * them.
    *
    * @param ttl how long the lock stays held after its owner's process died
    */

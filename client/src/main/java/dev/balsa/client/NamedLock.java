@@ -2,7 +2,9 @@ package dev.balsa.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A mutex, a semaphore or one side of a read-write lock. Clients that acquire it wait in a queue of
@@ -11,9 +13,8 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * NamedLock licences = client.locks().semaphore("licences", 3);
- * try (HeldLock one = licences.acquire(Duration.ofSeconds(10)).await()) {
- *   client.kv().commit(Txn.when(one.held()).then(Put.of("used/by", "me"))).await();
- * }
+ * licences.withLock(Duration.ofSeconds(10), one ->
+ *     client.kv().commit(Txn.when(one.held()).then(Put.of("used/by", "me"))).await());
  * Optional<HeldLock> soon =
  *     licences.tryAcquire(Duration.ofSeconds(10), Duration.ofMillis(500)).await();
  * }</pre>
@@ -40,6 +41,20 @@ public final class NamedLock {
     this.name = name;
     this.policy = policy;
     this.value = value;
+  }
+
+  /** Runs a function under the lock, as {@link Locks#withLock} does under a mutex. */
+  public <T extends @Nullable Object> T withLock(
+      Duration ttl, Function<? super HeldLock, ? extends T> work) {
+    try (HeldLock lock = acquire(ttl).await()) {
+      return work.apply(lock);
+    }
+  }
+
+  /** Runs asynchronous work under the lock, as {@link Locks#withLockAsync} does under a mutex. */
+  public <T extends @Nullable Object> Reply<T> withLockAsync(
+      Duration ttl, Function<? super HeldLock, ? extends CompletionStage<T>> work) {
+    return new LockScope<>(acquire(ttl), work).begin();
   }
 
   /**

@@ -2,7 +2,8 @@ package dev.balsa.client;
 
 /**
  * Thrown when a request was sent but no response arrived. It may have taken effect, or may still do
- * so.
+ * so. Also thrown for {@code database space exceeded} from etcd, which executes the write that
+ * crosses its quota.
  */
 public final class OutcomeUnknownException extends BalsaException {
 

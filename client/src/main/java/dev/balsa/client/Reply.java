@@ -164,6 +164,11 @@ public final class Reply<T extends @Nullable Object> extends CompletableFuture<T
    * Returns this reply as a plain {@link CompletionStage}. Kotlin coroutines need it, because
    * {@link #await()} hides their extension function of the same name: {@code
    * client.kv().get("greeting").stage().await()} suspends.
+   *
+   * <p>Do not await a lock, a lease or a leadership in this way. A coroutine that is cancelled just
+   * after the reply has completed drops the result, and the client keeps renewing it. Use {@link
+   * Locks#withLockAsync}, or await it in {@code withContext(NonCancellable)} and close it in a
+   * {@code finally} block.
    */
   public CompletionStage<T> stage() {
     return this;

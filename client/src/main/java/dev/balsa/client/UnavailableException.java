@@ -1,6 +1,9 @@
 package dev.balsa.client;
 
-/** Thrown when a request had no effect because no server could be reached before the timeout. */
+/**
+ * Thrown when a request had no effect because no server could be reached before the timeout, or
+ * because an embedded member has had no quorum for longer than that.
+ */
 public final class UnavailableException extends BalsaException {
 
   private static final long serialVersionUID = 1L;

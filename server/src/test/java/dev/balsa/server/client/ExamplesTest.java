@@ -8,16 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/**
- * The examples that readers are shown do what they say, and what they are shown is what is tested:
- * the README of the client prints the source of each example class, word for word, so that it
- * compiles as pasted.
- */
+/** The examples that readers are shown do what they say. */
 class ExamplesTest extends OnEachServer {
-
-  private static final int MAX_LINES = 35;
 
   /** What a reader of the Javadoc looks up first. */
   private static final List<String> MAIN_TYPES =
@@ -55,30 +51,23 @@ class ExamplesTest extends OnEachServer {
     return here;
   }
 
-  private static List<String> shown(String exampleClass) throws IOException {
-    Path source =
-        root()
-            .resolve("server/src/test/java/dev/balsa/server/client")
-            .resolve(exampleClass + ".java");
-    List<String> lines = Files.readAllLines(source, StandardCharsets.UTF_8);
-    return lines.subList(2, lines.size()); // after the package and an empty line
-  }
-
-  private static void assertPrinted(String exampleClass) throws IOException {
-    List<String> lines = shown(exampleClass);
-    assertTrue(!lines.isEmpty() && lines.size() < MAX_LINES, exampleClass + ": " + lines.size());
-    String readme = Files.readString(root().resolve("client/README.md"), StandardCharsets.UTF_8);
-    assertTrue(
-        readme.contains(String.join("\n", lines)),
-        () -> "the client's README does not print this:\n" + String.join("\n", lines));
+  private static String withoutSpace(String code) {
+    return code.replaceAll("\\s", "");
   }
 
   @Test
-  void theClientsReadmePrintsTheExamplesAsTheyAreTested() throws Exception {
-    assertPrinted("HelloExample");
-    assertPrinted("ConfigWatchExample");
-    assertPrinted("LeaderElectionExample");
-    assertPrinted("ServiceDiscoveryExample");
+  void theFirstStepsOfTheClientsPageAreTheTestedOnes() throws IOException {
+    String page = Files.readString(root().resolve("client/README.md"));
+    String printed =
+        Pattern.compile("(?s)```java\n(.*?)```")
+            .matcher(page.substring(0, page.indexOf("## Connecting")))
+            .results()
+            .map(block -> block.group(1).replace("\"http://127.0.0.1:2379\"", "endpoint"))
+            .collect(Collectors.joining());
+    Path tested =
+        root().resolve("server/src/test/java/dev/balsa/server/client/FirstStepsExample.java");
+    assertTrue(printed.contains("withLock"), printed);
+    assertTrue(withoutSpace(Files.readString(tested)).contains(withoutSpace(printed)), printed);
   }
 
   @Test
@@ -91,9 +80,10 @@ class ExamplesTest extends OnEachServer {
   }
 
   @Test
-  void aGreetingIsStored() {
-    HelloExample.main(new String[] {server.endpoint()});
-    assertEquals("hello", client.kv().get("greeting").await().orElseThrow().valueText());
+  void theFirstStepsWork() {
+    assertEquals(List.of("10", true, true), FirstStepsExample.run(server.endpoint()));
+    assertEquals("9", client.kv().get("stock").await().orElseThrow().valueText());
+    assertTrue(client.kv().get("sessions/7").await().orElseThrow().lease() != 0);
   }
 
   @Test

@@ -82,6 +82,7 @@ class PagesTest {
         new Examples(
             List.of(
                 "dev.balsa.client.*",
+                "dev.balsa.client.discovery.*",
                 "dev.balsa.client.recipes.*",
                 "io.grpc.ClientInterceptor",
                 "io.reactivex.rxjava3.core.*",
@@ -94,11 +95,11 @@ class PagesTest {
             BalsaClient client; Lease lease; Duration ttl, timeout; WatchListener listener;
             Compare compare; Put put; Get get; Reply<?> reply;
             BalsaClient.Builder builder; ClientInterceptor interceptor;
-            java.util.function.Function<Stm.Tx, String> function;
+            java.util.function.Function<Stm.Tx, String> function; Instant instant; Mono<String> mono;
+            String work() { return ""; } Reply<String> workAsync() { return null; }
             """);
-    examples.addBlocks(PAGE, "Connecting");
     examples.addColumn(PAGE, "Connecting", 1);
-    examples.addColumn(PAGE, "Counters, scans and expiring keys", 1);
+    examples.addColumn(PAGE, "Recipes", 1);
     examples.addColumn(PAGE, "Locks and elections", 1);
     examples.addColumn(PAGE, "From jetcd", 1);
     examples.addBlocks(PAGE, "Kotlin, Reactor, RxJava");
