@@ -29,7 +29,7 @@ jobs:
           sudo apt-get install -y --no-install-recommends etcd-server etcd-client logrotate strace
       - name: Build the previous release for the rollback test
         run: |
-          git worktree add "$RUNNER_TEMP/previous" e90f83c6
+          git worktree add "$RUNNER_TEMP/previous" 153499a5
           mvn -B -ntp -q -f "$RUNNER_TEMP/previous" -DskipTests package
       - run: mvn -B -ntp verify -Pextended -Dfuzz.seed=random -Dbalsa.previous="$RUNNER_TEMP/previous"
       - name: Upgrade from the last release with an older cluster format, and go back to it

@@ -65,6 +65,7 @@ final class PromisedNames {
     NEEDED.forEach(names::add);
     PublicNames.of(names.classes).stream()
         .filter(name -> !name.contains(MemberApi.class.getName()))
+        .filter(name -> !name.startsWith("dev.balsa.client.env.")) // released as internal
         .forEach(System.out::println);
     flags().forEach(System.out::println);
   }

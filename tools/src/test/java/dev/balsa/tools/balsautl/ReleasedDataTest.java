@@ -89,7 +89,7 @@ class ReleasedDataTest extends OwnDirectory {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"182f6760", "e90f83c6"})
+  @ValueSource(strings = {"182f6760", "e90f83c6", "153499a5"})
   void theDirectoriesOfASelfManagingClusterOpenCompletely(String release) throws IOException {
     unpack(RELEASES.resolve(release + "-self-managing.zip"), "cluster");
     assertSameAnswersOfCluster(directory.resolve("cluster"));
