@@ -29,7 +29,8 @@ public record ApiContext(
     Metrics metrics,
     Clock clock,
     CallObservers observers,
-    UsageMeter usage) {
+    UsageMeter usage,
+    PiecewiseResponses piecewise) {
 
   public ApiContext(
       MemberApi memberApi,
@@ -45,7 +46,8 @@ public record ApiContext(
         metrics,
         clock,
         observers,
-        new UsageMeter(memberApi.authority(), clock::nanoTime));
+        new UsageMeter(memberApi.authority(), clock::nanoTime),
+        new PiecewiseResponses(memberApi.background(), clock));
   }
 
   public ClusterView cluster() {

@@ -97,17 +97,23 @@ final class LongReads {
    * @param unread the unread responses of the connection; null if they are not counted
    */
   void add(RequestSource source, UnreadResponseLimit unread, Read read) {
-    if (enqueue(source, unread, read)) {
+    if (enqueue(source, unread, read, MAX_WAITING)) {
       startWorker();
     } else {
       read.refuse().run();
     }
   }
 
+  /** The same for a call that has had an effect or has begun its response, however many wait. */
+  void addAdmitted(RequestSource source, UnreadResponseLimit unread, Read read) {
+    enqueue(source, unread, read, Integer.MAX_VALUE);
+    startWorker();
+  }
+
   private synchronized boolean enqueue(
-      RequestSource source, UnreadResponseLimit unread, Read read) {
+      RequestSource source, UnreadResponseLimit unread, Read read, int maxWaiting) {
     Queue queue = queues.computeIfAbsent(source, unused -> new Queue(source, unread, reachedNanos));
-    if (queue.waiting.size() == MAX_WAITING) {
+    if (queue.waiting.size() >= maxWaiting) {
       return false;
     }
     queue.waiting.add(read);

@@ -20,6 +20,15 @@ public final class StatusMapper {
       Status.UNAVAILABLE.withDescription(
           "balsa: the audit log cannot be written; requests are rejected until it recovers");
 
+  static final Status STALLED =
+      Status.RESOURCE_EXHAUSTED.withDescription(
+          "balsa: the client has not read its responses for "
+              + PiecewiseResponses.STALL_SECONDS
+              + " seconds");
+
+  private static final String IN_PAGES =
+      "ask for fewer keys at a time, with a limit or a smaller range, or watch with fragments";
+
   private StatusMapper() {}
 
   /** The status for an exception that a handler threw. Unexpected exceptions are logged. */
@@ -97,7 +106,17 @@ public final class StatusMapper {
             + bytes
             + " vs. "
             + Integer.MAX_VALUE
-            + ")");
+            + "); "
+            + IN_PAGES);
+  }
+
+  /** The status for a response that is needed in one piece, for which the heap has no room. */
+  static Status tooLargeForHeap(long bytes) {
+    return Status.RESOURCE_EXHAUSTED.withDescription(
+        "balsa: a response of at least "
+            + bytes
+            + " bytes does not fit into this JVM's heap; "
+            + IN_PAGES);
   }
 
   /**

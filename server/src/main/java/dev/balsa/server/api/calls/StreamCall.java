@@ -9,6 +9,8 @@ import dev.balsa.server.api.top.UsageSample;
 import dev.balsa.server.api.wire.BatchSink;
 import dev.balsa.server.api.wire.MessageBatch;
 import dev.balsa.server.api.wire.MessageMarshallers;
+import dev.balsa.server.api.wire.PieceSink;
+import dev.balsa.server.api.wire.PiecewiseMessage;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StatusNames;
@@ -18,6 +20,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.ArrayDeque;
 
 /**
  * The server side of one streaming call, callable from any thread, unlike gRPC's own object, which
@@ -48,6 +51,13 @@ public final class StreamCall {
 
   private volatile boolean ended;
   private boolean headersSent;
+
+  /** Whether a message is being sent in pieces. */
+  private volatile boolean inPieces;
+
+  /** What was sent since that message began, which has to follow it. */
+  private final ArrayDeque<Runnable> following = new ArrayDeque<>(0);
+
   private Runnable onEnd = () -> {};
 
   /** Null if calls of the method are not in the audit log. */
@@ -127,7 +137,7 @@ public final class StreamCall {
 
   /** Whether a message would be sent without being queued. */
   public boolean isReady() {
-    return !ended && call.isReady();
+    return !ended && !inPieces && call.isReady();
   }
 
   /**
@@ -221,7 +231,9 @@ public final class StreamCall {
    * @param batch can be reused by the caller afterwards
    */
   public void send(MessageBatch batch) {
-    if (pass(() -> batchSink.sendBatch(new MessageMarshallers.ResponseStream(batch)))) {
+    // A batch that has to wait is copied.
+    WireMessage bytes = inPieces ? new WireMessage.Encoded(null, batch.toByteArray()) : batch;
+    if (inOrder(() -> batchSink.sendBatch(new MessageMarshallers.ResponseStream(bytes)))) {
       meter.sent(batch.messages(), batch.contentBytes());
       count(batch.contentBytes());
     }
@@ -238,10 +250,42 @@ public final class StreamCall {
       end(StatusMapper.tooLargeToSend(message.size()));
       return;
     }
-    if (pass(() -> call.sendMessage(message))) {
+    if (inOrder(() -> call.sendMessage(message))) {
       meter.sent(1, message.size());
       count(message.size());
     }
+  }
+
+  /**
+   * Sends a message in pieces, and closes it. Until then, the call is not ready, and later messages
+   * wait in memory. Not concurrently with another {@code send}.
+   *
+   * @param whenSent runs when the call may be ready again, also if it has ended
+   */
+  public void send(PiecewiseResponses shared, PiecewiseMessage message, Runnable whenSent) {
+    Pieces pieces = new Pieces(whenSent);
+    PiecewiseSender sender =
+        new PiecewiseSender(
+            shared, call, call instanceof PieceSink ? pieces : null, message, pieces);
+    synchronized (lock) {
+      if (inPieces) {
+        following.add(new Deferred(sender));
+        return;
+      }
+      inPieces = true;
+    }
+    sender.start();
+  }
+
+  private boolean inOrder(Runnable sending) {
+    return pass(
+        () -> {
+          if (inPieces) {
+            following.add(sending);
+          } else {
+            sending.run();
+          }
+        });
   }
 
   /** Passes a message to the transport, which copies its bytes; false if the call has ended. */
@@ -331,5 +375,72 @@ public final class StreamCall {
       logEnd(code, null, nanos);
     }
     action.run();
+  }
+
+  /** A message in pieces that waits for another one. */
+  private record Deferred(PiecewiseSender sender) implements Runnable {
+    @Override
+    public void run() {
+      sender.start();
+    }
+  }
+
+  /** Takes the pieces of one message. */
+  private final class Pieces implements PiecewiseSender.Target, PieceSink {
+    private final Runnable whenSent;
+
+    Pieces(Runnable whenSent) {
+      this.whenSent = whenSent;
+    }
+
+    @Override
+    public boolean begin(long size) {
+      meter.sent(1, size);
+      count(size);
+      return !ended;
+    }
+
+    @Override
+    public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
+      if (!pass(() -> ((PieceSink) call).sendPiece(piece, offset, size, sent))) {
+        sent.run();
+      }
+    }
+
+    @Override
+    public void reset() {
+      ((PieceSink) call).reset();
+    }
+
+    @Override
+    public void sendWhole(WireMessage message) {
+      pass(() -> call.sendMessage(message));
+      finish();
+    }
+
+    @Override
+    public void finish() {
+      for (Runnable next = nextFollowing(); next != null; next = nextFollowing()) {
+        if (next instanceof Deferred) {
+          next.run();
+          break;
+        }
+        pass(next);
+      }
+      whenSent.run();
+    }
+
+    private Runnable nextFollowing() {
+      synchronized (lock) {
+        inPieces = !following.isEmpty();
+        return following.poll();
+      }
+    }
+
+    @Override
+    public void fail(Status status) {
+      end(status);
+      finish();
+    }
   }
 }

@@ -30,6 +30,18 @@ public interface GatewayReply {
    */
   void line(int httpStatus, String json);
 
+  /**
+   * Sends a part of a large message, with the status 200.
+   *
+   * @param last whether it completes the message
+   * @param isLine whether the message is a line of a stream
+   * @param sent runs when the socket has taken the part, or never will
+   */
+  void part(byte[] json, boolean last, boolean isLine, Runnable sent);
+
   /** Ends a streamed response. */
   void end();
+
+  /** Ends a response in the middle of a message, so that the client sees that it is incomplete. */
+  void abort();
 }

@@ -100,13 +100,17 @@ final class JsonMessages {
    * escaped, as in etcd.
    */
   private static String line(String name, String json) {
+    return "{\"" + name + "\":" + withoutMarkup(json) + "}";
+  }
+
+  static String withoutMarkup(String json) {
     String safe = json;
     for (char c : MARKUP) {
       if (safe.indexOf(c) >= 0) {
         safe = safe.replace(Character.toString(c), String.format("\\u%04x", (int) c));
       }
     }
-    return "{\"" + name + "\":" + safe + "}";
+    return safe;
   }
 
   /** The HTTP status for a gRPC status code. */

@@ -26,6 +26,13 @@ final class JsonWriter {
     return writer.out.toString();
   }
 
+  /** Converts the value of a field to JSON. */
+  static String write(FieldDescriptor field, Object value) {
+    JsonWriter writer = new JsonWriter();
+    writer.value(field, value);
+    return writer.out.toString();
+  }
+
   private void message(Message message) {
     out.append('{');
     boolean first = true;

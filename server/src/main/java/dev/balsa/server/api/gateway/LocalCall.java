@@ -1,5 +1,7 @@
 package dev.balsa.server.api.gateway;
 
+import dev.balsa.server.api.wire.PieceSink;
+import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +32,7 @@ import java.util.function.Predicate;
  * to JSON in the background, so that other connections of the executor's thread do not wait for it;
  * meanwhile later steps of the handler are queued.
  */
-final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
+final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, PieceSink {
 
   private static final Log LOG = Log.of(LocalCall.class);
 
@@ -43,6 +46,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
   private final GatewayReply reply;
   private final Attributes connection;
   private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger unsentPieces = new AtomicInteger();
 
   /** The fields below are used only on the executor, except for {@link #cancelled}. */
   private ServerCall.Listener<Q> listener;
@@ -51,11 +55,17 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
   private boolean halfClosed;
   private boolean started;
 
-  /** Whether a response is being converted to JSON in the background. */
+  /** Whether a response is being converted to JSON in the background, or written in parts. */
   private boolean printing;
 
   /** Steps of the handler since then: at most {@link #MAX_IN_FLIGHT} responses and the end. */
   private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
+
+  /** Converts the message that is sent in pieces; for the thread that sends them. */
+  private JsonTranscoder transcoder;
+
+  /** Whether the client has received a part of a message, but not all of it. */
+  private boolean inMessage;
 
   /** Whether the client may send further messages. */
   private boolean inputOpen;
@@ -132,6 +142,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
 
   /** Ends the call from the server's side: after an error of the client, or a timeout. */
   private void stop(Status status) {
+    cancelled = true;
     end(status);
     if (listener != null) {
       listener.onCancel();
@@ -205,13 +216,62 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
 
   @Override
   public boolean isReady() {
-    return reply.isReady() && inFlight.get() < MAX_IN_FLIGHT;
+    return reply.isReady() && inFlight.get() < MAX_IN_FLIGHT && unsentPieces.get() == 0;
   }
 
   @Override
   public void sendMessage(A message) {
     inFlight.incrementAndGet();
     inOrder(() -> send(message));
+  }
+
+  @Override
+  public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
+    if (offset == 0) {
+      transcoder =
+          new JsonTranscoder(route.response().getDescriptorForType(), size, route.answersMany());
+    }
+    List<byte[]> parts = new ArrayList<>();
+    transcoder.convert(piece.toByteArray(), parts);
+    boolean completes = offset + piece.size() == size;
+    unsentPieces.incrementAndGet();
+    ArrayDeque<byte[]> unwritten = new ArrayDeque<>(parts);
+    inOrder(
+        () -> {
+          printing = true;
+          write(unwritten, completes, sent);
+        });
+  }
+
+  /** Writes one part at a time, because the socket needs a copy of each in direct memory. */
+  private void write(ArrayDeque<byte[]> parts, boolean completes, Runnable sent) {
+    if (ended || parts.isEmpty()) {
+      unsentPieces.decrementAndGet();
+      printed(sent);
+      writable();
+      return;
+    }
+    byte[] part = parts.remove();
+    started = true;
+    inMessage = !completes || !parts.isEmpty();
+    reply.part(
+        part,
+        !inMessage,
+        route.answersMany(),
+        () -> reply.executor().execute(() -> write(parts, completes, sent)));
+  }
+
+  @Override
+  public void reset() {
+    reply
+        .executor()
+        .execute(
+            () -> {
+              if (!ended) {
+                cancelled();
+                reply.abort();
+              }
+            });
   }
 
   private void inOrder(Runnable step) {
@@ -313,7 +373,11 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall {
       return;
     }
     ended();
-    if (route.answersMany() && (started || status.isOk())) {
+    if (inMessage) {
+      reply.abort();
+    } else if (started && !route.answersMany()) {
+      reply.end();
+    } else if (route.answersMany() && (started || status.isOk())) {
       if (!status.isOk()) {
         reply.line(200, JsonMessages.errorLine(status));
       }

@@ -7,6 +7,7 @@ import dev.balsa.server.api.calls.CallObservers;
 import dev.balsa.server.api.calls.CallPolicy;
 import dev.balsa.server.api.calls.MethodBinder;
 import dev.balsa.server.api.calls.OpenStreams;
+import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.UnknownMethods;
 import dev.balsa.server.api.calls.WaitingCalls;
 import dev.balsa.server.api.top.UsageMeter;
@@ -37,6 +38,7 @@ public final class ApiServices {
   private final HealthService health = new HealthService();
   private final ApiSettings settings;
   private final UsageMeter usage;
+  private final PiecewiseResponses piecewise;
   private final Predicate<Runnable> background;
   private final List<ServerServiceDefinition> services;
   private final UnknownMethods unknownMethods;
@@ -62,6 +64,7 @@ public final class ApiServices {
     this.background = memberApi.background()::execute;
     ApiContext context = new ApiContext(memberApi, settings, metrics, clock, observers);
     this.usage = context.usage();
+    this.piecewise = context.piecewise();
     this.settings = settings;
     this.streams = new OpenStreams(memberApi.cluster());
     MethodBinder binder = new MethodBinder(context, streams);
@@ -140,11 +143,12 @@ public final class ApiServices {
 
   /**
    * Called once per election timeout, by one thread: ends streams that need a leader if there is
-   * none, and renews the places of calls that wait for a lock.
+   * none, renews the places of calls that wait for a lock, and gives up stalled responses.
    */
   public void tick() {
     streams.tick();
     waiting.tick(clock.nanoTime());
+    piecewise.tick(clock.nanoTime());
   }
 
   /**

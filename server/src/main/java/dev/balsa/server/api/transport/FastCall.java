@@ -1,6 +1,7 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.calls.RefusalListener;
+import dev.balsa.server.api.wire.PieceSink;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -27,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
-abstract class FastCall<Q, A> extends ServerCall<Q, A> {
+abstract class FastCall<Q, A> extends ServerCall<Q, A> implements PieceSink {
 
   /** Shorter timeouts are measured from the start of the call, which costs a clock read. */
   private static final long SHORT_TIME_NANOS = 1_000_000;
@@ -179,6 +180,15 @@ abstract class FastCall<Q, A> extends ServerCall<Q, A> {
     if (InternalMetadata.headerCount(headers) > 0) {
       throw new IllegalArgumentException("custom response headers are not supported: " + headers);
     }
+  }
+
+  PieceWriter pieces() {
+    return new PieceWriter(responses, stream);
+  }
+
+  @Override
+  public void reset() {
+    pieces().reset();
   }
 
   @Override

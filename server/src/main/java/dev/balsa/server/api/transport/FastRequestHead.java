@@ -27,6 +27,7 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
   private static final AsciiString POST = AsciiString.cached("POST");
   private static final AsciiString TYPE = HttpHeaderNames.CONTENT_TYPE;
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
+  private static final AsciiString GRPC_PROTO = AsciiString.cached("application/grpc+proto");
   private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
   private static final AsciiString IDENTITY = AsciiString.cached("identity");
   private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
@@ -39,10 +40,11 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
    * @param metadataNames the names of the metadata that services read; null for all
    */
   static FastRequestHead of(Http2Headers headers, AsciiString[] metadataNames) {
+    CharSequence type = headers.get(TYPE);
     CharSequence encoding = headers.get(ENCODING);
     if (!POST.contentEquals(headers.method())
         || headers.scheme() == null
-        || !GRPC.contentEquals(headers.get(TYPE))
+        || !(GRPC.contentEquals(type) || GRPC_PROTO.contentEquals(type))
         || (encoding != null && !IDENTITY.contentEquals(encoding))) {
       return null;
     }

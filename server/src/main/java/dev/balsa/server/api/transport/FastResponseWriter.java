@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Flags;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameTypes;
@@ -219,6 +220,10 @@ final class FastResponseWriter {
       FastUnaryCall<?, ?> call, List<ByteBuf> message, Status status, Metadata trailers) {
     Http2Stream stream = call.stream();
     answered = true;
+    if (call.endPieces()) {
+      end(call, true, status, trailers);
+      return;
+    }
     if (isOpen(stream)
         && !newSettings
         && !isClosing()
@@ -262,7 +267,7 @@ final class FastResponseWriter {
     return status.isOk() && InternalMetadata.headerCount(trailers) == 0;
   }
 
-  private static boolean isOpen(Http2Stream stream) {
+  static boolean isOpen(Http2Stream stream) {
     return stream.state() == Http2Stream.State.OPEN
         || stream.state() == Http2Stream.State.HALF_CLOSED_REMOTE;
   }
@@ -346,6 +351,14 @@ final class FastResponseWriter {
       failed(e);
     } finally {
       message.release();
+    }
+  }
+
+  /** Ends a response at once, and drops what is not sent yet. */
+  void reset(Http2Stream stream) {
+    if (stream.state() != Http2Stream.State.CLOSED) {
+      connection.resetStream(ctx, stream.id(), Http2Error.INTERNAL_ERROR.code(), ctx.newPromise());
+      flushSoon();
     }
   }
 

@@ -2,6 +2,7 @@ package dev.balsa.server.api.transport;
 
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.wire.BatchSink;
+import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
@@ -177,6 +178,19 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   @Override
   public void sendBatch(InputStream messages) {
     send(pack(messages, false));
+  }
+
+  @Override
+  public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
+    List<ByteBuf> chunks = pieces().pack(piece, offset, size);
+    int bytes = sizeOf(chunks);
+    unsent.addAndGet(bytes);
+    Runnable left =
+        () -> {
+          left(bytes);
+          sent.run();
+        };
+    inOrder(chunks, () -> pieces().write(chunks, true, left));
   }
 
   private void send(List<ByteBuf> chunks) {

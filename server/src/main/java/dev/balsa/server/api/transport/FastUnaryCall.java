@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.wire.WireMessage;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
@@ -16,6 +17,12 @@ import java.util.List;
 final class FastUnaryCall<Q, A> extends FastCall<Q, A> {
 
   private List<ByteBuf> answer = List.of();
+
+  /** Whether a piece was written, and with it the headers. For the event loop. */
+  private boolean hasPieces;
+
+  /** Whether the trailers were written. For the event loop. */
+  private boolean hasTrailers;
 
   FastUnaryCall(
       FastResponseWriter responses,
@@ -48,6 +55,26 @@ final class FastUnaryCall<Q, A> extends FastCall<Q, A> {
   @Override
   public void sendMessage(A message) {
     answer = pack(getMethodDescriptor().streamResponse(message), true);
+  }
+
+  @Override
+  public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
+    List<ByteBuf> chunks = pieces().pack(piece, offset, size);
+    responses.execute(
+        chunks,
+        () -> {
+          if (!hasPieces && !hasTrailers) {
+            hasPieces = true;
+            responses.begin(stream);
+          }
+          pieces().write(chunks, !hasTrailers, sent);
+        });
+  }
+
+  /** Drops pieces that arrive from now on; returns whether any was written. For the event loop. */
+  boolean endPieces() {
+    hasTrailers = true;
+    return hasPieces;
   }
 
   @Override

@@ -92,6 +92,21 @@ final class GatewayExchange implements GatewayReply {
     ctx.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(line)));
   }
 
+  @Override
+  public void part(byte[] json, boolean last, boolean isLine, Runnable sent) {
+    begin(200);
+    byte[] after = last && isLine ? new byte[] {'\n'} : new byte[0];
+    ctx.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(json, after)))
+        .addListener(written -> sent.run());
+  }
+
+  @Override
+  public void abort() {
+    ctx.pipeline()
+        .firstContext()
+        .close(); // past the handler that waits for the end of the response
+  }
+
   private void begin(int httpStatus) {
     if (started) {
       return;

@@ -102,9 +102,11 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
       return; // it was refused before the whole request had arrived
     }
     passOn(ctx, stream);
-    if (end || known != null || !take(ctx, stream, headers)) {
+    if (end || known != null) {
       super.onHeadersRead(
           ctx, streamId, headers, streamDependency, weight, exclusive, padding, end);
+    } else if (!take(ctx, stream, headers)) {
+      handOver(ctx, stream, headers);
     }
   }
 
@@ -115,24 +117,28 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
     if (request == null) {
       return false;
     }
-    if (responses == null) {
-      responses =
-          new FastResponseWriter(connection, ctx, attributes(ctx), methods.maxRequestBytes());
-    }
     Status error = request.error();
     if (error != null || method.getMethodDescriptor().getType() == MethodType.UNARY) {
-      FastUnaryCall<?, ?> call = new FastUnaryCall<>(responses, stream, method, request);
+      FastUnaryCall<?, ?> call = new FastUnaryCall<>(responses(ctx), stream, method, request);
       stream.setProperty(key, call);
       if (error != null) {
         call.refuse(error);
       }
       return true;
     }
-    FastStreamCall<?, ?> call = new FastStreamCall<>(responses, stream, method, request);
+    FastStreamCall<?, ?> call = new FastStreamCall<>(responses(ctx), stream, method, request);
     stream.setProperty(key, call);
     call.open();
     watch(ctx, call.deadline());
     return true;
+  }
+
+  private FastResponseWriter responses(ChannelHandlerContext ctx) {
+    if (responses == null) {
+      responses =
+          new FastResponseWriter(connection, ctx, attributes(ctx), methods.maxRequestBytes());
+    }
+    return responses;
   }
 
   private Attributes attributes(ChannelHandlerContext ctx) {
@@ -196,8 +202,18 @@ final class GrpcFastPath extends Http2FrameListenerDecorator {
   private void passOn(ChannelHandlerContext ctx, Http2Stream stream) throws Http2Exception {
     FastCall<?, ?> kept = stream.removeProperty(key);
     if (kept != null) {
-      super.onHeadersRead(
-          ctx, stream.id(), kept.request().headers(), 0, DEFAULT_WEIGHT, false, 0, false);
+      handOver(ctx, stream, kept.request().headers());
+    }
+  }
+
+  private void handOver(ChannelHandlerContext ctx, Http2Stream stream, Http2Headers headers)
+      throws Http2Exception {
+    GrpcJavaCall.Handover handover = known.get(GrpcJavaCall.Handover.ATTRIBUTE);
+    handover.current = new PieceWriter(responses(ctx), stream);
+    try {
+      super.onHeadersRead(ctx, stream.id(), headers, 0, DEFAULT_WEIGHT, false, 0, false);
+    } finally {
+      handover.current = null;
     }
   }
 

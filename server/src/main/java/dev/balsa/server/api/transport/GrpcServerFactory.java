@@ -103,7 +103,7 @@ final class GrpcServerFactory {
     return limited(builder)
         .withOption(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
         .withChildOption(ChannelOption.WRITE_SPIN_COUNT, WRITES_PER_TURN)
-        .addServices(api.services())
+        .addServices(api.services().stream().map(GrpcJavaCall::adapt).toList())
         .fallbackHandlerRegistry(api.unknownMethods())
         .build();
   }

@@ -15,10 +15,12 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -163,6 +165,13 @@ final class Http2Exchange implements GatewayReply {
   }
 
   private void data(byte[] bytes, boolean last) {
+    data(bytes, last, () -> {});
+  }
+
+  private void data(byte[] bytes, boolean last, Runnable whenSent) {
+    if (done || !isOpen()) {
+      whenSent.run();
+    }
     if (done) {
       return;
     }
@@ -171,6 +180,7 @@ final class Http2Exchange implements GatewayReply {
       ChannelPromise written = ctx.newPromise();
       unreadBytes.addAndGet(bytes.length);
       written.addListener(sent -> left(bytes.length, last));
+      written.addListener(sent -> whenSent.run());
       connection
           .encoder()
           .writeData(ctx, streamId, Unpooled.wrappedBuffer(bytes), 0, last, written);
@@ -224,6 +234,27 @@ final class Http2Exchange implements GatewayReply {
   public void line(int httpStatus, String json) {
     begin(httpStatus);
     data((json + "\n").getBytes(StandardCharsets.UTF_8), false);
+  }
+
+  @Override
+  public void part(byte[] json, boolean last, boolean isLine, Runnable sent) {
+    begin(200);
+    byte[] bytes = json;
+    if (last && isLine) {
+      bytes = Arrays.copyOf(json, json.length + 1);
+      bytes[json.length] = '\n';
+    }
+    data(bytes, false, sent);
+  }
+
+  @Override
+  public void abort() {
+    done = true;
+    if (isOpen()) {
+      connection.resetStream(ctx, streamId, Http2Error.INTERNAL_ERROR.code(), ctx.newPromise());
+      connection.flush(ctx);
+    }
+    onEnd.accept(this);
   }
 
   private void begin(int httpStatus) {

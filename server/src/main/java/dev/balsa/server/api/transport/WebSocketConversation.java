@@ -5,11 +5,14 @@ import dev.balsa.server.api.gateway.GatewayCall;
 import dev.balsa.server.api.gateway.GatewayReply;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
@@ -31,6 +34,9 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
   private final ChannelHandlerContext connection;
   private final Attributes attributes;
   private GatewayCall call;
+
+  /** Whether a message has begun and is not complete. */
+  private boolean inMessage;
 
   WebSocketConversation(ChannelHandlerContext connection, Attributes attributes) {
     this.connection = connection;
@@ -89,6 +95,22 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
   @Override
   public void line(int httpStatus, String json) {
     connection.channel().writeAndFlush(new TextWebSocketFrame(json));
+  }
+
+  @Override
+  public void part(byte[] json, boolean last, boolean isLine, Runnable sent) {
+    ByteBuf text = Unpooled.wrappedBuffer(json);
+    WebSocketFrame frame =
+        inMessage
+            ? new ContinuationWebSocketFrame(last, 0, text)
+            : new TextWebSocketFrame(last, 0, text);
+    inMessage = !last;
+    connection.channel().writeAndFlush(frame).addListener(written -> sent.run());
+  }
+
+  @Override
+  public void abort() {
+    connection.pipeline().firstContext().close(); // a close frame would wait for the client
   }
 
   @Override

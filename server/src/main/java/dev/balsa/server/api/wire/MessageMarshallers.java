@@ -118,7 +118,7 @@ public final class MessageMarshallers {
     private final int size;
 
     /** Created by the first read; null while draining is still possible. */
-    private byte[] content;
+    private InputStream content;
 
     private int at;
 
@@ -143,12 +143,16 @@ public final class MessageMarshallers {
     }
 
     @Override
-    public int read() {
-      return at == size ? -1 : content()[at++] & 0xff;
+    public int read() throws IOException {
+      if (at == size) {
+        return -1;
+      }
+      at++;
+      return content().read();
     }
 
     @Override
-    public int read(byte[] into, int offset, int length) {
+    public int read(byte[] into, int offset, int length) throws IOException {
       if (length == 0) {
         return 0;
       }
@@ -156,14 +160,14 @@ public final class MessageMarshallers {
       if (count == 0) {
         return -1;
       }
-      System.arraycopy(content(), at, into, offset, count);
+      count = content().readNBytes(into, offset, count);
       at += count;
       return count;
     }
 
-    private byte[] content() {
+    private InputStream content() {
       if (content == null) {
-        content = WireOutput.toBytes(message);
+        content = message.open();
       }
       return content;
     }

@@ -3,20 +3,26 @@ package dev.balsa.server.api.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.AuthEnableResponse;
-import dev.balsa.server.api.audit.AuditedRequest;
 import dev.balsa.server.api.audit.JsonLine;
 import dev.balsa.server.state.apply.RequestParser;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
  * A response that writes its own protobuf bytes, so that bytes which exist already (stored keys,
  * events) are copied instead of being decoded and encoded again.
  */
-public interface WireMessage extends AuditedRequest.Answer {
+public non-sealed interface WireMessage extends Response {
 
   /** The number of bytes that {@link #writeTo} writes. */
   long size();
+
+  @Override
+  default long memoryBytes() {
+    return size();
+  }
 
   /** Writes the message. May be called more than once, always with the same result. */
   void writeTo(WireOutput out);
@@ -29,6 +35,11 @@ public interface WireMessage extends AuditedRequest.Answer {
   /** The bytes of the message, of less than 2 GiB. */
   default byte[] toByteArray() {
     return WireOutput.toBytes(this);
+  }
+
+  /** The same bytes as a stream. */
+  default InputStream open() {
+    return new ByteArrayInputStream(toByteArray());
   }
 
   /** Adds the revision of the header, and what was changed, to a line of the audit log. */

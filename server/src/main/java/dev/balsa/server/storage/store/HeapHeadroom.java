@@ -81,10 +81,11 @@ public final class HeapHeadroom {
   }
 
   /**
-   * The JVM's figures count garbage as used, so they can only confirm. The first collection after a
-   * long time may clear soft references for their age, hence the second attempt.
+   * Whether the heap has this much room. The JVM's figures count garbage as used, so they can only
+   * confirm. The first collection after a long time may clear soft references for their age, hence
+   * the second attempt.
    */
-  private static boolean isFree(long bytes) {
+  public static boolean isFree(long bytes) {
     Runtime jvm = Runtime.getRuntime();
     return jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory() >= 2 * bytes
         || canAllocate(bytes)

@@ -1,0 +1,81 @@
+package dev.balsa.server.api.calls;
+
+import dev.balsa.raft.node.RequestSource;
+import dev.balsa.server.platform.env.BackgroundExecutor;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.storage.store.HeapHeadroom;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What the responses of a member that are sent in pieces share: threads to read them, and the
+ * timeout that keeps a stalled client from holding old versions for ever. Thread-safe.
+ */
+public final class PiecewiseResponses {
+
+  /** How long a response waits for a client that reads nothing of it. */
+  public static final int STALL_SECONDS = 30;
+
+  static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(STALL_SECONDS);
+
+  /** A response that holds a revision of the store. */
+  @FunctionalInterface
+  interface Holder {
+    /** Gives the response up if its client has read nothing for too long. */
+    void checkStall(long nowNanos);
+  }
+
+  private final LongReads steps;
+  private final Clock clock;
+  private final Set<Holder> open = ConcurrentHashMap.newKeySet();
+
+  /** The heap that is promised to responses that are being gathered. */
+  private final AtomicLong reservedBytes = new AtomicLong();
+
+  PiecewiseResponses(BackgroundExecutor background, Clock clock) {
+    this.clock = clock;
+    this.steps =
+        new LongReads(
+            background::executeLongRead,
+            clock::nanoTime,
+            Runtime.getRuntime().availableProcessors());
+  }
+
+  long now() {
+    return clock.nanoTime();
+  }
+
+  /** Runs a step of a response when it is the connection's turn. */
+  void run(RequestSource source, LongReads.Read step) {
+    steps.addAdmitted(source, null, step);
+  }
+
+  void add(Holder response) {
+    open.add(response);
+  }
+
+  void remove(Holder response) {
+    open.remove(response);
+  }
+
+  /** Reserves heap for a response that is needed in one piece; false if that much is not free. */
+  boolean reserve(long bytes) {
+    boolean free = HeapHeadroom.isFree(reservedBytes.addAndGet(bytes));
+    if (!free) {
+      release(bytes);
+    }
+    return free;
+  }
+
+  void release(long bytes) {
+    reservedBytes.addAndGet(-bytes);
+  }
+
+  /** Gives up the responses of stalled clients. */
+  public void tick(long nowNanos) {
+    // The order in which calls end does not matter.
+    open.forEach(response -> response.checkStall(nowNanos));
+  }
+}

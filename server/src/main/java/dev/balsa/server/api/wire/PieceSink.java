@@ -1,0 +1,18 @@
+package dev.balsa.server.api.wire;
+
+/** A call whose transport can send one message in pieces. Any thread, one at a time. */
+public interface PieceSink {
+
+  /**
+   * Sends the next bytes of a message. The call's headers have been sent, and no other message is
+   * sent before this one is complete.
+   *
+   * @param offset where the piece begins in the message
+   * @param size the length of the whole message
+   * @param sent runs when the socket has taken the piece, or never will
+   */
+  void sendPiece(WireMessage piece, long offset, long size, Runnable sent);
+
+  /** Ends the call without a status, which would have to wait behind the unsent pieces. */
+  void reset();
+}
