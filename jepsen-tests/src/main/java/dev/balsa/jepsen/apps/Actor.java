@@ -94,6 +94,9 @@ final class Actor {
   Lease lease() {
     if (lease == null || !lease.isAlive()) {
       lease = call("grant", () -> client.leases().grant(run.ttl)).value();
+      if (lease != null) {
+        application.claims.follow(lease);
+      }
     }
     return lease;
   }

@@ -23,6 +23,9 @@ final class AppProcess {
   private long clockOffsetNanos;
   private long wallOffsetMillis;
   private long movedNanos = -1;
+  private long sleptNanos;
+  private long wokeNanos = Long.MIN_VALUE / 2;
+  private long setBackNanos = Long.MIN_VALUE / 2;
   private int pauses;
   private long errorOneIn;
   private long disturbedNanos = Long.MIN_VALUE / 2;
@@ -50,6 +53,7 @@ final class AppProcess {
     if (!isPaused()) {
       wallOffsetMillis += millis;
       movedNanos = run.now();
+      setBackNanos = millis < 0 ? run.now() : setBackNanos;
     }
   }
 
@@ -57,6 +61,16 @@ final class AppProcess {
   boolean maySleep() {
     return !isPaused()
         && (movedNanos < 0 || Math.min(undisturbedNanos(), run.now() - movedNanos) > 500 * MILLI);
+  }
+
+  /** For how long the monotonic clock has stood still in all. */
+  long sleptNanos() {
+    return sleptNanos;
+  }
+
+  /** Whether the wall clock was set back after a sleep that ended within this time. */
+  boolean hidesSleep(long withinNanos) {
+    return setBackNanos >= wokeNanos && run.now() - wokeNanos < withinNanos;
   }
 
   boolean hasEnded() {
@@ -95,6 +109,8 @@ final class AppProcess {
         nanos,
         () -> {
           clockOffsetNanos -= nanos;
+          sleptNanos += nanos;
+          wokeNanos = run.now();
           resume();
         });
   }

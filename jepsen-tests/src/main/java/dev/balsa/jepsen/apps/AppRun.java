@@ -204,6 +204,7 @@ final class AppRun {
       store.update();
       for (Application application : applications) {
         application.watchMembers();
+        application.claims.check();
       }
     }
     if (broken != null) {

@@ -23,6 +23,7 @@ final class Application {
   final String name;
   final AppProcess process;
   final BalsaClient client;
+  final LeaseClaims claims;
 
   /** Runs the callbacks of gRPC. */
   final AppProcess.Lane eventLoop;
@@ -46,6 +47,7 @@ final class Application {
     this.name = name;
     random = SimRandom.of(run.seed, "application " + name);
     process = new AppProcess(run, name);
+    claims = new LeaseClaims(process);
     eventLoop = process.new Lane();
     endpoints = run.cluster.urls();
     home = random.oneIn(3) ? new EmbeddedHome(this, random.pick(endpoints), random) : null;

@@ -165,15 +165,29 @@ final class Holders {
       throws InterruptedException {
     long millis = actor.random.logBetween(1, actor.random.oneIn(4) ? 16_000 : 500);
     long end = run.now() + millis * MILLI;
-    while (held.getAsBoolean()) {
-      belief.confirm(source);
-      if (run.now() >= end) {
-        return;
+    Runnable unfollow = source == Source.CLOCK ? followLease(belief, held) : () -> {};
+    try {
+      while (held.getAsBoolean()) {
+        belief.confirm(source);
+        if (run.now() >= end) {
+          return;
+        }
+        actor.sleep(Math.min(end - run.now(), actor.random.between(50, 400) * MILLI));
       }
-      actor.sleep(Math.min(end - run.now(), actor.random.between(50, 400) * MILLI));
+    } finally {
+      unfollow.run();
     }
     run.cluster.count("locks lost");
     actor.note("has lost " + name);
+  }
+
+  /** After a restore, a token may be that of another holder's key. */
+  private Runnable followLease(Belief belief, BooleanSupplier held) {
+    return run.store.queue(name).stream()
+        .filter(key -> key.createRevision() == belief.fence && run.nemesis.restoredNanos() < 0)
+        .findAny()
+        .map(key -> belief.holder.claims.follow(name, key.lease(), held))
+        .orElse(() -> {});
   }
 
   /**

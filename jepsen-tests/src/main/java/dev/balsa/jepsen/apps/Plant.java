@@ -13,6 +13,10 @@ class Plant {
     return real;
   }
 
+  long wallMillis(AppProcess process) {
+    return process.wallMillis();
+  }
+
   Executor callbacks(Executor real) {
     return real;
   }

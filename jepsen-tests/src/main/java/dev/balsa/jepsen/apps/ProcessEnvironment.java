@@ -42,7 +42,7 @@ final class ProcessEnvironment implements ClientEnvironment {
 
   @Override
   public long wallMillis() {
-    return process.wallMillis();
+    return process.run.plant.wallMillis(process);
   }
 
   @Override

@@ -22,6 +22,10 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
   private final MethodDescriptor<Q, A> method;
   private final CallOptions options;
   private final ArrayDeque<A> received = new ArrayDeque<>();
+
+  /** When the requests without a response were sent; leases answer each one, in order. */
+  private final ArrayDeque<Long> sentNanos = new ArrayDeque<>();
+
   private Listener<A> listener;
   private Metadata headers;
   private Q request;
@@ -80,6 +84,7 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
       throw new IllegalStateException("call was cancelled");
     }
     application.process.allocate("a message");
+    sentNanos.add(application.run.now());
     if (isUnary()) {
       request = message;
     } else if (status == null) {
@@ -118,11 +123,18 @@ final class SimCall<Q, A> extends ClientCall<Q, A> {
         connection.member.call(
             method,
             headers,
-            response -> respond(() -> received.add(response)),
+            response -> respond(() -> receive(response)),
             ended -> {
               over = true;
               respond(() -> status = ended);
             });
+  }
+
+  private void receive(A response) {
+    if (!sentNanos.isEmpty()) {
+      application.claims.answered(response, sentNanos.remove());
+    }
+    received.add(response);
   }
 
   private void serve() {

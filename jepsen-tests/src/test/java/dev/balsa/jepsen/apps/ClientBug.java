@@ -27,7 +27,12 @@ import java.util.function.UnaryOperator;
 @SuppressWarnings("ImmutableEnumChecker") // never changed
 enum ClientBug {
   /** The client counts on more time than a renewal has granted. */
-  LONG_RENEWALS("two-holders", WorkloadKind.LOCK, ClientBug::longRenewals),
+  LONG_RENEWALS("lease-overrated", WorkloadKind.LOCK, ClientBug::longRenewals),
+  RENEWAL_COUNTED_FROM_ANSWER(
+      "lease-overrated", WorkloadKind.LOCK, LeaseBugs::renewalCountedFromAnswer),
+  GRANT_COUNTED_FROM_ANSWER(
+      "lease-overrated", WorkloadKind.LOCK, LeaseBugs::grantCountedFromAnswer),
+  WALL_CLOCK_IGNORED("lease-overrated", WorkloadKind.LOCK, LeaseBugs::wallClockIgnored),
   /** Every holder of a semaphore sees only itself in the queue. */
   UNSEEN_HOLDERS("two-holders", WorkloadKind.SEMAPHORE, ClientBug::unseenHolders),
   /** Writers and readers see only themselves in the queue. */
@@ -72,6 +77,8 @@ enum ClientBug {
     Set<AppFault> faults =
         switch (this) {
           case LONG_RENEWALS, OWNER_OUTSTAYS_LEASE -> EnumSet.of(AppFault.STALL);
+          case RENEWAL_COUNTED_FROM_ANSWER, GRANT_COUNTED_FROM_ANSWER -> EnumSet.of(AppFault.STALL);
+          case WALL_CLOCK_IGNORED -> EnumSet.of(AppFault.SLEEP);
           case ATTEMPTS_FORGOTTEN -> EnumSet.of(AppFault.KILL, AppFault.THROW);
           default -> Set.of();
         };
