@@ -2,7 +2,6 @@ package dev.balsa.api;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 
@@ -17,15 +16,14 @@ import io.grpc.protobuf.ProtoUtils;
  *   }
  * </pre>
  *
- * <p>Until then, members set the field {@code bool move_unfinished = 1001} of their {@link
- * StatusResponse}. It is not among the errors there, which make cluster managers replace a member.
+ * <p>Until then, members set {@link WireExtension#MOVE_UNFINISHED} in their {@link StatusResponse}.
+ * It is not among the errors there, which make cluster managers replace a member.
  */
 public final class MoveMethods {
 
   /** The full name of the service. */
   public static final String SERVICE_NAME = "balsa.Move";
 
-  private static final int UNFINISHED_FIELD = 1_001;
   private static final MethodDescriptor<Empty, BoolValue> CHECK = method("CheckMove");
   private static final MethodDescriptor<Empty, BoolValue> FINISH = method("FinishMove");
 
@@ -52,12 +50,11 @@ public final class MoveMethods {
 
   /** Notes in a member's status that the move is unfinished. */
   public static void markUnfinished(StatusResponse.Builder status) {
-    UnknownFieldSet.Field set = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
-    status.mergeUnknownFields(UnknownFieldSet.newBuilder().addField(UNFINISHED_FIELD, set).build());
+    WireExtension.MOVE_UNFINISHED.set(status, 1);
   }
 
   /** Whether the member that responded reports an unfinished move. */
   public static boolean isUnfinished(StatusResponse status) {
-    return status.getUnknownFields().hasField(UNFINISHED_FIELD);
+    return WireExtension.MOVE_UNFINISHED.varintIn(status).isPresent();
   }
 }

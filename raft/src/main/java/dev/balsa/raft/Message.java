@@ -8,7 +8,8 @@ import java.util.Objects;
  * reordered.
  *
  * <p>One flat record for all types keeps codecs simple. The meaning of a field depends on the type;
- * unused fields are 0, false, empty or null:
+ * the core leaves unused fields 0, false, empty or null, and ignores them. So an application may
+ * carry its own data in them, as Balsa's server does:
  *
  * <pre>
  *  type              term  logTerm          index              commit  context  other

@@ -47,11 +47,6 @@ import java.util.stream.Stream;
  * blocks.
  */
 public final class DamageMonitor implements AutoCloseable {
-  /**
-   * The revision in a peer's request for a hash that asks this member to compare its data with the
-   * majority's. Older releases answer with their newest hash.
-   */
-  public static final long COMPARE_REVISION = -66;
 
   private static final Log LOG = Log.of(DamageMonitor.class);
   private static final String ALARM = "damage";

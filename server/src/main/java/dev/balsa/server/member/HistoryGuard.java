@@ -33,11 +33,8 @@ import java.util.stream.Stream;
  *   the leader counts on entries that the log lacks   this member stops as damaged
  * </pre>
  *
- * <p>{@link DamagePolicy#isExcluded} decides each of these stops.
- *
- * <p>The ID travels in {@code rejectHint}, which only APPEND_REPLY uses. So every transport carries
- * it, and older releases and etcd ignore it. A notification is a rejecting HEARTBEAT_REPLY without
- * a term.
+ * <p>{@link DamagePolicy#isExcluded} decides each of these stops. {@link RaftExtensions} puts the
+ * ID into messages.
  *
  * <p>A member whose ID is missing takes that of its leader, and a leader that of a follower. If all
  * members report in one term that it is missing, as after an upgrade, the leader draws one. No
@@ -98,15 +95,10 @@ final class HistoryGuard implements MessageGuard {
     }
   }
 
-  /** The sender's ID in a message. */
-  static long idIn(Message message) {
-    return message.type() == MessageType.APPEND_REPLY ? HistoryId.UNKNOWN : message.rejectHint();
-  }
-
   /** Leaders of older releases and of etcd do not; their messages carry no ID. */
   @Override
   public boolean checksProposalTerm(Message fromLeader) {
-    return idIn(fromLeader) != HistoryId.UNKNOWN;
+    return RaftExtensions.historyIdIn(fromLeader) != HistoryId.UNKNOWN;
   }
 
   /** Returns outgoing messages with this member's ID, and the mark for {@link SnapshotGate}. */
@@ -117,7 +109,7 @@ final class HistoryGuard implements MessageGuard {
     }
     List<Message> stamped = new ArrayList<>(messages.size());
     for (Message each : messages) {
-      stamped.add(each.type() == MessageType.APPEND_REPLY ? each : stamp(each));
+      stamped.add(stamp(each));
     }
     return stamped;
   }
@@ -128,19 +120,9 @@ final class HistoryGuard implements MessageGuard {
         message.type() == MessageType.HEARTBEAT_REPLY
             && message.term() == core.term()
             && !HistoryId.isKnown(id.value());
-    return new Message(
-        message.type(),
-        message.from(),
-        message.to(),
-        message.term(),
-        message.logTerm(),
-        message.index(),
-        message.entries(),
-        reportsCommit ? core.commitIndex() : message.commit(),
-        message.type() == MessageType.SNAPSHOT ? snapshots.isDisputed() : message.reject(),
-        id.value(),
-        message.context(),
-        message.snapshot());
+    long commit = reportsCommit ? core.commitIndex() : message.commit();
+    boolean disputed = message.type() == MessageType.SNAPSHOT && snapshots.isDisputed();
+    return RaftExtensions.stamp(message, id.value(), commit, disputed);
   }
 
   /**
@@ -150,8 +132,8 @@ final class HistoryGuard implements MessageGuard {
    */
   @Override
   public boolean admits(Message message) {
-    long theirs = idIn(message);
-    boolean notification = message.type() == MessageType.HEARTBEAT_REPLY && message.reject();
+    long theirs = RaftExtensions.historyIdIn(message);
+    boolean notification = RaftExtensions.isNotification(message);
     if (HistoryId.differ(id.value(), theirs)) {
       if (!notification) {
         notify(message.from(), 0);
@@ -261,18 +243,9 @@ final class HistoryGuard implements MessageGuard {
     return missing;
   }
 
-  /**
-   * Tells a member that it has another history.
-   *
-   * @param lastIndex the end of this leader's log, if that is the evidence; else 0
-   */
   private void notify(long memberId, long lastIndex) {
-    MessageType type = MessageType.HEARTBEAT_REPLY;
-    long self = core.memberId();
     peers.send(
-        List.of(
-            new Message(
-                type, self, memberId, 0, 0, lastIndex, List.of(), 0, true, id.value(), 0, null)));
+        List.of(RaftExtensions.notification(core.memberId(), memberId, id.value(), lastIndex)));
   }
 
   private void noteForeign(long memberId, long theirs) {
@@ -321,8 +294,8 @@ final class HistoryGuard implements MessageGuard {
   @Override
   public void replacedBy(Message message) {
     if (!HistoryId.isKnown(id.value())) {
-      if (HistoryId.isKnown(idIn(message))) {
-        id.set(idIn(message));
+      if (HistoryId.isKnown(RaftExtensions.historyIdIn(message))) {
+        id.set(RaftExtensions.historyIdIn(message));
       } else {
         id.markMissing();
       }

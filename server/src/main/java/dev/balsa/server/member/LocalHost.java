@@ -1,6 +1,7 @@
 package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.Message;
@@ -145,7 +146,7 @@ final class LocalHost implements PeerHost {
     if (services == null) {
       throw new IOException("this member is starting");
     }
-    if (HistoryId.differ(history.value(), HistoryGuard.idIn(message))) {
+    if (HistoryId.differ(history.value(), RaftExtensions.historyIdIn(message))) {
       throw new IOException("this member has another history: " + HistoryId.format(historyId()));
     }
     long applied = cluster.status().appliedIndex();
@@ -247,7 +248,7 @@ final class LocalHost implements PeerHost {
     Services self = services;
     if (self == null) {
       reply.failed(EtcdError.NO_LEADER);
-    } else if (revision == DamageMonitor.COMPARE_REVISION) {
+    } else if (revision == WireExtension.COMPARE_REVISION) {
       self.api().maintenance().damage().requestComparison();
       reply.hash(new HashKv(0, 0, revision, 0)); // only a receipt
     } else if (!hashing.compareAndSet(false, true)) {

@@ -2,17 +2,14 @@ package dev.balsa.server.member;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.command.FormatProto.Release;
-import java.util.List;
+import java.util.Optional;
 
 /** Carries a member's {@link Release} in its status for other members. */
 public final class ReleaseReport {
-
-  static final int FIELD = 1_064;
 
   /** Stands for etcd, and for the releases that report nothing. */
   private static final Release EARLY =
@@ -21,18 +18,17 @@ public final class ReleaseReport {
   private ReleaseReport() {}
 
   /** Returns a status with the report. */
-  static StatusResponse add(StatusResponse status, Release release) {
-    Field field = Field.newBuilder().addLengthDelimited(release.toByteString()).build();
-    return status.toBuilder()
-        .mergeUnknownFields(UnknownFieldSet.newBuilder().addField(FIELD, field).build())
-        .build();
+  public static StatusResponse add(StatusResponse status, Release release) {
+    StatusResponse.Builder with = status.toBuilder();
+    WireExtension.RELEASE.set(with, release.toByteString());
+    return with.build();
   }
 
   /** The release of the member that sent a status. */
   public static Release of(StatusResponse status) {
-    List<ByteString> found = status.getUnknownFields().getField(FIELD).getLengthDelimitedList();
+    Optional<ByteString> found = WireExtension.RELEASE.bytesIn(status);
     try {
-      return found.isEmpty() ? EARLY : Release.parseFrom(found.get(0));
+      return found.isEmpty() ? EARLY : Release.parseFrom(found.get());
     } catch (InvalidProtocolBufferException e) {
       return EARLY; // the safe assumption: nothing is enabled for such a member
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * that this member's data live on elsewhere. Thread-safe.
  *
  * <p>A member that needs a snapshot may have missed the alarm, or its end. So the leader marks the
- * SNAPSHOT message with {@code reject}, which older releases and etcd ignore there.
+ * SNAPSHOT message; see {@link RaftExtensions}.
  */
 public final class SnapshotGate implements PeriodicTask {
   /** The kind of the alarm that shows a refusal. */
@@ -47,7 +47,7 @@ public final class SnapshotGate implements PeriodicTask {
   synchronized boolean admits(Message snapshot) {
     Offer offer = new Offer(snapshot.from(), snapshot.term(), cluster.status().appliedIndex());
     boolean hasData = cluster.state().store().view().revision() > 1;
-    if (snapshot.reject() && hasData && !offer.equals(allowed)) {
+    if (RaftExtensions.isDisputed(snapshot) && hasData && !offer.equals(allowed)) {
       waiting = offer;
       return false;
     }

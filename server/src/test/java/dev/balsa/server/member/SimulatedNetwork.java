@@ -1,10 +1,10 @@
 package dev.balsa.server.member;
 
 import dev.balsa.api.StatusResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.Message;
 import dev.balsa.raft.MessageType;
-import dev.balsa.server.member.health.HealthField;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -210,8 +210,8 @@ final class SimulatedNetwork {
             StatusResponse status = member.status();
             var fields =
                 status.getUnknownFields().toBuilder()
-                    .clearField(ReleaseReport.FIELD)
-                    .clearField(HealthField.NUMBER);
+                    .clearField(WireExtension.RELEASE.number())
+                    .clearField(WireExtension.HEALTH.number());
             @SuppressWarnings("unchecked") // the parameter of PeerQueryService.status
             Consumer<StatusResponse> whenKnown = (Consumer<StatusResponse>) arguments[0];
             whenKnown.accept(status.toBuilder().setUnknownFields(fields.build()).build());

@@ -1,18 +1,15 @@
 package dev.balsa.server.cluster.peer;
 
-import com.google.protobuf.UnknownFieldSet;
 import dev.balsa.api.HashKVResponse;
 import dev.balsa.api.ResponseHeader;
+import dev.balsa.api.WireExtension;
 import dev.balsa.mvcc.HashKv;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 
 /** Converts a member's hash to and from the response between members. */
 final class HashCodec {
-  /** Says whether the hashed data are independent; older releases neither send nor read it. */
-  private static final int INDEPENDENT_FIELD = 1_066;
 
   private HashCodec() {}
 
@@ -26,16 +23,14 @@ final class HashCodec {
 
       @Override
       public void hash(HashKv hash, boolean independent) {
-        var field = UnknownFieldSet.Field.newBuilder().addVarint(independent ? 1 : 0).build();
-        observer.onNext(
+        HashKVResponse.Builder response =
             HashKVResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(hash.currentRevision()))
                 .setHash(hash.hash())
                 .setCompactRevision(hash.compactRevision())
-                .setHashRevision(hash.hashRevision())
-                .setUnknownFields(
-                    UnknownFieldSet.newBuilder().addField(INDEPENDENT_FIELD, field).build())
-                .build());
+                .setHashRevision(hash.hashRevision());
+        WireExtension.HASH_INDEPENDENT.set(response, independent ? 1 : 0);
+        observer.onNext(response.build());
         observer.onCompleted();
       }
 
@@ -53,11 +48,8 @@ final class HashCodec {
             response.getCompactRevision(),
             response.getHashRevision(),
             response.getHeader().getRevision());
-    List<Long> said = response.getUnknownFields().getField(INDEPENDENT_FIELD).getVarintList();
-    if (said.isEmpty()) {
-      reply.hash(hash);
-    } else {
-      reply.hash(hash, said.get(0) == 1);
-    }
+    WireExtension.HASH_INDEPENDENT
+        .varintIn(response)
+        .ifPresentOrElse(said -> reply.hash(hash, said == 1), () -> reply.hash(hash));
   }
 }

@@ -12,7 +12,7 @@
  *     KeepAlive   etcdserverpb.LeaseKeepAlive...    renews a lease for a client of a follower
  *     TimeToLive  etcdserverpb.LeaseTimeToLive...   remaining TTL of a lease
  *     HashKV      etcdserverpb.HashKV...            hash of the member's store
- *     Version     etcdserverpb.Status...            its version, and nothing else
+ *     Version     etcdserverpb.Status...            its status, release and health; or health alone
  *
  *     SendSnapshot  the leader's SNAPSHOT message -> that of the snapshot which this member has sent
  *                 in its place
@@ -30,7 +30,14 @@
  *                      balsa-process   distinguishes processes with the same data; streams only
  *                      balsa-urls      the caller's peer URLs, for members that do not know it yet
  *                      balsa-proof     HMAC of the IDs and URLs, if the caller has a join secret
+ *                      balsa-history   the caller's history ID, hexadecimal
+ *                      balsa-format    the newest cluster format that the caller supports
+ *   with a rejection   balsa-removed   the caller was removed from the cluster
+ *                      balsa-duplicate another process with the caller's ID is alive
+ *
  * </pre>
+ *
+ * <p>{@link dev.balsa.api.WireExtension} lists what Balsa adds to etcd's messages.
  *
  * <p>HTTP/1.1 clients get etcd's pages there: {@code /members}, {@code /version}.
  *

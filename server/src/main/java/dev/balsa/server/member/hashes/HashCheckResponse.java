@@ -1,7 +1,7 @@
 package dev.balsa.server.member.hashes;
 
+import dev.balsa.api.WireExtension;
 import dev.balsa.server.member.ClusterView;
-import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.HashReply;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.PeerLink;
@@ -104,7 +104,7 @@ final class HashCheckResponse {
     if (id == memberApi.cluster().memberId()) {
       memberApi.maintenance().damage().requestComparison();
     } else { // the next check shows whether the request has arrived
-      peers.hashKv(id, DamageMonitor.COMPARE_REVISION, HashReply.of(hash -> {}, error -> {}));
+      peers.hashKv(id, WireExtension.COMPARE_REVISION, HashReply.of(hash -> {}, error -> {}));
     }
   }
 }

@@ -1,10 +1,8 @@
 package dev.balsa.server.member.membership;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
 import dev.balsa.api.StatusResponse;
-import java.util.List;
+import dev.balsa.api.WireExtension;
 import java.util.Optional;
 
 /**
@@ -17,32 +15,23 @@ import java.util.Optional;
  */
 public record AutopilotReport(int voters, String waitingFor, long otherClusterId) {
 
-  private static final int VOTERS_FIELD = 1_010;
-  private static final int WAITING_FIELD = 1_011;
-  private static final int OTHER_CLUSTER_FIELD = 1_012;
-
   /** Returns a status with this report. */
   public StatusResponse addTo(StatusResponse status) {
-    ByteString text = ByteString.copyFromUtf8(waitingFor);
-    UnknownFieldSet fields =
-        UnknownFieldSet.newBuilder()
-            .addField(VOTERS_FIELD, Field.newBuilder().addVarint(voters).build())
-            .addField(WAITING_FIELD, Field.newBuilder().addLengthDelimited(text).build())
-            .addField(OTHER_CLUSTER_FIELD, Field.newBuilder().addVarint(otherClusterId).build())
-            .build();
-    return status.toBuilder().mergeUnknownFields(fields).build();
+    StatusResponse.Builder with = status.toBuilder();
+    WireExtension.AUTOPILOT_VOTERS.set(with, voters);
+    WireExtension.AUTOPILOT_WAITING_FOR.set(with, ByteString.copyFromUtf8(waitingFor));
+    WireExtension.OTHER_CLUSTER_ID.set(with, otherClusterId);
+    return with.build();
   }
 
   /** The report in a status, if it has one. */
   public static Optional<AutopilotReport> of(StatusResponse status) {
-    List<Long> voters = status.getUnknownFields().getField(VOTERS_FIELD).getVarintList();
-    List<ByteString> text =
-        status.getUnknownFields().getField(WAITING_FIELD).getLengthDelimitedList();
-    List<Long> other = status.getUnknownFields().getField(OTHER_CLUSTER_FIELD).getVarintList();
+    Optional<Long> voters = WireExtension.AUTOPILOT_VOTERS.varintIn(status);
+    Optional<ByteString> text = WireExtension.AUTOPILOT_WAITING_FOR.bytesIn(status);
+    Optional<Long> other = WireExtension.OTHER_CLUSTER_ID.varintIn(status);
     return voters.isEmpty() || text.isEmpty() || other.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new AutopilotReport(
-                voters.get(0).intValue(), text.get(0).toStringUtf8(), other.get(0)));
+            new AutopilotReport(voters.get().intValue(), text.get().toStringUtf8(), other.get()));
   }
 }

@@ -3,6 +3,7 @@ package dev.balsa.server.state.apply;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.balsa.api.WireExtension;
 import dev.balsa.server.state.command.InternalRaftRequest;
 import java.util.List;
 import java.util.Locale;
@@ -45,14 +46,14 @@ public enum CommandKind {
   CLUSTER_MEMBER_ATTR_SET(1301),
   DOWNGRADE_INFO_SET(1302),
 
-  /** Raises the {@link ClusterFormat}. The field is Balsa's own. */
-  RAISE_FORMAT(2044),
+  /** Raises the {@link ClusterFormat}. */
+  RAISE_FORMAT(WireExtension.RAISE_FORMAT.number()),
 
-  /** Changes the {@link AutopilotState}. The field is Balsa's own; see {@link AutopilotCodec}. */
-  AUTOPILOT(2045),
+  /** Changes the {@link AutopilotState}; see {@link AutopilotCodec}. */
+  AUTOPILOT(WireExtension.AUTOPILOT_UPDATE.number()),
 
-  /** Ends {@link EtcdMode}. The field is Balsa's own, and empty; etcd uses no number near it. */
-  FINISH_MOVE(2046);
+  /** Ends {@link EtcdMode}. */
+  FINISH_MOVE(WireExtension.FINISH_MOVE.number());
 
   private static final List<CommandKind> PRECEDENCE =
       List.of(

@@ -2,6 +2,7 @@ package dev.balsa.server.state.history;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import dev.balsa.api.WireExtension;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,10 +14,8 @@ import java.util.Arrays;
  */
 public final class EntryTime {
 
-  /** The highest field number whose tag takes two bytes; etcd uses none near it. */
-  private static final int FIELD = 2047;
-
-  private static final int TAG = FIELD << 3 | WireFormat.WIRETYPE_FIXED32;
+  private static final int TAG =
+      WireExtension.ENTRY_TIME.number() << 3 | WireFormat.WIRETYPE_FIXED32;
   private static final byte TAG_FIRST = (byte) ((TAG & 0x7f) | 0x80);
   private static final byte TAG_SECOND = (byte) (TAG >>> 7);
 
