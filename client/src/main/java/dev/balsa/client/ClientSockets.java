@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.api.DirectMemory;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -28,6 +29,7 @@ final class ClientSockets {
   Channel create() {
     Channel socket = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
     try {
+      DirectMemory.conserve(socket);
       open.add(socket);
       var unused = socket.closeFuture().addListener(closed -> open.remove(socket));
     } catch (OutOfMemoryError e) {

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes records into one reused buffer and writes a whole batch to the file in one call.
+ * Encodes records into one reused buffer and writes many of them to the file in one call.
  *
  * <pre>
  *   0        8                                                        multiple of 8
@@ -30,7 +30,7 @@ final class RecordWriter {
   private static final int INITIAL_BYTES = 1 << 16;
 
   /** A batch up to this size is written in one call; a larger one in several. */
-  private static final int MAX_KEPT_BYTES = 4 << 20;
+  private static final int MAX_BYTES = 256 << 10;
 
   private static final byte[] NOTHING = {};
 
@@ -42,7 +42,7 @@ final class RecordWriter {
   /** A frame up to those bytes: an array takes single bytes faster than a buffer. */
   private final ProtoWriter frame = new ProtoWriter(new byte[128]);
 
-  private ByteBuffer buffer = allocate(INITIAL_BYTES);
+  private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
   private DiskFile file;
   private long position;
   private long writtenBytes;
@@ -113,9 +113,7 @@ final class RecordWriter {
       position += length;
       writtenBytes += length;
     }
-    if (buffer.capacity() > MAX_KEPT_BYTES) {
-      buffer = allocate(INITIAL_BYTES);
-    }
+
     buffer.clear();
   }
 
@@ -148,33 +146,31 @@ final class RecordWriter {
   }
 
   private void endFrame(byte[] body, int padding) throws IOException {
-    reserve((long) frame.length() + body.length + padding, body.length);
     if (body.length > 0) {
-      buffer.put(frame.array(), 0, frame.length()).put(body);
+      if ((long) frame.length() + body.length + padding > Integer.MAX_VALUE - 8) {
+        throw new IllegalArgumentException("a record of " + body.length + " bytes is too long");
+      }
+      put(frame.array(), frame.length());
+      put(body, body.length);
       frame.reset();
     }
     frame.zeros(padding);
-    buffer.put(frame.array(), 0, frame.length());
+    put(frame.array(), frame.length());
   }
 
-  private void reserve(long bytes, int dataLength) throws IOException {
-    if (bytes <= buffer.remaining()) {
-      return;
+  /** The buffer does not grow with a record, because direct memory may be scarce. */
+  private void put(byte[] bytes, int length) throws IOException {
+    int at = 0;
+    while (length - at > buffer.remaining()) {
+      if (buffer.capacity() < MAX_BYTES) {
+        buffer = ByteBuffer.allocateDirect(MAX_BYTES).put(buffer.flip());
+      } else {
+        int part = buffer.remaining();
+        buffer.put(bytes, at, part);
+        at += part;
+        flush();
+      }
     }
-    if (buffer.position() + bytes > MAX_KEPT_BYTES) {
-      flush();
-    }
-    long needed = buffer.position() + bytes;
-    if (needed > Integer.MAX_VALUE - 8) {
-      throw new IllegalArgumentException("a record of " + dataLength + " bytes is too long");
-    }
-    if (needed > buffer.capacity()) {
-      long capacity = Math.max(needed, Math.min(2L * buffer.capacity(), MAX_KEPT_BYTES));
-      buffer = allocate((int) capacity).put(buffer.flip());
-    }
-  }
-
-  private static ByteBuffer allocate(int bytes) {
-    return ByteBuffer.allocateDirect(bytes);
+    buffer.put(bytes, at, length - at);
   }
 }

@@ -56,6 +56,9 @@ public final class WatchHub {
   /** The heap size of the changes that were published since lagging watchers were last served. */
   private long missedBytes;
 
+  /** The streams that have watchers. */
+  private int watchingStreams;
+
   private long streamsOpened;
   private long eventsSent;
 
@@ -283,11 +286,14 @@ public final class WatchHub {
     return reports;
   }
 
-  /** Returns the bytes of the Java heap that streams and watchers take, without their events. */
+  /**
+   * Returns the bytes of the Java heap that watchers and their streams take, without their events.
+   * Streams without watchers are left to the transport, which has to limit them.
+   */
   public long heapBytes() {
     return registry.index.heapBytes()
         + registry.watchers() * WATCHER_BYTES
-        + (long) streams.size() * STREAM_BYTES;
+        + (long) watchingStreams * STREAM_BYTES;
   }
 
   PreviousValueReader reader() {
@@ -307,6 +313,7 @@ public final class WatchHub {
   }
 
   void register(Watcher watcher, long startRevision) {
+    watchingStreams += watcher.stream.watchers() == 1 ? 1 : 0;
     registry.register(watcher, startRevision, revision);
     if (watcher.state == Watcher.LAGGING) {
       enqueue(watcher.stream);
@@ -314,6 +321,7 @@ public final class WatchHub {
   }
 
   void unregister(Watcher watcher) {
+    watchingStreams -= watcher.stream.watchers() == 0 ? 1 : 0;
     registry.remove(watcher);
   }
 

@@ -19,6 +19,9 @@ final class ChannelFile implements DiskFile {
    */
   private static final int ZERO_BYTES_AT_ONCE = 1 << 12;
 
+  /** The JDK copies a heap buffer into a direct one of its size, which the thread then keeps. */
+  private static final int HEAP_BYTES_AT_ONCE = 128 << 10;
+
   private final FileChannel channel;
   private final Object key;
   private final LockedFiles locked;
@@ -63,11 +66,12 @@ final class ChannelFile implements DiskFile {
 
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
+    int start = target.position();
     int total = 0;
     while (target.hasRemaining()) {
       int count;
       try {
-        count = channel.read(target, position + total);
+        count = channel.read(piece(target), position + total);
       } catch (IOException e) {
         throw FileFailures.ofRead(path, position + total, e);
       }
@@ -75,17 +79,19 @@ final class ChannelFile implements DiskFile {
         break;
       }
       total += count;
+      target.position(start + total);
     }
     return total;
   }
 
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
+    int start = source.position();
     long at = position;
     while (source.hasRemaining()) {
       int count;
       try {
-        count = channel.write(source, at);
+        count = channel.write(piece(source), at);
       } catch (IOException e) {
         throw FileFailures.of("write", path, e);
       }
@@ -93,7 +99,14 @@ final class ChannelFile implements DiskFile {
         throw new EOFException(path + ": write made no progress at byte " + at);
       }
       at += count;
+      source.position(start + (int) (at - position));
     }
+  }
+
+  private static ByteBuffer piece(ByteBuffer buffer) {
+    return buffer.isDirect() || buffer.remaining() <= HEAP_BYTES_AT_ONCE
+        ? buffer
+        : buffer.slice(buffer.position(), HEAP_BYTES_AT_ONCE);
   }
 
   @Override

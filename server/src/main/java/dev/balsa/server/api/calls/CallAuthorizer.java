@@ -25,7 +25,7 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
   }
 
   /** Checks against this member's state: null if the call is permitted. */
-  EtcdError refusal(Credentials credentials, Authority.AccessRule rule) {
+  public EtcdError refusal(Credentials credentials, Authority.AccessRule rule) {
     return authority.check(credentials, rule);
   }
 
@@ -82,7 +82,7 @@ public record CallAuthorizer(ClusterView cluster, ReadApi reads, Authority autho
   }
 
   /** Whether the token was issued by a log entry that this member has not applied yet. */
-  boolean isBehind(Credentials credentials) {
+  public boolean isBehind(Credentials credentials) {
     long index = authority.knownFrom(credentials);
     return index != 0 && index > cluster.status().appliedIndex();
   }

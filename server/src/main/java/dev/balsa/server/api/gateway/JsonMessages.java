@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Converts between protobuf messages and JSON, by etcd's rules. */
-final class JsonMessages {
+public final class JsonMessages {
 
   private static final char[] MARKUP = {'<', '>', '&', '\u2028', '\u2029'};
 
@@ -82,7 +82,7 @@ final class JsonMessages {
   }
 
   /** The JSON of an error. */
-  static String error(Status status) {
+  public static String error(Status status) {
     String text = status.getDescription();
     return "{\"code\":"
         + status.getCode().value()
@@ -114,7 +114,7 @@ final class JsonMessages {
   }
 
   /** The HTTP status for a gRPC status code. */
-  static int httpStatus(Status.Code code) {
+  public static int httpStatus(Status.Code code) {
     return switch (code) {
       case OK -> 200;
       case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;

@@ -3,6 +3,7 @@ package dev.balsa.server.api.services;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.ApiSettings;
+import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.CallObservers;
 import dev.balsa.server.api.calls.CallPolicy;
 import dev.balsa.server.api.calls.MethodBinder;
@@ -39,6 +40,7 @@ public final class ApiServices {
   private final ApiSettings settings;
   private final UsageMeter usage;
   private final PiecewiseResponses piecewise;
+  private final CallAuthorizer authorizer;
   private final Predicate<Runnable> background;
   private final List<ServerServiceDefinition> services;
   private final UnknownMethods unknownMethods;
@@ -65,6 +67,7 @@ public final class ApiServices {
     ApiContext context = new ApiContext(memberApi, settings, metrics, clock, observers);
     this.usage = context.usage();
     this.piecewise = context.piecewise();
+    this.authorizer = context.authorizer();
     this.settings = settings;
     this.streams = new OpenStreams(memberApi.cluster());
     MethodBinder binder = new MethodBinder(context, streams);
@@ -95,6 +98,11 @@ public final class ApiServices {
   /** The cost of the calls of the last seconds. */
   public UsageMeter usage() {
     return usage;
+  }
+
+  /** Checks the credentials of callers. */
+  public CallAuthorizer authorizer() {
+    return authorizer;
   }
 
   /** The services. */

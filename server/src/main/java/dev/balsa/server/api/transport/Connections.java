@@ -1,13 +1,59 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.platform.env.ConnectionLimit;
 import dev.balsa.server.platform.tls.RejectedConnections;
 
-/** Admits the connections of a client port, and logs those that it rejects. Thread-safe. */
+/**
+ * Admits the connections of a client port, shares memory among them, and logs those that it
+ * rejects. Thread-safe.
+ */
 final class Connections {
+  /** One connection can then send all the writes that may be in progress at once. */
+  private static final int USERS_HEAP_DIVISOR = 3;
+
+  private static final int ANONYMOUS_HEAP_DIVISOR = 32;
+
+  /** Room for a request with a token that this member cannot verify yet. */
+  private static final int MIN_ANONYMOUS_BYTES = 4 << 20;
+
+  /** An idle connection takes about a third of this. */
+  private static final int HEAP_BYTES_PER_CONNECTION = 32 << 10;
 
   private final RejectedConnections rejected = new RejectedConnections("client");
-  private final ConnectionLimit limit = ConnectionLimit.forClients();
+  private final ConnectionLimit limit;
+  private final CallAuthorizer authorizer;
+  private final MemoryPool userMemory;
+  private final MemoryPool anonymousMemory;
+
+  /**
+   * @param authorizer null if the port takes no credentials
+   */
+  Connections(CallAuthorizer authorizer) {
+    this(authorizer, Runtime.getRuntime().maxMemory());
+  }
+
+  Connections(CallAuthorizer authorizer, long heapBytes) {
+    this.authorizer = authorizer;
+    limit =
+        ConnectionLimit.forClients(
+            (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_CONNECTION));
+    userMemory = new MemoryPool(heapBytes / USERS_HEAP_DIVISOR);
+    anonymousMemory =
+        new MemoryPool(Math.max(MIN_ANONYMOUS_BYTES, heapBytes / ANONYMOUS_HEAP_DIVISOR));
+  }
+
+  CallAuthorizer authorizer() {
+    return authorizer;
+  }
+
+  MemoryPool userMemory() {
+    return userMemory;
+  }
+
+  MemoryPool anonymousMemory() {
+    return anonymousMemory;
+  }
 
   /**
    * Counts a new connection; false if it has to be closed at once. {@link #release} must follow in

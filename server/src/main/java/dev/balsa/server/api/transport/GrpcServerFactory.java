@@ -1,5 +1,6 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.api.DirectMemory;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
@@ -57,10 +58,11 @@ final class GrpcServerFactory {
   private final EventLoops loops;
   private final Optional<Executor> calls;
   private final Http1Settings http;
-  private final Connections connections = new Connections();
+  private final Connections connections;
   private final UnreadResponseLimit.Total unread;
   private final FastMethodRegistry shortMethods;
-  private final SpareBuffers spares = new SpareBuffers(Runtime.getRuntime().maxMemory());
+  private final SpareBuffers spares =
+      new SpareBuffers(DirectMemory.isScarce() ? 0 : Runtime.getRuntime().maxMemory());
 
   /**
    * @param pages null to serve only gRPC
@@ -79,6 +81,7 @@ final class GrpcServerFactory {
     this.loops = loops;
     this.calls = calls;
     this.unread = unread;
+    this.connections = new Connections(api.authorizer());
     this.shortMethods =
         calls.isPresent()
             ? null

@@ -98,7 +98,7 @@ final class Http2Pages extends Http2FrameListenerDecorator {
   }
 
   /** Whether the request is a gRPC call. */
-  private boolean isGrpc(Http2Headers headers) {
+  static boolean isGrpc(Http2Headers headers) {
     CharSequence type = headers.get(HttpHeaderNames.CONTENT_TYPE);
     return type instanceof AsciiString ascii
         ? ascii.startsWith(GRPC_TYPE)

@@ -1,10 +1,12 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.gateway.JsonMessages;
 import dev.balsa.server.api.pages.HttpQuery;
 import dev.balsa.server.api.pages.HttpRequestIn;
 import dev.balsa.server.api.pages.PageResponse;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -18,6 +20,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -108,8 +111,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         connection);
   }
 
+  /** The client has to read earlier responses first, or they would pile up here. */
   private void answerNext(ChannelHandlerContext ctx) {
-    if (answering) {
+    if (answering || (!waiting.isEmpty() && !ctx.channel().isWritable())) {
+      if (!answering) {
+        timeouts.mayClose();
+        ctx.channel().config().setAutoRead(false);
+      }
       return;
     }
     HttpRequestIn next = waiting.poll();
@@ -119,10 +127,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       return;
     }
     answering = true;
+    timeouts.requestArrived();
     PageResponse atOnce = http.answerAtOnce(next, security);
     if (atOnce != null) {
       finish(ctx, atOnce, atOnce.isError() ? next.ungranted() : next);
     } else if (http.gateway() != null && http.ownsPath(next.query().path())) {
+      ctx.channel().config().setAutoRead(true);
       exchange =
           new GatewayExchange(
               ctx,
@@ -157,7 +167,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     answerNext(ctx);
   }
 
-  private void send(ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
+  private static FullHttpResponse responseOf(PageResponse answer) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,
@@ -172,6 +182,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       response.headers().set(HttpHeaderNames.ALLOW, answer.allow());
     }
     answer.headers().forEach(response.headers()::set);
+    return response;
+  }
+
+  private void send(ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
+    FullHttpResponse response = responseOf(answer);
     if (answer.headers().isEmpty()) {
       request.grantOrigin(response.headers());
     }
@@ -191,8 +206,28 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     if (exchange != null && ctx.channel().isWritable()) {
       exchange.writable();
+    } else if (!waiting.isEmpty()) {
+      answerNext(ctx);
     }
     ctx.fireChannelWritabilityChanged();
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (!(event instanceof HttpAdmission.Refused refused)) {
+      ctx.fireUserEventTriggered(event);
+    } else if (answering || !waiting.isEmpty()) {
+      forceClose(ctx); // the client would take the refusal for the response to an earlier request
+    } else {
+      Status status = refused.error().status();
+      byte[] json = JsonMessages.error(status).getBytes(StandardCharsets.UTF_8);
+      FullHttpResponse response =
+          responseOf(
+              new PageResponse(
+                  JsonMessages.httpStatus(status.getCode()), PageResponse.JSON, json, null));
+      response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+      ctx.writeAndFlush(response);
+    }
   }
 
   @Override

@@ -51,7 +51,10 @@ public final class HttpPort implements AutoCloseable {
   public static HttpPort forMonitoring(List<Listener> listeners, TlsServer tls, HttpPages pages)
       throws IOException {
     return open(
-        listeners, tls, new Http1Settings(pages, null, HttpPolicy.DEFAULT, MAX_PROBE_BODY_BYTES));
+        listeners,
+        tls,
+        new Http1Settings(pages, null, HttpPolicy.DEFAULT, MAX_PROBE_BODY_BYTES),
+        new Connections(null));
   }
 
   /**
@@ -64,15 +67,19 @@ public final class HttpPort implements AutoCloseable {
       List<Listener> listeners, ListenSettings template, ApiServices api, HttpPages pages)
       throws IOException {
     return open(
-        listeners, template.tls(), Http1Settings.of(HttpPolicy.of(template.config()), api, pages));
+        listeners,
+        template.tls(),
+        Http1Settings.of(HttpPolicy.of(template.config()), api, pages),
+        new Connections(api.authorizer()));
   }
 
-  private static HttpPort open(List<Listener> listeners, TlsServer tls, Http1Settings http)
+  private static HttpPort open(
+      List<Listener> listeners, TlsServer tls, Http1Settings http, Connections count)
       throws IOException {
     SocketFiles.clear(Listener.addresses(listeners));
     HttpPort port = new HttpPort(listeners);
     try {
-      port.bind(tls, http);
+      port.bind(tls, http, count);
       return port;
     } catch (IOException | RuntimeException | Error e) {
       HeapProbe.awaitRoomAfter(e);
@@ -81,8 +88,8 @@ public final class HttpPort implements AutoCloseable {
     }
   }
 
-  private void bind(TlsServer tls, Http1Settings http) throws IOException {
-    Connections count = new Connections();
+  private void bind(TlsServer tls, Http1Settings http, Connections count) throws IOException {
+
     for (Listener listener : listeners) {
       PortRules rules =
           new PortRules(

@@ -32,6 +32,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           Http2Pages.attach(grpcHandler, rules, security);
           MalformedRequestFilter.attach(grpcHandler);
           GrpcFastPath.open(grpcHandler, rules.fastMethods(), known);
+          StreamAdmission.attach(
+              grpcHandler, new ConnectionMemory(rules.connections(), security.caller()));
           return grpc.newHandler(grpcHandler);
         });
   }

@@ -218,10 +218,13 @@ final class PortSniffer extends ByteToMessageDecoder {
       pipeline.removeLast(); // gRPC's buffer, which waits for a handshake that will not happen
     }
     HttpTimeouts timeouts = new HttpTimeouts();
+    HttpAdmission admission =
+        new HttpAdmission(new ConnectionMemory(rules.connections(), security.caller()));
     pipeline.addLast(
         timeouts,
+        admission,
         HttpCodecFactory.create(),
-        new RequestAggregator(rules.http().maxBodyBytes()),
+        new RequestAggregator(rules.http().maxBodyBytes(), admission),
         new HttpConnection(rules.http(), timeouts, security));
     pipeline.remove(this);
   }

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 
 /**
@@ -17,10 +18,12 @@ import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
  */
 final class RequestAggregator extends HttpObjectAggregator {
 
+  private final HttpAdmission admission;
   private boolean refused;
 
-  RequestAggregator(int maxBodyBytes) {
+  RequestAggregator(int maxBodyBytes, HttpAdmission admission) {
     super(maxBodyBytes, true);
+    this.admission = admission;
   }
 
   /** Discards what follows a refused request; Netty would read its body as requests. */
@@ -28,9 +31,15 @@ final class RequestAggregator extends HttpObjectAggregator {
   public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
     if (refused) {
       ReferenceCountUtil.release(message);
-    } else {
-      super.channelRead(ctx, message);
+      return;
     }
+    if (message instanceof HttpMessage head) {
+      admission.identify(head.headers());
+    }
+    if (message instanceof LastHttpContent) {
+      admission.requestArrived();
+    }
+    super.channelRead(ctx, message);
   }
 
   @Override

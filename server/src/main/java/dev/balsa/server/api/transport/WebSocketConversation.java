@@ -33,12 +33,15 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
 
   private final ChannelHandlerContext connection;
   private final Attributes attributes;
+  private final HttpAdmission admission;
   private GatewayCall call;
 
   /** Whether a message has begun and is not complete. */
   private boolean inMessage;
 
-  WebSocketConversation(ChannelHandlerContext connection, Attributes attributes) {
+  WebSocketConversation(
+      ChannelHandlerContext connection, Attributes attributes, HttpAdmission admission) {
+    this.admission = admission;
     this.connection = connection;
     this.attributes = attributes;
   }
@@ -50,6 +53,11 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
+    if (frame instanceof PingWebSocketFrame || frame instanceof PongWebSocketFrame) {
+      admission.controlFrameArrived(frame.content().readableBytes());
+    } else {
+      admission.requestArrived();
+    }
     if (frame instanceof TextWebSocketFrame text) {
       if (call != null) {
         call.message(text.text());
@@ -62,12 +70,25 @@ final class WebSocketConversation extends SimpleChannelInboundHandler<WebSocketF
         call.message(text);
       }
     } else if (frame instanceof PingWebSocketFrame ping) {
-      ctx.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
+      if (isReady()) {
+        ctx.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
+      }
     } else if (!(frame instanceof PongWebSocketFrame)) {
       closeWith(
           frame instanceof CloseWebSocketFrame
               ? WebSocketCloseStatus.NORMAL_CLOSURE
               : WebSocketCloseStatus.INVALID_MESSAGE_TYPE);
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof HttpAdmission.Refused refused) {
+      closeWith(
+          new WebSocketCloseStatus(
+              WebSocketCloseStatus.TRY_AGAIN_LATER.code(), refused.error().text()));
+    } else {
+      ctx.fireUserEventTriggered(event);
     }
   }
 

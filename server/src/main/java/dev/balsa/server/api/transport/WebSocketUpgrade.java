@@ -64,9 +64,17 @@ final class WebSocketUpgrade {
       timeouts.answered(from);
       return;
     }
+    HttpAdmission admission = from.pipeline().get(HttpAdmission.class);
+    if (token) {
+      admission.identify(
+          request
+              .headers()
+              .copy()
+              .set(HttpHeaderNames.AUTHORIZATION, headers.get("authorization")));
+    }
     handshaker.handshake(from.channel(), request);
     WebSocketConversation conversation =
-        new WebSocketConversation(from, security.httpAttributes(from.channel()));
+        new WebSocketConversation(from, security.httpAttributes(from.channel()), admission);
     from.pipeline().addLast(new WebSocketFrameAggregator(http.maxBodyBytes()), conversation);
     from.pipeline().remove(timeouts);
     conversation.start(http.gateway(), path, headers);

@@ -62,8 +62,8 @@ public final class ConnectionLimit {
   }
 
   /** Returns the limit of a port for clients or for monitoring. */
-  public static ConnectionLimit forClients() {
-    return ofThisProcess(MIN_OF_CLIENTS, Integer.MAX_VALUE);
+  public static ConnectionLimit forClients(int max) {
+    return ofThisProcess(MIN_OF_CLIENTS, max);
   }
 
   /** Returns the limit of a peer port. */
@@ -100,7 +100,7 @@ public final class ConnectionLimit {
           "limit",
           admitted,
           "advice",
-          "find the client that leaks them, or raise the limit of open files (ulimit -n)");
+          "find the client that leaks them, or raise the limit of open files (ulimit -n) or the heap");
     }
     return false;
   }

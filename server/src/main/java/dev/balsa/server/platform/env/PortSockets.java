@@ -1,5 +1,6 @@
 package dev.balsa.server.platform.env;
 
+import dev.balsa.api.DirectMemory;
 import dev.balsa.server.platform.errors.Causes;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Server;
@@ -63,6 +64,7 @@ public final class PortSockets {
     return () -> {
       Channel connection = factory.newChannel();
       try {
+        DirectMemory.conserve(connection);
         add(connection);
       } catch (OutOfMemoryError e) {
         connection.unsafe().closeForcibly();
@@ -138,6 +140,7 @@ public final class PortSockets {
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       Channel connection = (Channel) accepted;
       try {
+        DirectMemory.conserve(connection);
         add(connection);
       } catch (OutOfMemoryError e) { // no event loop has it yet, so its client would wait for ever
         connection.unsafe().closeForcibly();

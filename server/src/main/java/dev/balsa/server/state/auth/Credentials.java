@@ -27,15 +27,19 @@ public record Credentials(String token, String commonName) {
 
   /** Reads the credentials of a call from its metadata and its connection. */
   public static Credentials of(Metadata headers, Attributes connection) {
-    String token = headers.get(TOKEN);
-    if (token == null) {
-      token = headers.get(AUTHORIZATION);
-      if (token != null && token.startsWith(BEARER)) {
-        token = token.substring(BEARER.length());
-      }
-    }
+    String token = tokenOf(headers.get(TOKEN), headers.get(AUTHORIZATION));
     String commonName = connection.get(PeerCertificate.COMMON_NAME);
     return token == null && commonName == null ? NONE : new Credentials(token, commonName);
+  }
+
+  /** The token in the values of the two headers that may carry it; null if both are null. */
+  public static String tokenOf(String token, String authorization) {
+    if (token != null || authorization == null) {
+      return token;
+    }
+    return authorization.startsWith(BEARER)
+        ? authorization.substring(BEARER.length())
+        : authorization;
   }
 
   /** Omits secrets. */

@@ -117,7 +117,7 @@ class LostAnswerTest {
             true,
             null,
             null,
-            new Connections(),
+            new Connections(null),
             UnreadResponseLimit.Total.forThisJvm(),
             new FastMethodRegistry(List.of(service), Optional.empty(), 1 << 20),
             new SpareBuffers(0));

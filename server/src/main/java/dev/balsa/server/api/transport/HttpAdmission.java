@@ -1,0 +1,81 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.Credentials;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
+
+/**
+ * Counts what has arrived of an HTTP/1.1 request or a WebSocket message in the {@link
+ * ConnectionMemory}. It stands before the decoders, which report the end of each request. For the
+ * connection's event loop.
+ */
+final class HttpAdmission extends ChannelInboundHandlerAdapter {
+  /** The event for the handlers behind this one when a request has no room. */
+  record Refused(EtcdError error) {}
+
+  /** The header of a masked control frame (RFC 6455, section 5.2). */
+  private static final int CONTROL_HEADER_BYTES = 6;
+
+  private final ConnectionMemory memory;
+  private long arrivedBytes;
+  private long heldBytes;
+
+  /** What follows is dropped. Closing at once would keep the client from reading the reason. */
+  private boolean refused;
+
+  HttpAdmission(ConnectionMemory memory) {
+    this.memory = memory;
+  }
+
+  /** Checks the credentials of a request whose headers have arrived. */
+  void identify(HttpHeaders headers) {
+    memory.identify(
+        Credentials.tokenOf(
+            headers.get("grpc-metadata-token"), headers.get(HttpHeaderNames.AUTHORIZATION)));
+  }
+
+  /** A request is complete. */
+  void requestArrived() {
+    memory.release(heldBytes);
+    heldBytes = 0;
+    arrivedBytes = 0;
+  }
+
+  /** A WebSocket ping or pong is complete; it may stand between the fragments of a message. */
+  void controlFrameArrived(int payloadBytes) {
+    arrivedBytes = Math.max(0, arrivedBytes - CONTROL_HEADER_BYTES - payloadBytes);
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    ByteBuf read = (ByteBuf) message;
+    try {
+      if (refused) {
+        return;
+      }
+      arrivedBytes += read.readableBytes();
+      ctx.fireChannelRead(Unpooled.copiedBuffer(read)); // the decoders would keep direct memory
+    } finally {
+      read.release();
+    }
+    if (arrivedBytes <= heldBytes || ctx.isRemoved()) {
+      return;
+    }
+    if (memory.tryHold(arrivedBytes - heldBytes)) {
+      heldBytes = arrivedBytes;
+    } else {
+      refused = true;
+      ctx.fireUserEventTriggered(new Refused(memory.refusal()));
+    }
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    requestArrived();
+  }
+}

@@ -1,0 +1,204 @@
+package dev.balsa.server.api.transport;
+
+import dev.balsa.server.platform.errors.EtcdError;
+import dev.balsa.server.state.auth.Credentials;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Connection;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Counts every HTTP/2 stream, and what has arrived of its request, in the {@link ConnectionMemory},
+ * and refuses a stream that has no room. It is the first listener for a connection's frames, so it
+ * covers all methods and pages, and a refused request has no effect. For the connection's event
+ * loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a channel that fails closes, and that is noticed
+final class StreamAdmission extends Http2FrameListenerDecorator {
+  /** The objects of a stream and its call, without the headers. */
+  private static final int STREAM_BYTES = 1_500;
+
+  private static final AsciiString TOKEN = AsciiString.cached("token");
+  private static final AsciiString HTTP_TOKEN = AsciiString.cached("grpc-metadata-token");
+  private static final AsciiString WATCH = AsciiString.cached("/etcdserverpb.Watch/Watch");
+  private static final AsciiString KEEP_ALIVE =
+      AsciiString.cached("/etcdserverpb.Lease/LeaseKeepAlive");
+  private static final AsciiString LOG_IN = AsciiString.cached("/etcdserverpb.Auth/Authenticate");
+
+  private final GrpcHttp2ConnectionHandler handler;
+  private final Http2Connection connection;
+  private final ConnectionMemory memory;
+  private final Http2Connection.PropertyKey key;
+
+  private StreamAdmission(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory) {
+    super(handler.decoder().frameListener());
+    this.handler = handler;
+    this.connection = handler.connection();
+    this.memory = memory;
+    this.key = connection.newKey();
+  }
+
+  /** Adds the admission in front of the present frame listeners. */
+  static void attach(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory) {
+    StreamAdmission admission = new StreamAdmission(handler, memory);
+    handler.decoder().frameListener(admission);
+    handler.connection().addListener(admission.new Ends());
+  }
+
+  @Override
+  public void onHeadersRead(
+      ChannelHandlerContext ctx,
+      int streamId,
+      Http2Headers headers,
+      int streamDependency,
+      short weight,
+      boolean exclusive,
+      int padding,
+      boolean end)
+      throws Http2Exception {
+    Http2Stream stream = connection.stream(streamId);
+    if (stream.getProperty(key) == null) {
+      if (memory.isAnonymous()) {
+        memory.identify(tokenOf(headers));
+      }
+      Held held = new Held(headers);
+      if (!memory.tryHold(held.streamBytes)) {
+        refuse(ctx, stream, headers);
+        return;
+      }
+      stream.setProperty(key, held);
+    }
+    super.onHeadersRead(ctx, streamId, headers, streamDependency, weight, exclusive, padding, end);
+  }
+
+  private static String tokenOf(Http2Headers headers) {
+    CharSequence token = headers.get(Http2Pages.isGrpc(headers) ? TOKEN : HTTP_TOKEN);
+    return Credentials.tokenOf(
+        Objects.toString(token, null),
+        Objects.toString(headers.get(HttpHeaderNames.AUTHORIZATION), null));
+  }
+
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean end)
+      throws Http2Exception {
+    Http2Stream stream = connection.stream(streamId);
+    Held held = stream.getProperty(key);
+    int frameBytes = data.readableBytes();
+    if (held == null) {
+      return frameBytes + padding;
+    }
+    long bytes;
+    if (end && !memory.isAnonymous()) {
+      bytes = 0; // an anonymous request is counted until it is answered
+    } else if (held.takesManyMessages()) {
+      // Messages that the handler has not asked for yet are withheld from the window.
+      int withheld = connection.local().flowController().unconsumedBytes(stream);
+      bytes = Math.max(held.skipMessages(data), withheld - frameBytes - padding);
+    } else {
+      bytes = held.requestBytes + frameBytes;
+    }
+    if (bytes < held.requestBytes) {
+      memory.release(held.requestBytes - bytes);
+    } else if (bytes > held.requestBytes && !memory.tryHold(bytes - held.requestBytes)) {
+      refuse(ctx, stream, held.headers);
+      super.onRstStreamRead(ctx, streamId, Http2Error.CANCEL.code()); // to drop what has arrived
+      return frameBytes + padding;
+    }
+    held.requestBytes = bytes;
+    return super.onDataRead(ctx, streamId, data, padding, end);
+  }
+
+  private void refuse(ChannelHandlerContext ctx, Http2Stream stream, Http2Headers request) {
+    Http2Error code = Http2Error.ENHANCE_YOUR_CALM;
+    if (!stream.isHeadersSent() && Http2Pages.isGrpc(request)) {
+      EtcdError error =
+          LOG_IN.contentEquals(request.path())
+              ? EtcdError.REQUEST_TOO_MANY_REQUESTS
+              : memory.refusal();
+      Http2Headers response =
+          new DefaultHttp2Headers()
+              .status("200")
+              .set(HttpHeaderNames.CONTENT_TYPE, "application/grpc")
+              .setInt("grpc-status", error.status().getCode().value())
+              .set("grpc-message", error.text());
+      handler.encoder().writeHeaders(ctx, stream.id(), response, 0, true, ctx.newPromise());
+      code = Http2Error.NO_ERROR; // asks the client to stop sending (RFC 9113, section 8.1)
+    }
+    release(stream);
+    handler.resetStream(ctx, stream.id(), code.code(), ctx.newPromise());
+  }
+
+  private void release(Http2Stream stream) {
+    Held held = stream.removeProperty(key);
+    if (held != null) {
+      memory.release(held.streamBytes + held.requestBytes);
+    }
+  }
+
+  /** What one stream holds. */
+  private static final class Held {
+    final Http2Headers headers;
+    final long streamBytes;
+    long requestBytes;
+
+    /** The bytes that have arrived of the current message, with its prefix. */
+    private long arrived;
+
+    /** The length in that prefix. */
+    private long length;
+
+    Held(Http2Headers headers) {
+      this.headers = headers;
+      long bytes = STREAM_BYTES;
+      for (Map.Entry<CharSequence, CharSequence> header : headers) {
+        bytes += header.getKey().length() + header.getValue().length();
+      }
+      streamBytes = bytes;
+    }
+
+    boolean takesManyMessages() {
+      return WATCH.contentEquals(headers.path()) || KEEP_ALIVE.contentEquals(headers.path());
+    }
+
+    /** Follows the messages through a frame, and returns the bytes of the unfinished one. */
+    long skipMessages(ByteBuf frame) {
+      int at = frame.readerIndex();
+      while (at < frame.writerIndex()) {
+        int step = 1;
+        if (arrived >= GrpcFastPath.PREFIX_BYTES) {
+          step =
+              (int)
+                  Math.min(frame.writerIndex() - at, GrpcFastPath.PREFIX_BYTES + length - arrived);
+        } else if (arrived > 0) {
+          length = length << Byte.SIZE | frame.getUnsignedByte(at);
+        }
+        at += step;
+        arrived += step;
+        if (arrived == GrpcFastPath.PREFIX_BYTES + length) {
+          arrived = 0;
+          length = 0;
+        }
+      }
+      return arrived;
+    }
+  }
+
+  private final class Ends extends Http2ConnectionAdapter {
+    @Override
+    public void onStreamClosed(Http2Stream stream) {
+      release(stream);
+    }
+  }
+}
