@@ -72,6 +72,7 @@ final class Endpoint {
   private volatile long requestsSinceNanos;
 
   private volatile boolean penalized;
+  private volatile boolean leaderless;
   private volatile long penaltyEndNanos;
   private volatile boolean near;
   private volatile boolean elsewhere;
@@ -117,6 +118,11 @@ final class Endpoint {
   /** Why the server is not connected, as far as known. */
   ConnectionError connectionError() {
     return connectionError;
+  }
+
+  /** Whether the server knew no leader when it was last asked. */
+  boolean isLeaderless() {
+    return leaderless;
   }
 
   boolean isPenalized() {
@@ -395,7 +401,8 @@ final class Endpoint {
       replaceConnection(suspect, true);
     }
     responseReceived();
-    if (response != null && response.getLeader() == 0) {
+    leaderless = response != null && response.getLeader() == 0;
+    if (leaderless) {
       startPenalty();
     } else if (isPenaltyOver(environment.nanoTime())) {
       penalized = false;

@@ -1,17 +1,20 @@
 package dev.balsa.client;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -193,6 +196,23 @@ final class EndpointPool {
       cause = cause == null ? its.cause() : cause;
     }
     return new ConnectionError(String.join("; ", texts), cause);
+  }
+
+  /** Describes the cluster if it seems to have no quorum; otherwise empty. */
+  Optional<String> missingQuorum() {
+    Optional<String> known = settings.local().flatMap(local -> local.missingQuorum(Duration.ZERO));
+    List<Endpoint> connected = ready();
+    if (known.isPresent()
+        || connected.isEmpty()
+        || !connected.stream().allMatch(Endpoint::isLeaderless)) {
+      return known;
+    }
+    return Optional.of(
+        Arrays.stream(all)
+            .map(
+                each ->
+                    each.name() + (connected.contains(each) ? " has no leader" : " is unreachable"))
+            .collect(Collectors.joining(", ", "no quorum: ", "")));
   }
 
   int size() {

@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,14 @@ public interface LocalChannelFactory extends ChannelFactory {
 
   /** Returns the current outage; empty while the server is running. Does not block. */
   Optional<Outage> outage();
+
+  /**
+   * Says which members are missing if the running server has had no quorum for this long; otherwise
+   * empty. Does not block.
+   */
+  default Optional<String> missingQuorum(Duration forAtLeast) {
+    return Optional.empty();
+  }
 
   /** Whether {@link #builderFor} connects to this endpoint; if not, the client uses TCP. */
   boolean handles(String endpoint);

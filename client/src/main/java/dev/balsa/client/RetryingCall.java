@@ -222,7 +222,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       return;
     }
     long leftNanos = endNanos - calls.nanoTime();
-    UnavailableException outage = calls.permanentOutage();
+    UnavailableException outage = calls.refusal(request, safety, timeoutNanos);
     if (calls.isClosed()) {
       fail(new ClientClosedException("the client is closed", failure));
     } else if (outage != null) {
@@ -280,12 +280,16 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
               "request timed out; no server could be reached: " + reason.text(), reason.cause()));
       return;
     }
-    String text = "request timed out; the last attempt: " + failure.getMessage();
+    String text = "request timed out; the last attempt: " + withCause(failure.getMessage());
     if (failure instanceof RetryLaterException) {
       fail(new RetryLaterException(text, failure.reason()));
     } else {
       fail(new UnavailableException(text, failure.reason()));
     }
+  }
+
+  private String withCause(String message) {
+    return calls.endpoints().missingQuorum().map(cause -> message + "; " + cause).orElse(message);
   }
 
   private void fail(RuntimeException last) {
@@ -369,7 +373,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
         outcomeUnknown = true;
         attempt.endpoint().penalize();
         if (safety == RetrySafety.ONCE) {
-          fail(failure);
+          fail(new OutcomeUnknownException(withCause(failure.getMessage()), failure.reason()));
         } else {
           again();
         }

@@ -4,7 +4,7 @@ package dev.balsa.embedded;
  * The name and the addresses of a member.
  *
  * @param name its name
- * @param clientUrl where clients connect; a name known only inside this JVM if no port is open
+ * @param clientUrl where clients connect; only a name for clients in this JVM if no port is open
  * @param peerUrl the URL from which the member's id is derived; nothing listens there
  */
 record Addresses(String name, String clientUrl, String peerUrl) {

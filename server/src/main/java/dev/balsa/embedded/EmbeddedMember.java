@@ -34,6 +34,7 @@ public final class EmbeddedMember {
   private final BalsaConfig config;
   private final MemberStorage storage;
   private final MemberStates states;
+  private final QuorumMonitor quorum;
 
   /** The in-process address; null where clients in this JVM have to use the port. */
   private final SocketAddress inProcessAddress = InProcessTransport.newAddress();
@@ -72,6 +73,7 @@ public final class EmbeddedMember {
     this.config = config;
     this.storage = storage;
     this.states = states;
+    quorum = new QuorumMonitor(settings, monitor());
   }
 
   /** Returns the member's name. */
@@ -440,6 +442,10 @@ public final class EmbeddedMember {
     if (settings.directory().isEmpty() || !Wal.exists(storage.disk(), config.walDir())) {
       cluster.leave();
     }
+  }
+
+  QuorumMonitor quorum() {
+    return quorum;
   }
 
   MemberStorage storage() {

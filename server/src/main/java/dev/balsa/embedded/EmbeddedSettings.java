@@ -8,6 +8,7 @@ import dev.balsa.server.platform.logging.LoggedThread;
 import dev.balsa.server.storage.store.HeapStoreLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,6 +174,11 @@ record EmbeddedSettings(
     String listen = flags.getOrDefault(LISTEN_CLIENT_URLS, "").split(",", 2)[0].strip();
     String clientUrl =
         listen.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//127.0.0.1:");
+    if (joins() && ports.isEmpty() && clientUrl.isEmpty()) {
+      // Only names the member in the messages of its clients, which reach it without a port.
+      String peerUrls = flags.getOrDefault(PEER_URLS, flags.get(LISTEN_PEER_URLS));
+      clientUrl = "http://" + URI.create(peerUrls.split(",", 2)[0].strip()).getAuthority();
+    }
     return new Addresses(
         flags.getOrDefault("name", usual.name()),
         clientUrl.isEmpty() ? usual.clientUrl() : clientUrl,

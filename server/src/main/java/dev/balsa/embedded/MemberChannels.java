@@ -2,6 +2,7 @@ package dev.balsa.embedded;
 
 import dev.balsa.client.LocalChannelFactory;
 import io.grpc.ManagedChannelBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +35,11 @@ record MemberChannels(EmbeddedSettings settings, List<EmbeddedMember> members, M
   @Override
   public Optional<Outage> outage() {
     return states.outage();
+  }
+
+  @Override
+  public Optional<String> missingQuorum(Duration forAtLeast) {
+    return members.get(0).quorum().lossFor(forAtLeast);
   }
 
   @Override

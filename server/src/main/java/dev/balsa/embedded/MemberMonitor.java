@@ -1,6 +1,7 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.BalsaServer;
+import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -39,7 +40,11 @@ public final class MemberMonitor {
 
   /** Returns what the member knows of its cluster, at once; empty unless it is running. */
   public Optional<ClusterReport> status() {
-    return read(server -> ClusterReport.of(server.memberApi().membership().clusterStatus()));
+    return localStatus().map(ClusterReport::of);
+  }
+
+  Optional<ClusterStatus> localStatus() {
+    return read(server -> server.memberApi().membership().clusterStatus());
   }
 
   /**

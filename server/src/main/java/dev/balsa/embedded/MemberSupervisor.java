@@ -61,6 +61,7 @@ final class MemberSupervisor implements Runnable {
     } else if (member.state() == EmbeddedState.FAILED && HeapProbe.hasRoom()) {
       restartAfterDelay();
     } else {
+      member.quorum().check();
       park(POLL_INTERVAL.toNanos());
     }
   }

@@ -3,6 +3,8 @@ package dev.balsa.embedded;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.server.bootstrap.LibraryCheck;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.platform.logging.HostLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -66,7 +68,9 @@ final class PlanDraft {
         remote || home.isPresent(),
         home.orElse(Path.of("")));
     boolean temporary = home.isEmpty() || temporaryDirectory.isPresent();
-    System.Logger logger = log.orElseGet(() -> defaultLog(joins));
+    System.Logger target = log.orElseGet(() -> defaultLog(joins));
+    System.Logger logger =
+        joins ? new HostLog(target, SystemEnvironment.SYSTEM_CLOCK::nanoTime) : target;
     if (joins && !temporary && !flags.containsKey(JoinSettings.EPHEMERAL.name())) {
       VolumeCheck.warn(home.get(), logger);
     }

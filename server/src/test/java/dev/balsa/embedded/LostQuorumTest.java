@@ -1,0 +1,149 @@
+package dev.balsa.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.BalsaException;
+import dev.balsa.client.Get;
+import dev.balsa.client.Put;
+import dev.balsa.client.UnavailableException;
+import dev.balsa.programs.Ports;
+import dev.balsa.server.BalsaServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An application whose cluster has no quorum learns that, and which members are missing. */
+@Timeout(120)
+class LostQuorumTest {
+
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+  @TempDir Path directory;
+
+  private final int[] ports = Ports.free(3);
+  private final List<EmbeddedBalsa> instances = new ArrayList<>();
+
+  @AfterEach
+  void closeAll() {
+    instances.parallelStream().forEach(EmbeddedBalsa::close);
+  }
+
+  /** The first two instances vote. */
+  private EmbeddedBalsa start(int index, Said log) throws IOException {
+    Path secret = directory.resolve("secret-" + index);
+    EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .join("127.0.0.1:" + ports[0], "127.0.0.1:" + ports[1])
+            .voters(2)
+            .port(ports[index])
+            .name("app-" + index)
+            .joinSecret(Files.writeString(secret, "the secret of this test"))
+            .flag("election-timeout", "500")
+            .directory(directory.resolve("app-" + index))
+            .log(log)
+            .startAsync();
+    instances.add(balsa);
+    return balsa;
+  }
+
+  private static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      assertFalse(Thread.currentThread().isInterrupted(), "timed out");
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+
+  private static List<String> linesWith(String words, Said log) {
+    return log.lines().stream().filter(line -> line.contains(words)).toList();
+  }
+
+  private String lossOf(int index) {
+    return "no quorum: 1 of 2 voters available, 2 needed; missing: app-%d at http://127.0.0.1:%d (unreachable)"
+        .formatted(index, ports[index]);
+  }
+
+  @Test
+  void theExceptionAndOneLineOfTheLogNameTheMissingMember() throws IOException {
+    Said log = new Said();
+    EmbeddedBalsa survivor = start(0, log);
+    EmbeddedMember other = start(1, new Said()).ready().join().member(0);
+    survivor.ready().join().client().kv().put("stock", "10").await();
+    assertEquals(List.of("http://127.0.0.1:" + ports[0]), survivor.client().endpoints());
+    assertEquals(List.of(), linesWith("starting pre-vote", log));
+
+    other.stop();
+    await(() -> !linesWith(lossOf(1), log).isEmpty());
+    try (BalsaClient client = survivor.clientBuilder().requestTimeout(TIMEOUT).build()) {
+      // A write that had been sent would have an unknown outcome.
+      assertEquals(
+          lossOf(1),
+          assertThrows(UnavailableException.class, client.kv().put("stock", "9")::await)
+              .getMessage());
+      String waited =
+          assertThrows(BalsaException.class, client.kv().compact(1)::await).getMessage();
+      assertTrue(waited.endsWith(lossOf(1)) && !waited.contains(".balsa"), waited);
+    }
+    assertEquals(1, survivor.client().kv().get(Get.key("stock").serializable()).await().count());
+
+    other.start();
+    await(() -> !linesWith("has a quorum again", log).isEmpty());
+    survivor.client().kv().put(Put.of("stock", "9").idempotent()).await();
+    assertEquals(1, linesWith("no quorum", log).size(), log::toString);
+  }
+
+  @Test
+  @Tag("extended")
+  void anObserverSaysSoWhetherTheLeaderOrAFollowerIsMissing() throws IOException {
+    start(0, new Said());
+    start(1, new Said()).ready().join();
+    Said log = new Said();
+    start(2, log).ready().join();
+    int outages = 0;
+    for (boolean leader : List.of(true, false)) {
+      await(() -> instances.stream().anyMatch(each -> each.member(0).isLeader()));
+      int index = instances.get(0).member(0).isLeader() == leader ? 0 : 1;
+      int count = ++outages;
+      instances.get(index).member(0).stopHere(BalsaServer::closeWithCluster); // keeps its vote
+      await(() -> linesWith("no quorum", log).size() == count);
+      assertTrue(
+          linesWith("no quorum", log).get(count - 1).startsWith(lossOf(index)), log::toString);
+      instances.get(index).member(0).start();
+      await(() -> linesWith("has a quorum again", log).size() == count);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aClientInAnotherProcessSaysWhichServersHaveNoLeader() {
+    EmbeddedBalsa balsa = EmbeddedBalsa.builder().members(2).listen().start();
+    instances.add(balsa);
+    List<String> urls = balsa.endpoints();
+    balsa.member(1).stop();
+    try (BalsaClient client =
+        BalsaClient.builder()
+            .endpoints(String.join(",", urls))
+            .requestTimeout(Duration.ofSeconds(5))
+            .build()) {
+      String message =
+          assertThrows(BalsaException.class, client.kv().put("a", "1")::await).getMessage();
+      assertTrue(
+          message.endsWith(
+              "no quorum: %s has no leader, %s is unreachable".formatted(urls.get(0), urls.get(1))),
+          message);
+    }
+  }
+}
