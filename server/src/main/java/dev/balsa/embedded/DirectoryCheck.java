@@ -5,6 +5,7 @@ import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.member.ClusterView;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalMetadata;
 import dev.balsa.wal.disk.FileDisk;
@@ -56,7 +57,7 @@ final class DirectoryCheck {
   }
 
   private static boolean hasLog(Path dataDir) throws IOException {
-    return Wal.exists(new FileDisk(), dataDir.resolve("member").resolve("wal"));
+    return Wal.exists(new FileDisk(), MemberFiles.of(new FileDisk(), dataDir).walDir());
   }
 
   /** Whether members without data would found the cluster that this member belongs to. */

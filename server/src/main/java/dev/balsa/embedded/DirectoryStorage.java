@@ -1,11 +1,12 @@
 package dev.balsa.embedded;
 
 import dev.balsa.server.ServerPlatform;
-import dev.balsa.server.cluster.join.DataMoves;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.env.BackgroundTask;
 import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.env.SystemEnvironment;
+import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.StoreDirectory;
@@ -83,7 +84,9 @@ final class DirectoryStorage implements MemberStorage {
 
   @Override
   public void discard() throws IOException {
-    DataMoves.setAsideNow(disk(), config.dataDir(), config.walDir(), owner(config).nodeId());
+    DataMoves moves = new DataMoves(MemberFiles.of(disk(), config));
+    moves.orderSetAside(owner(config).nodeId());
+    moves.finish();
   }
 
   @Override

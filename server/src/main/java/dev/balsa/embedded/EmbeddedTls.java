@@ -5,6 +5,7 @@ import dev.balsa.client.pem.PemFile;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClientTlsSettings;
 import dev.balsa.server.config.Setting;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class EmbeddedTls {
   private static Path file(BalsaConfig config, Setting<String> given, String made) {
     String path = config.get(given);
     return path.isEmpty()
-        ? config.dataDir().resolve(Path.of("fixtures", "client", made))
+        ? DirectoryEntry.FIXTURES.in(config.dataDir()).resolve(Path.of("client", made))
         : Path.of(path);
   }
 }

@@ -2,6 +2,7 @@ package dev.balsa.wal;
 
 import dev.balsa.raft.Members;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,14 +41,14 @@ public final class EncryptedLogGuard {
       return;
     }
     Path building = directory.resolve(BUILDING);
-    discard(disk, building);
+    Directories.deleteTree(disk, building);
     WalConfig small = WalConfig.DEFAULT.withSegmentBytes(1 << 10).withAllocateAheadBytes(0);
     try (Wal wal = Wal.create(disk, building, small, new WalMetadata(0, 0).encode())) {
       wal.saveSnapshot(MAX_SNAPSHOT);
     }
     disk.rename(building.resolve(new SegmentName(0, 0).fileName()), segment);
     disk.syncDirectory(directory);
-    discard(disk, building);
+    Directories.deleteTree(disk, building);
   }
 
   /** Removes the segment when the log is not encrypted any more. */
@@ -56,15 +57,6 @@ public final class EncryptedLogGuard {
     if (disk.exists(segment)) {
       disk.delete(segment);
       disk.syncDirectory(directory);
-    }
-  }
-
-  private static void discard(Disk disk, Path building) throws IOException {
-    if (disk.exists(building)) {
-      for (String name : disk.list(building)) {
-        disk.delete(building.resolve(name));
-      }
-      disk.delete(building);
     }
   }
 }

@@ -20,7 +20,7 @@ final class LogDirectory {
   private LogDirectory() {}
 
   static boolean exists(Disk disk, Path directory) throws IOException {
-    return disk.exists(directory) && !SegmentName.among(disk.list(directory)).isEmpty();
+    return !SegmentName.among(Directories.names(disk, directory)).isEmpty();
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.balsa.wal;
 
 import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,35 +19,19 @@ final class NewestSegment {
   /** Below all numbers of segments. */
   static final long UNKNOWN = -1;
 
-  private static final String PREFIX = "newest-segment-";
-
   private NewestSegment() {}
 
   /** The recorded number, or {@link #UNKNOWN}. Read it before the segments of a log in use. */
   static long read(Disk disk, Path directory) throws IOException {
-    return records(disk, directory).stream()
-        .mapToLong(name -> Long.parseLong(name.substring(PREFIX.length()), 16))
+    return marker(disk, directory).values().stream()
+        .mapToLong(value -> Long.parseLong(value, 16))
         .max()
         .orElse(UNKNOWN);
   }
 
   /** Replaces the record durably. The segment's name must be durable. */
   static void write(Disk disk, Path directory, SegmentName segment) throws IOException {
-    String wanted = PREFIX + "%016x".formatted(segment.sequence());
-    List<String> before = records(disk, directory);
-    if (before.isEmpty()) {
-      disk.open(directory.resolve(wanted), Disk.Access.CREATE).close();
-    } else if (!before.contains(wanted)) {
-      disk.rename(directory.resolve(before.get(0)), directory.resolve(wanted));
-    }
-    for (String other : before.size() > 1 ? records(disk, directory) : List.<String>of()) {
-      if (!other.equals(wanted)) {
-        disk.delete(directory.resolve(other));
-      }
-    }
-    if (!before.equals(List.of(wanted))) {
-      disk.syncDirectory(directory);
-    }
+    marker(disk, directory).set(List.of("%016x".formatted(segment.sequence())));
   }
 
   /** Says that the recorded segment does not exist. */
@@ -55,9 +40,7 @@ final class NewestSegment {
         .formatted(sequence);
   }
 
-  private static List<String> records(Disk disk, Path directory) throws IOException {
-    return disk.list(directory).stream()
-        .filter(name -> name.startsWith(PREFIX) && name.matches(PREFIX + "[0-7][0-9a-f]{15}"))
-        .toList();
+  private static MarkerFile marker(Disk disk, Path directory) {
+    return new MarkerFile(disk, directory, "newest-segment-", "[0-7][0-9a-f]{15}");
   }
 }

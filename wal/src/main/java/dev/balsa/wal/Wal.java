@@ -106,7 +106,7 @@ public final class Wal implements Closeable {
   /** Whether a directory contains a log, even one that has lost all its segments. */
   public static boolean exists(Disk disk, Path directory) throws IOException {
     return LogDirectory.exists(disk, directory)
-        || (disk.exists(directory) && NewestSegment.read(disk, directory) != NewestSegment.UNKNOWN);
+        || NewestSegment.read(disk, directory) != NewestSegment.UNKNOWN;
   }
 
   /**

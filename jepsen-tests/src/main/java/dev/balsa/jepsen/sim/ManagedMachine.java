@@ -2,7 +2,6 @@ package dev.balsa.jepsen.sim;
 
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.server.cluster.join.Backups;
-import dev.balsa.server.cluster.join.DataMoves;
 import dev.balsa.server.cluster.join.Identity;
 import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.cluster.join.JoinSecret;
@@ -16,6 +15,8 @@ import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.store.DamageMarker;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.SimulatedCrash;
@@ -149,7 +150,7 @@ final class ManagedMachine extends Machine {
     routes.clear();
     afterStop = null;
     joiner = null;
-    var unused = DataMoves.finish(simulatedDisk(), DATA, WAL);
+    new DataMoves(new MemberFiles(simulatedDisk(), DATA, WAL)).finish();
     if (!Wal.exists(disk(), WAL)) {
       world.managed.checks.startsEmpty(this);
       discardStore(); // a real store is in the directory that was set aside

@@ -28,6 +28,7 @@ import dev.balsa.server.storage.backup.BackupAgent;
 import dev.balsa.server.storage.backup.BackupConfig;
 import dev.balsa.server.storage.backup.BackupDirectory;
 import dev.balsa.server.storage.backup.BackupLocation;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,7 +144,7 @@ public final class BackupSetup implements AutoCloseable {
                 metrics.archive,
                 memberApi.cluster().memberId(),
                 target,
-                config.memberDir().resolve("uploaded-backups"),
+                DirectoryEntry.UPLOADED_BACKUPS.in(config.memberDir()),
                 command,
                 coordination)));
     return new BackupSetup(agents, command, store, environment);

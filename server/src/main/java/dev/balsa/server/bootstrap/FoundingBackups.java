@@ -14,11 +14,11 @@ import dev.balsa.server.storage.archive.BackupName;
 import dev.balsa.server.storage.archive.BackupStore;
 import dev.balsa.server.storage.archive.Identities;
 import dev.balsa.server.storage.backup.ClusterLabel;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.restore.NewestState;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
-import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.net.URI;
@@ -175,7 +175,7 @@ final class FoundingBackups implements Backups, AutoCloseable {
         new RestoreConfig(
             self.name(),
             dataDir,
-            dataDir.resolve(DataDirectories.MEMBER).resolve("wal"),
+            MemberFiles.of(environment.disk(), dataDir).walDir(),
             revision -> List.of(self),
             this::encryption);
     long bump =

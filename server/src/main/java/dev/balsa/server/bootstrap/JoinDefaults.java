@@ -14,11 +14,12 @@ import dev.balsa.server.config.UrlList;
 import dev.balsa.server.platform.env.SocketFiles;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.wal.disk.FileDisk;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ public final class JoinDefaults {
             network,
             JoinSettings.addresses(given),
             LastAddress.read(given),
-            Files.isDirectory(given.memberDir().resolve("store")));
+            !MemberFiles.of(new FileDisk(), given).stores().isEmpty());
     boolean listens = given.isGiven(MemberSettings.LISTEN_PEER_URLS);
     InetAddress address =
         listens && !given.get(DerivedSettings.LISTEN_ADDRESS)

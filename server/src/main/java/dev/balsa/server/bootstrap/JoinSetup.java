@@ -2,7 +2,6 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.cluster.join.Backups;
-import dev.balsa.server.cluster.join.DataMoves;
 import dev.balsa.server.cluster.join.Identity;
 import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.cluster.join.JoinRules;
@@ -19,6 +18,9 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.Wal;
@@ -77,7 +79,7 @@ final class JoinSetup implements AutoCloseable {
   /** Finishes what the last start has ordered. */
   void begin() throws IOException {
     if (platform.store() instanceof StoreDirectory directory) {
-      DataMoves.finish(directory.encryption().plainDisk(), config.dataDir(), config.walDir());
+      new DataMoves(MemberFiles.of(directory.encryption().plainDisk(), config)).finish();
     }
   }
 
@@ -98,7 +100,10 @@ final class JoinSetup implements AutoCloseable {
     if (!hasLog) {
       requireEmptyStore();
       // Flags that did no harm while the member had data must not keep it from joining again.
-      if (!DataMoves.hasSetAside(platform.environment().disk(), config.dataDir())) {
+      if (MemberFiles.of(platform.environment().disk(), config).setAside().isEmpty()
+          && DirectoryEntry.REBUILT
+              .listIn(platform.environment().disk(), config.dataDir())
+              .isEmpty()) {
         JoinSettings.checkFirstStart(config);
       }
     }

@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,7 +23,7 @@ record LastAddress(InetAddress address, String host) {
   private static final Log LOG = Log.of(LastAddress.class);
 
   private static Path file(BalsaConfig config) {
-    return config.memberDir().resolve("address");
+    return DirectoryEntry.ADDRESS.in(config.memberDir());
   }
 
   /** Reads the file; empty if it is missing or damaged, which only costs a wait for DNS. */

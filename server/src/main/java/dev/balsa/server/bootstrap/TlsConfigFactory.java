@@ -21,6 +21,7 @@ import dev.balsa.server.platform.tls.SelfSigned;
 import dev.balsa.server.platform.tls.TlsClient;
 import dev.balsa.server.platform.tls.TlsConfig;
 import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -139,7 +140,7 @@ public final class TlsConfigFactory {
 
   private TlsConfig.KeyFiles selfSigned(String endpoint, List<URI> urls) throws IOException {
     return SelfSigned.in(
-        config.dataDir().resolve("fixtures").resolve(endpoint),
+        DirectoryEntry.FIXTURES.in(config.dataDir()).resolve(endpoint),
         urls.stream().flatMap(TlsConfigFactory::names).distinct().toList(),
         config.get(TlsSettings.SELF_SIGNED_CERT_VALIDITY),
         Instant.ofEpochMilli(clock.wallMillis()));

@@ -16,7 +16,7 @@ import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberRegistry;
-import dev.balsa.server.storage.store.NumberedMark;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.wal.Recovered;
 import dev.balsa.wal.Wal;
@@ -163,7 +163,7 @@ record Bootstrap(
               ? FirstEntries.of(firstMembers)
               : FirstEntries.selfManaging(firstMembers, membership.foundingVoters());
       state = new HardState(FirstEntries.TERM, 0, entries.size());
-      NumberedMark.founding(disk, walDirectory).write(ClusterFormat.LATEST);
+      DirectoryEntry.FOUNDING_FORMAT.marker(disk, walDirectory).setNumber(ClusterFormat.LATEST);
       recovered.wal().append(state, entries, true);
     } else if (fresh) {
       entries = List.of(); // the leader sends all entries, again if necessary
@@ -204,7 +204,9 @@ record Bootstrap(
         metadata.etcdRelease(),
         restored,
         HistoryId.open(disk, walDirectory, restored),
-        Math.min(NumberedMark.founding(disk, walDirectory).read(), ClusterFormat.LATEST),
+        Math.min(
+            DirectoryEntry.FOUNDING_FORMAT.marker(disk, walDirectory).number(),
+            ClusterFormat.LATEST),
         repairs);
   }
 

@@ -1,8 +1,9 @@
 package dev.balsa.server.member;
 
 import dev.balsa.server.platform.errors.StartException;
-import dev.balsa.server.storage.store.NumberedMark;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -11,22 +12,19 @@ import java.nio.file.Path;
  * process: restarted during a partition, a copy could otherwise complete a second quorum.
  */
 public record DuplicateMark(Disk disk, Path walDirectory) {
-  private static final String PREFIX = "duplicate-";
 
   /** Sets the mark durably. */
   public void set() throws IOException {
-    file().write(1);
+    file().setNumber(1);
   }
 
   void clear() throws IOException {
-    if (disk.exists(walDirectory)) {
-      file().write(0);
-    }
+    file().setNumber(0);
   }
 
   /** Refuses to start with marked data. */
   public void requireAbsent() throws IOException {
-    if (file().read() != 0) {
+    if (file().number() != 0) {
       throw refusal();
     }
   }
@@ -37,10 +35,10 @@ public record DuplicateMark(Disk disk, Path walDirectory) {
                 + " To run a member here, move this data directory away and add it as a new one (with"
                 + " --balsa-join, just start it). Only if the other process is gone for good and"
                 + " nothing was written since the copy, delete %s instead")
-            .formatted(walDirectory.resolve(PREFIX + 1)));
+            .formatted(walDirectory.resolve(DirectoryEntry.DUPLICATE.with(1))));
   }
 
-  private NumberedMark file() {
-    return new NumberedMark(disk, walDirectory, PREFIX);
+  private MarkerFile file() {
+    return DirectoryEntry.DUPLICATE.marker(disk, walDirectory);
   }
 }

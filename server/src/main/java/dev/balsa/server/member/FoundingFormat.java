@@ -7,7 +7,7 @@ import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.FormatProto.Release;
-import dev.balsa.server.storage.store.NumberedMark;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class FoundingFormat implements PeriodicTask {
   private final LocalClusterView cluster;
   private final WriteApi writes;
   private final PeerLink peers;
-  private final NumberedMark mark;
+  private final MarkerFile mark;
 
   /** The value of the mark. */
   private volatile int wanted;
@@ -44,7 +44,7 @@ public final class FoundingFormat implements PeriodicTask {
    * @param wanted the value of the mark
    */
   FoundingFormat(
-      LocalClusterView cluster, WriteApi writes, PeerLink peers, NumberedMark mark, int wanted) {
+      LocalClusterView cluster, WriteApi writes, PeerLink peers, MarkerFile mark, int wanted) {
     this.cluster = cluster;
     this.writes = writes;
     this.peers = peers;
@@ -126,7 +126,7 @@ public final class FoundingFormat implements PeriodicTask {
   /** Blocks for a sync, once in the life of a founder. */
   private void settle() {
     try {
-      mark.write(0);
+      mark.setNumber(0);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete the founding mark: " + e.getMessage(), e);
     }

@@ -4,8 +4,9 @@ import dev.balsa.raft.Entry;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.server.state.apply.FirstEntries;
 import dev.balsa.server.state.apply.MemberIds;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.Disk;
-import dev.balsa.wal.disk.DiskFile;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -35,9 +36,6 @@ public final class HistoryId {
   /** The value of a member that has no ID and whose log no longer has the first command. */
   static final long MISSING = 1;
 
-  private static final String PREFIX = "history-";
-  private static final String COPY_PREFIX = "copy-of-history-";
-
   /** IDs have 56 bits, the highest of them set: 8 bytes as a varint, 14 hexadecimal digits. */
   private static final long TOP_BIT = 1L << 55;
 
@@ -55,13 +53,12 @@ public final class HistoryId {
     HistoryId id = new HistoryId(disk, directory);
     boolean fromFounding = log.snapshot().term() <= FirstEntries.TERM;
     Entry first = fromFounding ? firstCommand(log.entries()) : null;
-    List<String> names = disk.list(directory);
-    long stored = id.read(names, PREFIX, each -> !fromFounding || derives(first, each));
+
+    long stored = id.read(DirectoryEntry.HISTORY, each -> !fromFounding || derives(first, each));
     // An older release may have replaced the log and its ID, but not the copy.
     long copy =
         id.read(
-            names,
-            COPY_PREFIX,
+            DirectoryEntry.HISTORY_COPY,
             each -> stored == UNKNOWN ? !fromFounding || derives(first, each) : each == stored);
     id.value = stored != UNKNOWN ? stored : fromFounding ? UNKNOWN : MISSING;
     if (stored != copy) {
@@ -77,22 +74,13 @@ public final class HistoryId {
     return firstCommand != null && of(firstCommand) == id;
   }
 
-  /** The ID in the names with a prefix, or {@link #UNKNOWN}. Deletes those of an earlier log. */
-  private long read(List<String> names, String prefix, LongPredicate isCurrent) throws IOException {
-    long found = UNKNOWN;
-    for (String name : names) {
-      if (!name.matches(prefix + "[0-9a-f]{14}")) {
-        continue;
-      }
-      long stored = Long.parseLong(name.substring(prefix.length()), 16);
-      if (isCurrent.test(stored)) {
-        found = stored;
-      } else {
-        disk.delete(directory.resolve(name));
-        disk.syncDirectory(directory);
-      }
-    }
-    return found;
+  /** The ID in a marker, or {@link #UNKNOWN}. Deletes those of an earlier log. */
+  private long read(DirectoryEntry entry, LongPredicate isCurrent) throws IOException {
+    MarkerFile marker = entry.marker(disk, directory);
+    List<String> current =
+        marker.values().stream().filter(each -> isCurrent.test(Long.parseLong(each, 16))).toList();
+    marker.set(current);
+    return current.isEmpty() ? UNKNOWN : Long.parseLong(current.get(current.size() - 1), 16);
   }
 
   /** The first entry with data after those that all foundings have in common; null if none. */
@@ -155,15 +143,8 @@ public final class HistoryId {
   }
 
   private void save(long id) throws IOException {
-    for (String prefix : List.of(PREFIX, COPY_PREFIX)) {
-      Path name = directory.resolve(prefix + format(id));
-      if (!disk.exists(name)) {
-        try (DiskFile file = disk.open(name, Disk.Access.CREATE)) {
-          file.sync();
-        }
-      }
-    }
-    disk.syncDirectory(directory);
+    DirectoryEntry.HISTORY.marker(disk, directory).set(List.of(format(id)));
+    DirectoryEntry.HISTORY_COPY.marker(disk, directory).set(List.of(format(id)));
     value = id;
   }
 }

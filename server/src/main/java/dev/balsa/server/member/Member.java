@@ -27,8 +27,9 @@ import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.command.FormatProto.Release;
 import dev.balsa.server.state.history.EntryClock;
-import dev.balsa.server.storage.store.NumberedMark;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.StoreLocation;
+import dev.balsa.wal.disk.MarkerFile;
 import dev.balsa.watch.WatchStats;
 import java.io.IOException;
 import java.time.Duration;
@@ -183,7 +184,8 @@ public final class Member implements AutoCloseable {
     health = new HealthMonitor(cluster, peers, environment.clock().nanoTime());
     promotions = new PromotionAnswers(peers, config.node().electionTicks());
     autopilot = new Autopilot(cluster, writes, peers, health, profile::isRetiring);
-    NumberedMark mark = NumberedMark.founding(environment.disk(), config.walDirectory());
+    MarkerFile mark =
+        DirectoryEntry.FOUNDING_FORMAT.marker(environment.disk(), config.walDirectory());
     founding = new FoundingFormat(cluster, writes, peers, mark, start.foundingFormat());
     damage = new DamageMonitor(cluster, peers, environment, metrics.disk);
     LocalHost.Services services = buildServices(config, environment, metrics, state);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "rebuild",
     description =
         "Prepares a damaged, stopped member to be rebuilt from the others: removes it from"
-            + " the cluster, adds it again, renames its data directory (nothing is deleted), and"
+            + " the cluster, adds it again, sets its data aside (nothing is deleted), and"
             + " prints the flags to start it with. Set --endpoints to the other members. Fails if"
             + " the member is running or too few others are healthy. If interrupted, run the same"
             + " command again to resume.")
@@ -103,12 +103,17 @@ final class RebuildCommand extends CtlCommand {
     }
     RebuildPlan plan;
     List<Member> members;
-    try (lock) { // ends before the move, because Windows cannot rename what is open
+    try (lock) {
       plan = plan(dataDir, stopped.identity());
       cluster.remove(plan.id());
       members = cluster.add(plan);
     }
-    moveAside(plan, stopped.identity());
+    // Data with another ID were created after an interrupted attempt.
+    if (stopped.identity().map(WalMetadata::nodeId).orElse(plan.id()) == plan.id()) {
+      stopped
+          .setAside(plan.id())
+          .forEach(copy -> terminal().printError("Moved its data to " + copy));
+    }
     RebuildPlan.remove(dataDir);
     return startWith(plan, members);
   }
@@ -133,25 +138,6 @@ final class RebuildCommand extends CtlCommand {
             member.getIsLearner());
     plan.save(planLocation);
     return plan;
-  }
-
-  /**
-   * Moves the directories away; skips those that an interrupted attempt has moved or that were
-   * created since.
-   */
-  private void moveAside(RebuildPlan plan, Optional<WalMetadata> identity) throws IOException {
-    if (identity.isPresent() && identity.get().nodeId() != plan.id()) {
-      return;
-    }
-    // The log goes last: until then it identifies the member.
-    List<Path> directories = new ArrayList<>(List.of(dataDir));
-    if (walDir != null) {
-      directories.add(walDir);
-    }
-    for (Path directory : directories) {
-      StoppedMemberDirectories.moveAside(directory)
-          .ifPresent(aside -> terminal().printError("Moved " + directory + " to " + aside));
-    }
   }
 
   private String startWith(RebuildPlan plan, List<Member> members) {

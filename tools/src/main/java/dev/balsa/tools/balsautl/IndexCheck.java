@@ -2,7 +2,7 @@ package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.SavedIndex;
 import dev.balsa.mvcc.Store;
-import dev.balsa.server.storage.store.StoreDirectory;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskInputStream;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class IndexCheck implements SavedIndex {
   IndexCheck(StoppedMemberDirectories member, Path directory) {
     this.member = member;
     this.directory = directory;
-    this.file = directory.resolve(StoreDirectory.KEY_INDEX);
+    this.file = DirectoryEntry.KEY_INDEX.in(directory);
   }
 
   boolean exists() {

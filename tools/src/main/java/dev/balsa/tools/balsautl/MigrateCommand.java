@@ -1,11 +1,12 @@
 package dev.balsa.tools.balsautl;
 
 import dev.balsa.mvcc.backend.Space;
+import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.restore.BackupFile;
 import dev.balsa.server.storage.restore.BoltBackend;
 import dev.balsa.server.storage.restore.RestoreConfig;
 import dev.balsa.server.storage.restore.RestoredMemberWriter;
-import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.wal.disk.FileDisk;
@@ -103,9 +104,9 @@ final class MigrateCommand implements Callable<Integer> {
   }
 
   private static Source read(Path dataDir, Path walDir) throws IOException {
-    Path db = dataDir.resolve("member").resolve("snap").resolve("db");
-    boolean balsas = Files.exists(dataDir.resolve(DataDirectories.MEMBER).resolve("store"));
-    if (EtcdStub.isInstalled(new FileDisk(), dataDir.resolve(DataDirectories.MEMBER))) {
+    Path db = EtcdStub.storePath(DirectoryEntry.MEMBER.in(dataDir));
+    boolean balsas = !MemberFiles.of(new FileDisk(), dataDir).stores().isEmpty();
+    if (EtcdStub.isInstalled(new FileDisk(), DirectoryEntry.MEMBER.in(dataDir))) {
       throw new UtlException(
           dataDir + " was already taken over by Balsa: start Balsa on it, or run convert-to-etcd");
     }

@@ -13,10 +13,12 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.ApplyRules;
 import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.encryption.KeyException;
 import dev.balsa.server.storage.restore.FileOwners;
-import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.tools.encryption.EncryptionFlags;
@@ -44,8 +46,6 @@ import java.util.function.Predicate;
  * @param encryption its keys, if it is encrypted
  */
 public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption encryption) {
-
-  private static final String ASIDE = ".damaged";
 
   /**
    * For a data directory.
@@ -77,7 +77,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
   }
 
   private static Path logOf(Path dataDir, Path walDir) {
-    return walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
+    return walDir == null ? MemberFiles.of(new FileDisk(), dataDir).walDir() : walDir;
   }
 
   /** For a data directory that is not encrypted. */
@@ -132,7 +132,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
   }
 
   private Path memberDir() {
-    return dataDir.resolve(DataDirectories.MEMBER);
+    return DirectoryEntry.MEMBER.in(dataDir);
   }
 
   /** Refuses a member without a log. */
@@ -268,19 +268,23 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
     return logMarkIndex == 0 ? null : store + " is missing, and the log begins at " + logMarkIndex;
   }
 
-  /** Renames a directory, if it exists, to a name that says what it is; returns the new name. */
-  public static Optional<Path> moveAside(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return Optional.empty();
+  /** Sets the member's data aside under its ID, and returns where they are. */
+  @SuppressWarnings("try") // the lock only has to be held
+  public List<Path> setAside(long memberId) throws IOException {
+    DataMoves moves = new DataMoves(files());
+    try (Closeable lock = lockToChange()) {
+      if (!files().memberFiles().isEmpty() || !files().logFiles().isEmpty()) {
+        moves.orderSetAside(memberId);
+      }
+      moves.finish();
+      for (Path copy : files().setAside()) {
+        FileOwners.inherit(copy);
+      }
     }
-    Path plain = directory.toAbsolutePath().normalize();
-    Path aside = plain.resolveSibling(plain.getFileName() + ASIDE);
-    for (int n = 2; Files.exists(aside); n++) {
-      aside = plain.resolveSibling(plain.getFileName() + ASIDE + "-" + n);
-    }
-    Files.move(plain, aside);
-    FileOwners.recreate(plain, aside);
-    new FileDisk().syncDirectory(plain.getParent());
-    return Optional.of(aside);
+    return moves.copiesOf(Long.toHexString(memberId));
+  }
+
+  private MemberFiles files() {
+    return new MemberFiles(new FileDisk(), dataDir, walDir);
   }
 }

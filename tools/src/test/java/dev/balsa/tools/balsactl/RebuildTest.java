@@ -133,20 +133,20 @@ class RebuildTest {
     assertTrue(done.out().contains("--initial-cluster-state existing"), done.out());
     assertTrue(done.out().contains(damaged.name() + "=" + urls), done.out());
     assertFalse(members().contains(id), members());
-    Path aside = data.resolveSibling(data.getFileName() + ".damaged");
+    Path aside = data.resolve("removed-" + id);
     assertTrue(Files.isDirectory(aside), "it is kept");
-    assertFalse(Files.exists(data));
+    assertFalse(Files.exists(data.resolve("member/store")));
     assertFalse(Files.exists(RebuildPlan.file(data)));
 
     String before = members();
-    Files.move(aside, data);
+    Files.move(aside.resolve("member/store"), data.resolve("member/store"));
     plan.save(data); // interrupted before the last change
     Output again = rebuild("--command-timeout=60s", key);
     assertEquals(0, again.exit(), again.toString());
     assertEquals(done.out(), again.out());
     assertEquals(before, members(), "it was added once");
     assertTrue(Files.isDirectory(aside));
-    assertFalse(Files.exists(data));
+    assertFalse(Files.exists(data.resolve("member/store")));
   }
 
   @Test

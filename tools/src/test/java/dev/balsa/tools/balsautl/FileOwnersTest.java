@@ -65,7 +65,9 @@ class FileOwnersTest extends OwnDirectory {
     assertTheServiceOwnsAll();
     UtlRun.ok("snapshot restore", backup, "--data-dir", home.resolve("new/restored"));
     assertTheServiceOwnsAll();
-    StoppedMemberDirectories.moveAside(data);
-    assertEquals(SERVICE, Files.getAttribute(data, "unix:uid"));
+    assertEquals(
+        List.of(data.resolve("removed-ab")),
+        StoppedMemberDirectories.in(data, null).setAside(0xab));
+    assertTheServiceOwnsAll();
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.tools.manual;
 
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
 import java.util.Collections;
@@ -58,6 +59,25 @@ final class References {
     String byDefault =
         opposite == null ? flag.group("default") : String.valueOf(opposite.equals("false"));
     return row(code(usage), byDefault == null ? "" : code(byDefault), prose(flag.group("help")));
+  }
+
+  static String files() {
+    StringBuilder page = new StringBuilder(GENERATED);
+    page.append(
+            "# Files\n\nWhat a member keeps in [its directories](running.md#the-data-directory).")
+        .append("\n\n| directory | entry | meaning |\n|---|---|---|\n");
+    for (DirectoryEntry entry : DirectoryEntry.values()) {
+      String place =
+          switch (entry.place()) {
+            case DATA -> "data";
+            case MEMBER -> "`member`";
+            case STORE -> "a store";
+            case LOG -> "log";
+            case BOTH -> "`member` and log";
+          };
+      page.append(row(place, code(entry.label()), entry.meaning()));
+    }
+    return page.toString();
   }
 
   static String metrics(CollectorRegistry registry) {

@@ -64,6 +64,11 @@ class ReferencesTest {
         References.commands(List.of(BalsaCtlRun.described(), BalsaUtl.commandLine())));
   }
 
+  @Test
+  void theFilesAreThoseOfADataDirectory() throws IOException {
+    assertCurrent("files.md", References.files());
+  }
+
   private static void assertCurrent(String name, String generated) throws IOException {
     Path file = Page.MANUAL.resolve(name);
     if (Boolean.getBoolean("references.update")) {

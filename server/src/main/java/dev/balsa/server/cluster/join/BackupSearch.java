@@ -6,7 +6,7 @@ import dev.balsa.server.cluster.join.JoinProto.Restore;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
-import dev.balsa.server.storage.store.DataDirectories;
+import dev.balsa.server.storage.directory.MemberFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +67,7 @@ final class BackupSearch {
               .setFromCluster(origin.cluster())
               .setFromRevision(origin.revision())
               .setFirstRevision(origin.firstRevision());
-      Path log = directory.resolve(DataDirectories.MEMBER).resolve("wal");
+      Path log = MemberFiles.of(context.environment().disk(), directory).walDir();
       JoinFile.open(context.environment().disk(), log, true)
           .write(Stored.newBuilder().setRestore(restore));
       return null;

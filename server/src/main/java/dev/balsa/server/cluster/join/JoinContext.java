@@ -9,6 +9,8 @@ import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.cluster.join.JoinProto.Request;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.MemberFiles;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -77,8 +79,12 @@ record JoinContext(
     return environment.clock().nanoTime();
   }
 
+  MemberFiles directories() {
+    return new MemberFiles(environment.disk(), config.dataDir(), config.walDir());
+  }
+
   DataMoves moves() {
-    return new DataMoves(environment.disk(), config.dataDir(), config.walDir());
+    return new DataMoves(directories());
   }
 
   /** The part of this member's report that is the same in all phases. */

@@ -3,6 +3,7 @@ package dev.balsa.server.cluster.join;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.DamagedBlockException;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
@@ -19,7 +20,7 @@ import java.util.zip.CRC32C;
  */
 final class JoinFile {
 
-  private static final String NAME = "join";
+  private static final String NAME = DirectoryEntry.JOIN.label();
 
   private final Disk disk;
   private final Path directory;
@@ -88,18 +89,11 @@ final class JoinFile {
       return;
     }
     Directories.createDurably(disk, directory);
-    Path prepared = directory.resolve(NAME + ".new");
-    if (disk.exists(prepared)) {
-      disk.delete(prepared);
-    }
     byte[] body = next.toByteArray();
-    try (DiskFile file = disk.open(prepared, Disk.Access.CREATE)) {
-      ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + body.length);
-      file.write(bytes.putInt(checksum(body)).put(body).flip(), 0);
-      file.sync();
-    }
-    disk.rename(prepared, directory.resolve(NAME));
-    disk.syncDirectory(directory);
+    ByteBuffer bytes =
+        ByteBuffer.allocate(Integer.BYTES + body.length).putInt(checksum(body)).put(body);
+    Directories.replaceFile(
+        disk, directory.resolve(NAME), directory.resolve(NAME + ".new"), bytes.array());
     content = next;
   }
 }

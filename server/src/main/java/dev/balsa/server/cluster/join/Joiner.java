@@ -29,8 +29,7 @@ import java.util.function.Consumer;
  * runs. Thread-safe; no method blocks, except that {@link #start} reads one file.
  *
  * <p>The caller starts the member with the {@link #outcome} and passes it to {@link #attach}. A
- * member that ends with a {@link MemberRemovedException} is closed and started again, beginning
- * with {@link DataMoves#finish}.
+ * member that ends with a {@link MemberRemovedException} is closed and started again.
  */
 public final class Joiner implements AutoCloseable {
 

@@ -3,9 +3,11 @@ package dev.balsa.server.etcdcompat.takeover;
 import dev.balsa.raft.Entry;
 import dev.balsa.raft.HardState;
 import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.WalMetadata;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,24 +19,18 @@ import java.util.List;
  */
 record LogReplacement(Disk disk, Path walDir) {
 
-  private static final String BUILDING = "balsa-log";
   private static final String SEGMENT = ".wal";
 
   /** The most bytes that a record needs besides its data. */
   private static final long FRAME_BYTES = 128;
 
   private Path building() {
-    return walDir.resolve(BUILDING);
+    return DirectoryEntry.LOG_FROM_ETCD.in(walDir);
   }
 
   /** Removes the remains of an earlier attempt. */
   void discard() throws IOException {
-    if (disk.exists(building())) {
-      for (String name : disk.list(building())) {
-        disk.delete(building().resolve(name));
-      }
-      disk.delete(building());
-    }
+    Directories.deleteTree(disk, building());
   }
 
   /**

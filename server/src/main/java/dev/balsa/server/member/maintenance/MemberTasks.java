@@ -26,7 +26,7 @@ import dev.balsa.server.member.upgrade.UpgradeFinisher;
 import dev.balsa.server.member.upgrade.VersionMonitor;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.state.history.HistoryAge;
-import dev.balsa.server.storage.store.NumberedMark;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.StoreDirectory;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -88,7 +88,8 @@ public final class MemberTasks {
 
   private void upgrade(boolean finishes) {
     var mark =
-        NumberedMark.clusterFormat(member.environment().disk(), member.config().walDirectory());
+        DirectoryEntry.CLUSTER_FORMAT.marker(
+            member.environment().disk(), member.config().walDirectory());
     BooleanSupplier isDecided =
         () -> member.isReady().getAsBoolean() && !member.founding().isPending();
     tasks.eachTick(new FormatMonitor(api.cluster(), mark, isDecided));

@@ -6,7 +6,7 @@ import dev.balsa.server.member.tasks.TaskRun;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.ClusterFeature;
 import dev.balsa.server.state.apply.ClusterFormat;
-import dev.balsa.server.storage.store.NumberedMark;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class FormatMonitor implements PeriodicTask {
   private static final String NOTICE = "upgrade";
 
   private final ClusterView cluster;
-  private final NumberedMark mark;
+  private final MarkerFile mark;
   private final BooleanSupplier isDecided;
   private int marked = ClusterFormat.FIRST;
   private boolean announced;
@@ -30,7 +30,7 @@ public final class FormatMonitor implements PeriodicTask {
   /**
    * @param isDecided whether the member has caught up, and the cluster is not being founded
    */
-  public FormatMonitor(ClusterView cluster, NumberedMark mark, BooleanSupplier isDecided) {
+  public FormatMonitor(ClusterView cluster, MarkerFile mark, BooleanSupplier isDecided) {
     this.cluster = cluster;
     this.mark = mark;
     this.isDecided = isDecided;
@@ -66,7 +66,7 @@ public final class FormatMonitor implements PeriodicTask {
   /** Blocks for a sync, once for each format. */
   private void mark(int format) {
     try {
-      mark.write(format);
+      mark.setNumber(format);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot record the cluster format: " + e.getMessage(), e);
     }

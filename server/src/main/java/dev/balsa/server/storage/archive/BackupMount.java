@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.archive;
 
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -52,7 +53,7 @@ public interface BackupMount {
   final class Remembered implements BackupMount {
 
     /** Starts with a dot, so that every release accepts it in the data directory. */
-    static final String FILE = ".balsa-backup-mount";
+    static final String FILE = DirectoryEntry.BACKUP_MOUNT.label();
 
     private final Path directory;
     private final Path dataDir;

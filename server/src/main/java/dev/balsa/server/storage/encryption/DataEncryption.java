@@ -6,7 +6,8 @@ import dev.balsa.server.config.EncryptionSettings;
 import dev.balsa.server.config.Setting;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.storage.aside.SetAsideData;
+import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.wal.EncryptedLogGuard;
 import dev.balsa.wal.LogLock;
 import dev.balsa.wal.Wal;
@@ -47,7 +48,11 @@ public final class DataEncryption implements FileKeys {
   private static final String ENCRYPTED = "all data is encrypted";
 
   /** Files beside the log that are encrypted; RocksDB writes its own, with encrypted records. */
-  private static final Set<String> FILES = Set.of("key-index", "key-index.new", "etcd.db");
+  private static final Set<String> FILES =
+      Set.of(
+          DirectoryEntry.KEY_INDEX.label(),
+          DirectoryEntry.KEY_INDEX.with(".new"),
+          DirectoryEntry.ETCD_SNAPSHOT.label());
 
   private final Setting<String> keyFile = EncryptionSettings.KEY_FILE;
   private final Setting<String> command = EncryptionSettings.COMMAND;
@@ -258,7 +263,7 @@ public final class DataEncryption implements FileKeys {
     }
     if (keys == null) {
       boolean hasData =
-          Wal.exists(plainDisk, walDir) || plainDisk.exists(memberDir.resolve("store"));
+          Wal.exists(plainDisk, walDir) || plainDisk.exists(DirectoryEntry.STORE.in(memberDir));
       DataKeys first = DataKeys.withNew(null, hasData, random);
       LOG.info(
           "enabling encryption",
@@ -351,7 +356,7 @@ public final class DataEncryption implements FileKeys {
       confirmation = confirmation == null ? ENCRYPTED : confirmation;
       return Optional.of(
           "keeps a copy of former data that is not encrypted with its current key: delete %s once the cluster is healthy"
-              .formatted(SetAsideData.text(exposed)));
+              .formatted(MemberFiles.text(exposed)));
     } else if (confirmation != null) {
       LOG.info(confirmation, "key", key);
       confirmation = null;
@@ -369,7 +374,7 @@ public final class DataEncryption implements FileKeys {
     Path path = absolute(file);
     String name = String.valueOf(path.getFileName());
     // The file "join" has only IDs and addresses, and is not rewritten when the key changes.
-    if (name.startsWith(KeyRing.NAME) || name.equals("join") || name.equals("join.new")) {
+    if (name.startsWith(KeyRing.NAME) || name.startsWith(DirectoryEntry.JOIN.label())) {
       return false;
     }
     return path.startsWith(walDir)

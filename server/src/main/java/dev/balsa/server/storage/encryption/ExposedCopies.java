@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.encryption;
 
-import dev.balsa.server.storage.aside.SetAsideData;
+import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,14 +17,8 @@ record ExposedCopies(Disk plainDisk, Path dataDir, Path walDir) {
   /** The copies that are not fully encrypted under this key of the operator. */
   List<Path> notUnder(String operatorKey) throws IOException {
     List<Path> exposed = new ArrayList<>();
-    for (Path copy : SetAsideData.in(plainDisk, dataDir)) {
-      if (!isUnder(operatorKey, copy.resolve("member"))) {
-        exposed.add(copy);
-      }
-    }
-    for (Path copy :
-        walDir.equals(dataDir) ? List.<Path>of() : SetAsideData.in(plainDisk, walDir)) {
-      if (!isUnder(operatorKey, copy)) {
+    for (Path copy : new MemberFiles(plainDisk, dataDir, walDir).setAside()) {
+      if (!isUnder(operatorKey, DirectoryEntry.MEMBER.in(copy)) && !isUnder(operatorKey, copy)) {
         exposed.add(copy);
       }
     }

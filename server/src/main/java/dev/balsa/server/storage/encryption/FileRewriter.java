@@ -1,7 +1,9 @@
 package dev.balsa.server.storage.encryption;
 
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.DamagedBlockException;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.EncryptedDisk;
 import java.io.IOException;
@@ -18,16 +20,12 @@ record FileRewriter(Disk plainDisk, EncryptedDisk disk, Path memberDir, Path wal
 
   private static final Log LOG = Log.of(FileRewriter.class);
   private static final String TEMPORARY = "rewriting.tmp";
-  private static final String KEY_INDEX = "key-index";
-
-  private List<String> names(Path directory) throws IOException {
-    return plainDisk.exists(directory) ? plainDisk.list(directory) : List.of();
-  }
+  private static final String KEY_INDEX = DirectoryEntry.KEY_INDEX.label();
 
   /** Rewrites what is due. */
   void run() throws IOException {
     List<Path> due = new ArrayList<>();
-    for (String name : names(walDir)) {
+    for (String name : Directories.names(plainDisk, walDir)) {
       Path file = walDir.resolve(name);
       if (name.equals(TEMPORARY)) {
         plainDisk.delete(file);
@@ -35,9 +33,9 @@ record FileRewriter(Disk plainDisk, EncryptedDisk disk, Path memberDir, Path wal
         due.add(file);
       }
     }
-    for (String name : names(memberDir)) {
+    for (String name : Directories.names(plainDisk, memberDir)) {
       Path file = memberDir.resolve(name).resolve(KEY_INDEX);
-      if (name.startsWith("store") && plainDisk.exists(file) && !disk.isCurrent(file)) {
+      if (DirectoryEntry.isStore(name) && plainDisk.exists(file) && !disk.isCurrent(file)) {
         due.add(file);
       }
     }
@@ -65,9 +63,7 @@ record FileRewriter(Disk plainDisk, EncryptedDisk disk, Path memberDir, Path wal
           "reason",
           e.getMessage());
       plainDisk.delete(file);
-      if (plainDisk.exists(temporary)) {
-        plainDisk.delete(temporary);
-      }
+      Directories.deleteTree(plainDisk, temporary);
     }
   }
 }

@@ -1,7 +1,9 @@
 package dev.balsa.server.storage.encryption;
 
 import dev.balsa.server.platform.errors.DataDamagedException;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.DamagedBlockException;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
@@ -39,7 +41,7 @@ import java.util.zip.CRC32C;
  */
 record KeyRing(long generation, int current, boolean plainText, List<Wrapped> keys, byte[] check) {
 
-  static final String NAME = "encryption-keys";
+  static final String NAME = DirectoryEntry.ENCRYPTION_KEYS.label();
   private static final String TEMP_NAME = NAME + ".new";
 
   private static final int MAX_BYTES = 10 << 20;
@@ -96,16 +98,7 @@ record KeyRing(long generation, int current, boolean plainText, List<Wrapped> ke
             + Base64.getEncoder().encodeToString(check)
             + "\n";
     byte[] bytes = (text + "crc " + crc(text) + "\n").getBytes(StandardCharsets.US_ASCII);
-    Path temporary = directory.resolve(TEMP_NAME);
-    if (disk.exists(temporary)) {
-      disk.delete(temporary);
-    }
-    try (DiskFile file = disk.open(temporary, Disk.Access.CREATE)) {
-      file.write(ByteBuffer.wrap(bytes), 0);
-      file.sync();
-    }
-    disk.rename(temporary, directory.resolve(NAME));
-    disk.syncDirectory(directory);
+    Directories.replaceFile(disk, directory.resolve(NAME), directory.resolve(TEMP_NAME), bytes);
   }
 
   static void delete(Disk disk, Path directory) throws IOException {

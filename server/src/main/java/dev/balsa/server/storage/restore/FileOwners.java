@@ -39,15 +39,6 @@ public final class FileOwners {
     }
   }
 
-  /** Creates a directory again that root has moved away from another user, who may be unable to. */
-  public static void recreate(Path directory, Path movedTo) throws IOException {
-    if (runsAsRoot() && !ROOT.equals(Files.getAttribute(movedTo, "unix:uid"))) {
-      Files.createDirectory(directory);
-      Files.setPosixFilePermissions(directory, Files.getPosixFilePermissions(movedTo));
-      copyOwner(movedTo, directory);
-    }
-  }
-
   private static void copyOwner(Path from, Path to) throws IOException {
     if (runsAsRoot()
         && ROOT.equals(Files.getAttribute(to, "unix:uid", LinkOption.NOFOLLOW_LINKS))) {

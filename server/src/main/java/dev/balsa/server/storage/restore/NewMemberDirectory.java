@@ -4,8 +4,10 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.BulkLoadBackend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RecordCipher;
+import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.encryption.DataEncryption;
-import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Directories;
@@ -13,19 +15,16 @@ import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The data directory of a member while it is being created. Its subdirectory {@code member} is
- * named {@link DataDirectories#UNFINISHED} until everything is on disk; a server refuses a data
- * directory that contains that name. So the data directory itself may be a mount or a link and hold
- * other files. Remains of an earlier attempt are removed first.
+ * named {@link DirectoryEntry#UNFINISHED} until everything is on disk; a server refuses a data
+ * directory that contains that name. If {@code member} exists, perhaps as a mount point or link,
+ * the finished files are moved into it. Remains of an earlier attempt are removed first.
  *
  * <p>A log in another place is created in a subdirectory there, and is renamed before the member. A
  * crash between the two leaves a log without a member, which the next attempt refuses.
@@ -35,6 +34,7 @@ final class NewMemberDirectory implements AutoCloseable {
   private final Disk disk = new FileDisk();
   private final Path dataDir;
   private final Path walDir;
+  private final MemberFiles target;
   private final Path building;
   private final Path buildingWal;
   private final boolean walElsewhere;
@@ -44,6 +44,10 @@ final class NewMemberDirectory implements AutoCloseable {
 
   private boolean walCreated;
   private DirectoryLock lock;
+
+  /** The lock of an empty {@code member}. */
+  private DirectoryLock existing = DirectoryLock.none();
+
   private boolean complete;
 
   /** Encrypts the new files if a key was given. */
@@ -52,13 +56,13 @@ final class NewMemberDirectory implements AutoCloseable {
   private NewMemberDirectory(Path dataDir, Path walDir) {
     this.dataDir = dataDir.toAbsolutePath().normalize();
     this.walDir = walDir.toAbsolutePath().normalize();
-    Path member = this.dataDir.resolve(DataDirectories.MEMBER);
-    this.building = this.dataDir.resolve(DataDirectories.UNFINISHED);
-    this.walElsewhere = !this.walDir.startsWith(member);
+    this.target = new MemberFiles(disk, this.dataDir, this.walDir);
+    this.building = DirectoryEntry.UNFINISHED.in(this.dataDir);
+    this.walElsewhere = target.hasSeparateLog();
     this.buildingWal =
         walElsewhere
-            ? this.walDir.resolve(DataDirectories.UNFINISHED)
-            : building.resolve(member.relativize(this.walDir));
+            ? DirectoryEntry.UNFINISHED.in(this.walDir)
+            : building.resolve(target.memberDir().relativize(this.walDir));
   }
 
   /**
@@ -86,30 +90,25 @@ final class NewMemberDirectory implements AutoCloseable {
   }
 
   private void prepare(RestoreConfig.Encryption key) throws IOException {
+    existing = DirectoryLock.acquireExisting(disk, target.memberDir(), target.memberDir());
+    new DataMoves(target).finish(); // or the next start would set the new member aside
     requireAbsent(); // again, because another process may have been faster
-    Path unused = dataDir.resolve(DataDirectories.MEMBER);
-    DirectoryLock.acquireExisting(disk, unused, unused).close();
-    deleteTree(unused);
     for (String name : disk.list(building)) {
-      if (!DirectoryLock.FILES.contains(name)) {
-        deleteTree(building.resolve(name));
+      if (!DirectoryEntry.isLock(name)) {
+        Directories.deleteTree(disk, building.resolve(name));
       }
     }
-    deleteTree(buildingWal);
+    Directories.deleteTree(disk, buildingWal);
     encryption = key.create(disk, building, buildingWal);
     Directories.createDurably(disk, storeDirectory());
     disk.createDirectories(buildingWal);
   }
 
-  /** Whether a directory has only the lock files of a start that failed early. */
-  private boolean isUnused(Path member) throws IOException {
-    return Files.isDirectory(member, LinkOption.NOFOLLOW_LINKS)
-        && DirectoryLock.FILES.containsAll(disk.list(member));
-  }
-
   private void requireAbsent() throws IOException {
-    Path member = dataDir.resolve(DataDirectories.MEMBER);
-    if (disk.exists(member) && !isUnused(member)) {
+    boolean unmounted = disk.exists(target.memberDir()) && !Files.isDirectory(target.memberDir());
+    if (unmounted
+        || !target.memberFiles().isEmpty()
+        || (!walElsewhere && !target.logFiles().isEmpty())) {
       throw new IOException(
           "a member already exists in "
               + dataDir
@@ -134,7 +133,7 @@ final class NewMemberDirectory implements AutoCloseable {
   }
 
   Path storeDirectory() {
-    return building.resolve("store");
+    return DirectoryEntry.STORE.in(building);
   }
 
   Path walDirectory() {
@@ -165,7 +164,12 @@ final class NewMemberDirectory implements AutoCloseable {
       disk.syncDirectory(walDir);
     }
     lock.close(); // Windows cannot rename a directory with open files
-    disk.rename(building, dataDir.resolve(DataDirectories.MEMBER));
+    if (disk.exists(target.memberDir())) {
+      new DataMoves(target).moveIn(building, buildingWal);
+      FileOwners.inheritBelow(target.memberDir());
+    } else {
+      disk.rename(building, target.memberDir());
+    }
     complete = true;
     disk.syncDirectory(dataDir);
   }
@@ -173,23 +177,14 @@ final class NewMemberDirectory implements AutoCloseable {
   @Override
   public void close() throws IOException {
     lock.close();
+    existing.close();
     if (!complete) {
-      deleteTree(building);
+      Directories.deleteTree(disk, building);
       if (walElsewhere) {
-        deleteTree(walCreated ? walDir : buildingWal);
+        Directories.deleteTree(disk, walCreated ? walDir : buildingWal);
       }
       for (Path at = dataDir; created != null && at.startsWith(created); at = at.getParent()) {
         Files.deleteIfExists(at);
-      }
-    }
-  }
-
-  private void deleteTree(Path root) throws IOException {
-    if (disk.exists(root)) {
-      try (Stream<Path> paths = Files.walk(root)) {
-        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.store;
 
 import dev.balsa.server.platform.errors.DataDamagedException;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.DamagedBlockException;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
@@ -18,13 +19,12 @@ import java.util.Optional;
  * The caller has locked the directory.
  */
 public record DamageMarker(Disk disk, Path memberDir) {
-  private static final String LASTING = "damaged";
-  private static final String ONCE = "damaged-at-start";
+
   private static final int MAX_BYTES = 200;
 
   /** The file that keeps every start from using the data, until an operator deletes it. */
   public Path file() {
-    return memberDir.resolve(LASTING);
+    return DirectoryEntry.DAMAGED.in(memberDir);
   }
 
   /** Records damage that a running member has found, and that a start might miss. */
@@ -37,7 +37,7 @@ public record DamageMarker(Disk disk, Path memberDir) {
    * so an operator who corrects a flag or puts a file back has nothing else to do.
    */
   public void putOnce(DataDamagedException damage) throws IOException {
-    write(memberDir.resolve(ONCE), damage);
+    write(DirectoryEntry.DAMAGED_AT_START.in(memberDir), damage);
   }
 
   private void write(Path path, DataDamagedException damage) throws IOException {
@@ -54,7 +54,7 @@ public record DamageMarker(Disk disk, Path memberDir) {
 
   /** Returns the recorded damage, and deletes a record that is for one start only. */
   public Optional<DataDamagedException> take() throws IOException {
-    Path once = memberDir.resolve(ONCE);
+    Path once = DirectoryEntry.DAMAGED_AT_START.in(memberDir);
     Optional<DataDamagedException> atStart = read(once);
     if (atStart.isPresent()) {
       disk.delete(once);

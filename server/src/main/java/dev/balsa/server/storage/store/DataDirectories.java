@@ -5,7 +5,7 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.storage.aside.SetAsideData;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
@@ -17,23 +17,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks the content of a data directory. All of a member's files are in {@link #MEMBER}; other
+ * Checks the content of a data directory. All of a member's files are in {@code member}; other
  * files, such as crash files of the JVM, logs, backups and those of the file system, are left
  * alone.
  */
 public final class DataDirectories {
-
-  /** The directory with a member's store, and with its log unless that is configured elsewhere. */
-  public static final String MEMBER = "member";
-
-  /** The directory of a tool that has not finished. */
-  public static final String UNFINISHED = "member.unfinished";
-
-  /** A file in directories that tools of earlier versions have not finished. */
-  private static final String UNFINISHED_MARK = "THIS-DIRECTORY-IS-INCOMPLETE";
-
-  /** Names that need no warning: certificates made by a member, and the file system's own. */
-  private static final Set<String> EXPECTED_NAMES = Set.of(MEMBER, "fixtures", "lost+found");
 
   private static final Log LOG = Log.of(DataDirectories.class);
 
@@ -62,7 +50,7 @@ public final class DataDirectories {
       return;
     }
     requireComplete(dataDir);
-    if (EtcdStub.isEtcds(new FileDisk(), dataDir.resolve(MEMBER))) {
+    if (EtcdStub.isEtcds(new FileDisk(), DirectoryEntry.MEMBER.in(dataDir))) {
       throw new StartException(
           "the data directory "
               + dataDir
@@ -72,9 +60,10 @@ public final class DataDirectories {
     List<String> others = new ArrayList<>();
     for (String name : new FileDisk().list(dataDir)) {
       Path entry = dataDir.resolve(name);
-      if (SetAsideData.isCopy(name)) {
+      if (DirectoryEntry.SET_ASIDE.matches(name)) {
         LOG.info("former data of this member take up space until you delete them", "path", entry);
-      } else if (!EXPECTED_NAMES.contains(name)
+      } else if (!DirectoryEntry.isKnown(DirectoryEntry.Place.DATA, name)
+          && !name.equals("lost+found")
           && !name.startsWith(".")
           && !leadsToOneOf(expected, entry)) {
         others.add(name);
@@ -101,7 +90,8 @@ public final class DataDirectories {
       throw new StartException("the data directory " + dataDir + " is a file");
     }
     Disk disk = new FileDisk();
-    if (disk.exists(dataDir.resolve(UNFINISHED)) || disk.exists(dataDir.resolve(UNFINISHED_MARK))) {
+    if (disk.exists(DirectoryEntry.UNFINISHED.in(dataDir))
+        || disk.exists(DirectoryEntry.UNFINISHED_OLD.in(dataDir))) {
       throw new StartException(
           "the data directory "
               + dataDir

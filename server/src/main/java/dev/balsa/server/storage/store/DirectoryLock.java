@@ -2,6 +2,7 @@ package dev.balsa.server.storage.store;
 
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterFormat;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.LogLock;
 import dev.balsa.wal.WalLockedException;
 import dev.balsa.wal.disk.Disk;
@@ -28,9 +29,6 @@ import java.util.List;
  * the open log holds in turn to keep them out.
  */
 public final class DirectoryLock implements Closeable {
-
-  /** The names of the lock files, in the order in which they are locked. */
-  public static final List<String> FILES = List.of("balsa.jvm.lock", "balsa.lock");
 
   /** The locked files, the last one first. */
   private final Deque<DiskFile> held = new ArrayDeque<>();
@@ -63,7 +61,7 @@ public final class DirectoryLock implements Closeable {
 
   private static DirectoryLock acquire(Disk disk, Path memberDir, Path walDir, boolean create)
       throws IOException {
-    int format = NumberedMark.clusterFormat(disk, walDir).read();
+    int format = DirectoryEntry.CLUSTER_FORMAT.marker(disk, walDir).number();
     if (format > ClusterFormat.LATEST) {
       throw new StartException(ClusterFormat.tooNew("the data in " + memberDir, format));
     }
@@ -88,8 +86,8 @@ public final class DirectoryLock implements Closeable {
     if (create) {
       disk.createDirectories(directory);
     }
-    for (String name : FILES) {
-      Path path = directory.resolve(name);
+    for (Path path :
+        List.of(DirectoryEntry.JVM_LOCK.in(directory), DirectoryEntry.LOCK.in(directory))) {
       if (!create && !disk.exists(path)) {
         return;
       }

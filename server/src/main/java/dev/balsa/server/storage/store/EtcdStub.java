@@ -1,6 +1,7 @@
 package dev.balsa.server.storage.store;
 
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
@@ -55,7 +56,7 @@ public final class EtcdStub {
 
   /** The directory of etcd's snapshots and store. */
   public static Path directoryIn(Path memberDir) {
-    return memberDir.resolve("snap");
+    return DirectoryEntry.ETCD_SNAP.in(memberDir);
   }
 
   /** The path of etcd's store. */
@@ -65,11 +66,11 @@ public final class EtcdStub {
 
   /** Where files are kept that the operator had put beside etcd's store. */
   public static Path keptFilesIn(Path memberDir) {
-    return memberDir.resolve("snap.etcd");
+    return DirectoryEntry.ETCD_KEPT.in(memberDir);
   }
 
   private static Path inTransit(Path memberDir) {
-    return memberDir.resolve("snap.balsa");
+    return DirectoryEntry.ETCD_SNAP_IN_TRANSIT.in(memberDir);
   }
 
   /** Whether an etcd has ever been started on a member directory. */
@@ -105,16 +106,9 @@ public final class EtcdStub {
   }
 
   private static void write(Disk disk, Path temporary, Path target) throws IOException {
-    if (disk.exists(temporary)) {
-      disk.delete(temporary);
-    }
-    try (DiskFile file = disk.open(temporary, Disk.Access.CREATE)) {
-      file.write(ByteBuffer.wrap(BEGINNING), 0);
-      file.write(ByteBuffer.wrap(REST), BEGINNING.length);
-      file.sync();
-    }
-    disk.rename(temporary, target);
-    disk.syncDirectory(target.toAbsolutePath().getParent());
+    byte[] text =
+        ByteBuffer.allocate(BEGINNING.length + REST.length).put(BEGINNING).put(REST).array();
+    Directories.replaceFile(disk, target, temporary, text);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.balsa.server.storage.store;
 
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.MemoryBackend;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
@@ -57,7 +58,7 @@ public final class HeapStoreLocation extends MemoryStoreLocation {
     try {
       return new SnapshotRecordStream(copy, null, scratch, () -> {});
     } finally {
-      StoreGenerations.removeTree(disk, scratch);
+      Directories.deleteTree(disk, scratch);
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.balsa.mvcc.SavedIndex;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import dev.balsa.wal.disk.DiskInputStream;
@@ -27,8 +28,8 @@ import java.nio.file.Path;
  */
 final class IndexFile implements SavedIndex {
 
-  static final String NAME = "key-index";
-  static final String TEMP_NAME = "key-index.new";
+  static final String NAME = DirectoryEntry.KEY_INDEX.label();
+  static final String TEMP_NAME = NAME + ".new";
 
   /** Fewer records than this are read in a tenth of a second at the start. */
   static final long MIN_RECORDS = 50_000;

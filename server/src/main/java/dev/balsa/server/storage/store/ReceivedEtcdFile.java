@@ -6,6 +6,7 @@ import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.bolt.BoltFile;
 import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.nio.file.Path;
  */
 final class ReceivedEtcdFile implements StoreLocation.Incoming {
 
-  private static final String NAME = "etcd.db";
+  private static final String NAME = DirectoryEntry.ETCD_SNAPSHOT.label();
   private static final Log LOG = Log.of(ReceivedEtcdFile.class);
 
   private final Disk disk;

@@ -1,7 +1,7 @@
 package dev.balsa.server.storage.store;
 
 import dev.balsa.mvcc.PreparedStore;
-import dev.balsa.server.storage.aside.SetAsideData;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,11 +49,11 @@ public final class SnapshotRoom {
   }
 
   private IOException refusal(String evidence, IOException cause) throws IOException {
-    List<Path> copies = SetAsideData.in(disk, dataDir);
+    List<Path> copies = new MemberFiles(disk, dataDir, memberDir).setAside();
     String remedy =
         copies.isEmpty()
             ? "free space on that disk, or enlarge it"
-            : "move " + SetAsideData.text(copies) + " to another disk, or enlarge this one";
+            : "move " + MemberFiles.text(copies) + " to another disk, or enlarge this one";
     String text = "has no room for a snapshot in %s (%s): %s".formatted(dataDir, evidence, remedy);
     shortage = text;
     return new IOException("this member " + text, cause);

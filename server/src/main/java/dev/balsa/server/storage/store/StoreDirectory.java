@@ -14,11 +14,14 @@ import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -29,9 +32,6 @@ import java.util.function.Consumer;
  * directories.
  */
 public final class StoreDirectory implements StoreLocation {
-
-  /** The name of the saved key index in a store's directory. */
-  public static final String KEY_INDEX = IndexFile.NAME;
 
   private static final Log LOG = Log.of(StoreDirectory.class);
 
@@ -206,12 +206,12 @@ public final class StoreDirectory implements StoreLocation {
 
   @Override
   public void noteLog() throws IOException {
-    generations.logMark().write(1);
+    generations.logMark().setNumber(1);
   }
 
   @Override
   public boolean hadLog() throws IOException {
-    return generations.logMark().read() != 0;
+    return generations.logMark().number() != 0;
   }
 
   /** Rewrites the store in use after a change of its encryption; empty if it never had any. */
@@ -320,7 +320,7 @@ public final class StoreDirectory implements StoreLocation {
       Backend raw = backends.open(generations.path(name));
       IndexFile saved = indexIn(name);
       try {
-        if (disk.exists(generations.path(name).resolve(KEY_INDEX))) {
+        if (disk.exists(DirectoryEntry.KEY_INDEX.in(generations.path(name)))) {
           // With an index, nothing else reads the files, and the sender's damage would spread.
           try (FileCheck check = raw.checkFiles()) {
             check.finish();
@@ -396,19 +396,17 @@ public final class StoreDirectory implements StoreLocation {
 
   @Override
   public synchronized boolean isIndependent(long memberId) throws IOException {
-    return disk.exists(independentMark(memberId));
+    return independence().values().contains("%016x".formatted(memberId));
   }
 
   @Override
   public synchronized void markIndependent(long memberId) throws IOException {
     requireOpen();
-    if (!isIndependent(memberId)) {
-      encryption.plainDisk().open(independentMark(memberId), Disk.Access.CREATE).close();
-    }
+    independence().set(List.of("%016x".formatted(memberId)));
   }
 
-  private Path independentMark(long memberId) {
-    return generations.path(inUse).resolve("independent-%016x".formatted(memberId));
+  private MarkerFile independence() {
+    return DirectoryEntry.INDEPENDENT.marker(encryption.plainDisk(), generations.path(inUse));
   }
 
   @Override

@@ -4,13 +4,14 @@ import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
+import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The directories of the current store, of replaced ones and of received snapshots; see the package
@@ -23,23 +24,7 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
     this(disk, parent, StoreBackends.PLAIN);
   }
 
-  static final String STORE = "store";
-  private static final String RECEIVED = "store-";
-  private static final String INCOMING = "incoming-";
-  private static final String COPY = "copy-";
-  private static final String REMOVED = "removed-";
-
-  private static final String STORE_PATTERN = "store(-[0-9a-f]{16})?";
-  private static final String COPY_PATTERN = "incoming-[0-9a-f]{16}|copy-[0-9]+";
-
-  /**
-   * Only these names are ours; other files in the directory belong to the operator and are never
-   * touched.
-   */
-  private static final Pattern STORES = Pattern.compile(STORE_PATTERN);
-
-  private static final Pattern LEFTOVERS =
-      Pattern.compile(COPY_PATTERN + "|removed-(" + STORE_PATTERN + "|" + COPY_PATTERN + ")");
+  static final String STORE = DirectoryEntry.STORE.label();
 
   /**
    * Free space that rewriting a store needs beside its size. A large store needs less than its
@@ -54,20 +39,26 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   }
 
   /** In the store's own directory, so that it goes wherever the store goes. */
-  NumberedMark logMark() {
-    return new NumberedMark(disk, path(STORE), "has-log-");
+  MarkerFile logMark() {
+    return DirectoryEntry.HAS_LOG.marker(disk, path(STORE));
   }
 
   static String received(long index) {
-    return RECEIVED + "%016x".formatted(index);
+    return DirectoryEntry.RECEIVED_STORE.with("%016x".formatted(index));
   }
 
   static String incoming(long index) {
-    return INCOMING + "%016x".formatted(index);
+    return DirectoryEntry.INCOMING_STORE.with("%016x".formatted(index));
   }
 
   static String copy(long number) {
-    return COPY + number;
+    return DirectoryEntry.OUTGOING_STORE.with(number);
+  }
+
+  private static boolean isLeftover(String name) {
+    return DirectoryEntry.INCOMING_STORE.matches(name)
+        || DirectoryEntry.OUTGOING_STORE.matches(name)
+        || DirectoryEntry.DELETED_STORE.matches(name);
   }
 
   /**
@@ -80,9 +71,9 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   void recover(long logMarkIndex) throws IOException {
     List<String> stores = new ArrayList<>();
     for (String name : disk.list(parent)) {
-      if (LEFTOVERS.matcher(name).matches()) {
-        removeTree(disk, path(name));
-      } else if (STORES.matcher(name).matches()) {
+      if (isLeftover(name)) {
+        Directories.deleteTree(disk, path(name));
+      } else if (DirectoryEntry.isStore(name)) {
         stores.add(name); // sorted: the plain name first, then by index
       }
     }
@@ -127,12 +118,12 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   }
 
   boolean hasStore() throws IOException {
-    return disk.list(parent).stream().anyMatch(name -> STORES.matcher(name).matches());
+    return disk.list(parent).stream().anyMatch(name -> DirectoryEntry.isStore(name));
   }
 
   /** Whether a snapshot of the store is being sent. */
   boolean hasCopies() throws IOException {
-    return disk.list(parent).stream().anyMatch(name -> name.startsWith(COPY));
+    return disk.list(parent).stream().anyMatch(DirectoryEntry.OUTGOING_STORE::matches);
   }
 
   /** See {@link StoreDirectory#hasRoomToRewrite}. */
@@ -148,7 +139,7 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   /** Removes all stores and all unfinished directories. */
   void removeAll() throws IOException {
     for (String name : disk.list(parent)) {
-      if (LEFTOVERS.matcher(name).matches() || STORES.matcher(name).matches()) {
+      if (isLeftover(name) || DirectoryEntry.isStore(name)) {
         remove(name);
       }
     }
@@ -157,9 +148,7 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   /** Creates an empty directory; removes an existing one of that name. */
   Path createEmpty(String name) throws IOException {
     Path directory = path(name);
-    if (disk.exists(directory)) {
-      removeTree(disk, directory);
-    }
+    Directories.deleteTree(disk, directory);
     disk.createDirectories(directory);
     return directory;
   }
@@ -175,26 +164,12 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
     if (!disk.exists(path(name))) {
       return;
     }
-    String gone = name.startsWith(REMOVED) ? name : REMOVED + name;
-    if (disk.exists(path(gone)) && !gone.equals(name)) {
-      removeTree(disk, path(gone));
-    }
-    if (!gone.equals(name)) {
+    String gone = name;
+    if (!DirectoryEntry.DELETED_STORE.matches(name)) {
+      gone = DirectoryEntry.DELETED_STORE.with(name);
+      Directories.deleteTree(disk, path(gone));
       rename(name, gone);
     }
-    removeTree(disk, path(gone));
-  }
-
-  /** Deletes a directory with everything in it. */
-  static void removeTree(Disk disk, Path directory) throws IOException {
-    for (String name : disk.list(directory)) {
-      Path entry = directory.resolve(name);
-      if (Files.isDirectory(entry)) {
-        removeTree(disk, entry);
-      } else {
-        disk.delete(entry);
-      }
-    }
-    disk.delete(directory);
+    Directories.deleteTree(disk, path(gone));
   }
 }

@@ -128,7 +128,7 @@ public interface StoreLocation extends AutoCloseable {
     return false;
   }
 
-  /** Marks the store in use as more than a copy of another member's. A crash may lose the mark. */
+  /** Marks the store in use as more than a copy of another member's. */
   default void markIndependent(long memberId) throws IOException {}
 
   /** Whether the log beside this store may grow for members that lag; not if it takes heap. */

@@ -7,22 +7,8 @@
  *
  * <h2>Directories</h2>
  *
- * <pre>
- *   data-dir/member/balsa.lock          locked by the server or tool that uses the directory: DirectoryLock
- *   data-dir/member/wal                 the log; elsewhere with --wal-dir
- *   data-dir/member/store               the key space in RocksDB, with its applied index
- *   data-dir/member/store/key-index     a saved key index, so that a start need not read everything; optional
- *   data-dir/member/store/has-log-1     empty; the member has had a log, even if this store has nothing of it yet
- *   data-dir/member/incoming-INDEX      a snapshot of another member's store while it is received
- *   data-dir/member/store-INDEX         a complete received snapshot
- *   data-dir/member/copy-NUMBER         a snapshot of this member's store while it is sent
- *   data-dir/member/removed-NAME        a directory that is being removed
- *   data-dir/member/snap                only if it comes from etcd: etcd's directory, or EtcdStub in its place
- *                                       INDEX is the snapshot's index in the log, 16 hexadecimal digits
- * </pre>
- *
- * <p>A directory's name shows its state, and every step is one rename, made durable before the
- * next:
+ * <p>{@link dev.balsa.server.storage.directory.DirectoryEntry} lists them. A directory's name shows
+ * its state, and every step is one rename, made durable before the next:
  *
  * <pre>
  *   step                                       a crash right after it leaves

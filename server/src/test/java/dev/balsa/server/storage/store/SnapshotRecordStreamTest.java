@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.RocksBackend;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,9 +26,7 @@ class SnapshotRecordStreamTest {
         Store.open(RocksBackend.open(directory.resolve("store")), StoreConfig.DEFAULT)) {
       snapshot =
           SnapshotRecordStream.of(
-              store.snapshot(),
-              scratch,
-              () -> StoreGenerations.removeTree(new FileDisk(), scratch));
+              store.snapshot(), scratch, () -> Directories.deleteTree(new FileDisk(), scratch));
     }
 
     try (snapshot) {

@@ -293,7 +293,7 @@ class StoreDirectoryTest {
     Files.createDirectories(root.resolve("etcd/member/snap"));
     Files.createFile(root.resolve("etcd/member/snap/db"));
     assertRefused("etcd", "balsautl migrate");
-    Files.createDirectories(root.resolve("half").resolve(DataDirectories.UNFINISHED));
+    Files.createDirectories(root.resolve("half").resolve("member.unfinished"));
     assertRefused("half", "run that command again");
     Files.createFile(root.resolve("file"));
     assertRefused("file", "is a file");
