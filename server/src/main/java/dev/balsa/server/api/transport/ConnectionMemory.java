@@ -52,9 +52,12 @@ final class ConnectionMemory {
 
   /** Counts more bytes; false if the call that needs them has to be refused. */
   boolean tryHold(long bytes) {
+    long total = heldBytes + bytes;
+    if (total > GUARANTEED_BYTES) {
+      identify(presented.token()); // this member may have caught up with it
+    }
     boolean anonymous = isAnonymous();
     use(anonymous ? port.anonymousMemory() : port.userMemory());
-    long total = heldBytes + bytes;
     if (total > GUARANTEED_BYTES
         && (!pool.hasRoom(heldBytes, bytes)
             || (anonymous && total > ANONYMOUS_BYTES && !mayBeValid()))) {
@@ -67,8 +70,7 @@ final class ConnectionMemory {
 
   /** Whether the token may be valid all the same: another member may have just issued it. */
   private boolean mayBeValid() {
-    identify(presented.token());
-    return identified || port.authorizer().isBehind(presented);
+    return port.authorizer().isBehind(presented);
   }
 
   private void use(MemoryPool right) {

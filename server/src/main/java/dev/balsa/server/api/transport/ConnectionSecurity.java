@@ -48,6 +48,7 @@ record ConnectionSecurity(SSLSession session, String caller) {
     Attributes.Builder attributes =
         Attributes.newBuilder()
             .set(ReplyLoop.ATTRIBUTE, answerLoop(loop))
+            .set(UnsentMessages.ATTRIBUTE, new UnsentMessages(rules.connections().unsent(), loop))
             .set(GrpcJavaCall.Handover.ATTRIBUTE, new GrpcJavaCall.Handover())
             .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(rules.unread()));
     if (session != null) {

@@ -13,6 +13,7 @@ final class Connections {
   private static final int USERS_HEAP_DIVISOR = 3;
 
   private static final int ANONYMOUS_HEAP_DIVISOR = 32;
+  private static final int UNSENT_HEAP_DIVISOR = 4;
 
   /** Room for a request with a token that this member cannot verify yet. */
   private static final int MIN_ANONYMOUS_BYTES = 4 << 20;
@@ -25,6 +26,7 @@ final class Connections {
   private final CallAuthorizer authorizer;
   private final MemoryPool userMemory;
   private final MemoryPool anonymousMemory;
+  private final UnsentMessages.Shared unsent;
 
   /**
    * @param authorizer null if the port takes no credentials
@@ -38,6 +40,7 @@ final class Connections {
     limit =
         ConnectionLimit.forClients(
             (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_CONNECTION));
+    unsent = new UnsentMessages.Shared(heapBytes / UNSENT_HEAP_DIVISOR);
     userMemory = new MemoryPool(heapBytes / USERS_HEAP_DIVISOR);
     anonymousMemory =
         new MemoryPool(Math.max(MIN_ANONYMOUS_BYTES, heapBytes / ANONYMOUS_HEAP_DIVISOR));
@@ -45,6 +48,10 @@ final class Connections {
 
   CallAuthorizer authorizer() {
     return authorizer;
+  }
+
+  UnsentMessages.Shared unsent() {
+    return unsent;
   }
 
   MemoryPool userMemory() {

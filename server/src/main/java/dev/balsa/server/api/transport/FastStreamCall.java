@@ -21,10 +21,19 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
-final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
+final class FastStreamCall<Q, A> extends FastCall<Q, A>
+    implements BatchSink, UnsentMessages.Stream {
 
   /** The same threshold as in grpc-java: with more unsent bytes the handler should wait. */
   private static final int READY_BYTES = 32 << 10;
+
+  private final UnsentMessages ofConnection;
+
+  /** Renewals are small, and must not wait for the events of other streams. */
+  private final boolean renewsLeases;
+
+  /** Whether a message has been waiting since {@link #resetIfStalled}, and none has left. */
+  private volatile boolean stalled;
 
   /** Received bytes that were not passed to the handler. */
   private ByteBuf waiting = Unpooled.EMPTY_BUFFER;
@@ -54,10 +63,13 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
       ServerMethodDefinition<Q, A> method,
       FastRequestHead request) {
     super(responses, stream, method, request);
+    ofConnection = responses.attributes().get(UnsentMessages.ATTRIBUTE);
+    renewsLeases = method.getMethodDescriptor().getFullMethodName().endsWith("/LeaseKeepAlive");
   }
 
   /** Calls the handler, before any message has arrived. */
   void open() {
+    ofConnection.opened(this);
     try {
       start();
       if (!isDone()) {
@@ -156,7 +168,25 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
 
   @Override
   public boolean isReady() {
-    return !isDone() && unsent.get() < READY_BYTES;
+    int bytes = unsent.get();
+    return !isDone()
+        && bytes < READY_BYTES
+        && ((renewsLeases && bytes == 0) || ofConnection.hasRoom(this));
+  }
+
+  @Override
+  public void resume() {
+    if (!isDone()) {
+      listener().onReady();
+    }
+  }
+
+  @Override
+  public void resetIfStalled() {
+    if (stalled) {
+      reset();
+    }
+    stalled = unsent.get() > 0;
   }
 
   @Override
@@ -185,6 +215,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
     List<ByteBuf> chunks = pieces().pack(piece, offset, size);
     int bytes = sizeOf(chunks);
     unsent.addAndGet(bytes);
+    ofConnection.add(bytes);
     Runnable left =
         () -> {
           left(bytes);
@@ -196,6 +227,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   private void send(List<ByteBuf> chunks) {
     int bytes = sizeOf(chunks);
     unsent.addAndGet(bytes);
+    ofConnection.add(bytes);
     inOrder(chunks, () -> responses.write(stream, chunks, () -> left(bytes)));
   }
 
@@ -209,9 +241,14 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
   }
 
   private void left(int bytes) {
+    if (stalled) {
+      stalled = false;
+    }
+    ofConnection.add(-bytes);
     int before = unsent.getAndAdd(-bytes);
-    if (before >= READY_BYTES && before - bytes < READY_BYTES && !isDone()) {
-      listener().onReady();
+    if ((before >= READY_BYTES && before - bytes < READY_BYTES)
+        || (renewsLeases && before == bytes)) {
+      resume();
     }
   }
 
@@ -233,6 +270,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A> implements BatchSink {
 
   @Override
   void streamClosed() {
+    ofConnection.closed(this);
     super.streamClosed();
     waiting = Unpooled.EMPTY_BUFFER;
   }

@@ -29,6 +29,13 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   /** The objects of a stream and its call, without the headers. */
   private static final int STREAM_BYTES = 1_500;
 
+  /** Each message of an anonymous stream gets a refusal, which its client may leave unread. */
+  private static final int REFUSAL_BYTES_PER_BYTE = 8;
+
+  /** The response of a page that is made for each request, and may stay unread. */
+  private static final int METRICS_BYTES = 128 << 10;
+
+  private static final AsciiString METRICS = AsciiString.cached("/metrics");
   private static final AsciiString TOKEN = AsciiString.cached("token");
   private static final AsciiString HTTP_TOKEN = AsciiString.cached("grpc-metadata-token");
   private static final AsciiString WATCH = AsciiString.cached("/etcdserverpb.Watch/Watch");
@@ -72,7 +79,12 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
       if (memory.isAnonymous()) {
         memory.identify(tokenOf(headers));
       }
-      Held held = new Held(headers);
+      // The first stream is exempt, so that other connections cannot keep a scrape out.
+      boolean metrics =
+          connection.numActiveStreams() > 1
+              && headers.path() instanceof AsciiString path
+              && path.startsWith(METRICS);
+      Held held = new Held(headers, STREAM_BYTES + (metrics ? METRICS_BYTES : 0));
       if (!memory.tryHold(held.streamBytes)) {
         refuse(ctx, stream, headers);
         return;
@@ -102,6 +114,9 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     long bytes;
     if (end && !memory.isAnonymous()) {
       bytes = 0; // an anonymous request is counted until it is answered
+    } else if (held.takesManyMessages() && memory.isAnonymous()) {
+      bytes = held.requestBytes + (long) REFUSAL_BYTES_PER_BYTE * frameBytes;
+      held.skipMessages(data);
     } else if (held.takesManyMessages()) {
       // Messages that the handler has not asked for yet are withheld from the window.
       int withheld = connection.local().flowController().unconsumedBytes(stream);
@@ -159,9 +174,9 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     /** The length in that prefix. */
     private long length;
 
-    Held(Http2Headers headers) {
+    Held(Http2Headers headers, long ownBytes) {
       this.headers = headers;
-      long bytes = STREAM_BYTES;
+      long bytes = ownBytes;
       for (Map.Entry<CharSequence, CharSequence> header : headers) {
         bytes += header.getKey().length() + header.getValue().length();
       }

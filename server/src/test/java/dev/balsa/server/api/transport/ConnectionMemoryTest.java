@@ -104,17 +104,6 @@ class ConnectionMemoryTest {
   }
 
   @Test
-  void theMessagesOfAStreamCountOnlyUntilTheyAreRead() throws Exception {
-    try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
-      client.head(1, WATCH, "content-type", "application/grpc");
-      for (int sent = 0; sent <= ConnectionMemory.ANONYMOUS_BYTES; sent += FRAME_BYTES) {
-        client.send(FrameClient.DATA, 0, 1, new byte[FRAME_BYTES]); // empty messages, across frames
-      }
-      assertEquals(List.of(), endsUntilPong(client));
-    }
-  }
-
-  @Test
   void theGatewayTakesALargeBodyOnlyWithAToken() throws Exception {
     String url = "http://127.0.0.1:" + server.address().getPort() + "/v3/kv/put";
     assertEquals(200, HttpCalls.post(url, LARGE_PUT, token).statusCode());

@@ -1,0 +1,140 @@
+package dev.balsa.server.api.transport;
+
+import io.grpc.Attributes;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The messages that the streams of one connection have not sent yet. A stream stops at a few of
+ * them, but each may be large, and there may be thousands of streams. So all share a {@link
+ * MemoryPool}: a stream without room in it pauses, and meanwhile the streams whose clients read
+ * nothing are reset. Thread-safe.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the tasks cannot fail
+final class UnsentMessages {
+  static final Attributes.Key<UnsentMessages> ATTRIBUTE =
+      Attributes.Key.create("dev.balsa.unsent-messages");
+
+  private static final long POLL_MILLIS = 10;
+
+  /** How often a connection polls in vain before stalled streams are looked for: for 5 s. */
+  private static final int POLLS_PER_SEARCH = 500;
+
+  /** A streaming call. */
+  interface Stream {
+    /** There may be room again. Called on the connection's event loop. */
+    void resume();
+
+    /**
+     * Resets the stream if it has sent none of its messages since the last such call. Any thread.
+     */
+    void resetIfStalled();
+  }
+
+  /** What the connections of a port share. */
+  static final class Shared {
+    private final MemoryPool pool;
+    private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
+    private final AtomicLong searches = new AtomicLong();
+
+    Shared(long maxBytes) {
+      pool = new MemoryPool(maxBytes);
+    }
+
+    long usedBytes() {
+      return pool.usedBytes();
+    }
+  }
+
+  private final Shared shared;
+  private final EventExecutor loop;
+  private final AtomicLong bytes = new AtomicLong();
+
+  // Guarded by this.
+  private final Set<Stream> paused = new LinkedHashSet<>();
+  private boolean polling;
+
+  // For the event loop.
+  private int polls;
+  private long seenSearches;
+
+  UnsentMessages(Shared shared, EventExecutor loop) {
+    this.shared = shared;
+    this.loop = loop;
+  }
+
+  void opened(Stream stream) {
+    shared.streams.add(stream);
+  }
+
+  synchronized void closed(Stream stream) {
+    shared.streams.remove(stream);
+    paused.remove(stream);
+  }
+
+  /** Counts bytes that are queued; negative ones have left. */
+  void add(long more) {
+    bytes.addAndGet(more);
+    shared.pool.add(more);
+  }
+
+  /** Whether a stream may queue a message; otherwise it is resumed later. */
+  boolean hasRoom(Stream stream) {
+    if (shared.pool.hasRoom(bytes.get(), 0)) {
+      return true;
+    }
+    synchronized (this) {
+      paused.add(stream);
+      if (!polling) {
+        polling = true;
+        pollLater();
+      }
+    }
+    return false;
+  }
+
+  private void pollLater() {
+    try {
+      loop.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException closed) {
+      // The streams end with their event loop.
+    }
+  }
+
+  private void poll() {
+    List<Stream> resumed = takeResumable();
+    if (resumed != null) {
+      polls = 0;
+      resumed.forEach(Stream::resume);
+      return;
+    }
+    pollLater();
+    // Only one of the waiting connections searches, so a stream has the whole interval to send.
+    if (polls == 0 || seenSearches != shared.searches.get()) {
+      polls = 0;
+      seenSearches = shared.searches.get();
+    }
+    if (++polls == POLLS_PER_SEARCH
+        && shared.searches.compareAndSet(seenSearches, seenSearches + 1)) {
+      // The order in which streams end does not matter.
+      shared.streams.forEach(Stream::resetIfStalled);
+    }
+  }
+
+  /** Returns null if the paused streams have to wait on. */
+  private synchronized List<Stream> takeResumable() {
+    if (!paused.isEmpty() && !shared.pool.hasRoom(bytes.get(), 0)) {
+      return null;
+    }
+    List<Stream> all = List.copyOf(paused);
+    paused.clear();
+    polling = false;
+    return all;
+  }
+}

@@ -1,0 +1,199 @@
+package dev.balsa.server.api.transport;
+
+import static dev.balsa.server.api.services.Calls.putOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.balsa.api.KVGrpc;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.PutResponse;
+import dev.balsa.api.WatchCreateRequest;
+import dev.balsa.api.WatchGrpc;
+import dev.balsa.api.WatchRequest;
+import dev.balsa.api.WatchResponse;
+import dev.balsa.server.api.calls.UnreadResponseLimit;
+import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.api.services.DirectReplica;
+import dev.balsa.server.platform.errors.EtcdError;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A port whose limits are those of a heap of 8 MiB. */
+class SmallPoolsTest {
+  private static final int HEAP_BYTES = 8 << 20;
+  private static final String VALUE = "v".repeat(300_000);
+
+  private final DirectReplica replica = new DirectReplica();
+  private final Connections connections = new Connections(null, HEAP_BYTES);
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private Server server;
+
+  @BeforeEach
+  void start() throws IOException {
+    ApiServices api = ServerFixture.services(replica);
+    PortRules rules =
+        new PortRules(
+            true,
+            true,
+            null,
+            null,
+            connections,
+            UnreadResponseLimit.Total.forThisJvm(),
+            new FastMethodRegistry(api.services(), api.metadataRead(), 2 << 20),
+            new SpareBuffers(0));
+    server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .protocolNegotiator(new PortNegotiator(rules))
+            .directExecutor()
+            .addServices(api.services())
+            .build()
+            .start();
+  }
+
+  @AfterEach
+  void stop() {
+    channels.forEach(ManagedChannel::shutdownNow);
+    server.shutdownNow();
+    replica.close();
+  }
+
+  @Test
+  void theMessagesOfAStreamCountOnlyUntilTheyAreRead() throws Exception {
+    BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
+    ClientCall<WatchRequest, WatchResponse> stream = watch(channel(), responses);
+    stream.request(Integer.MAX_VALUE);
+    for (int i = 0; i < 100; i++) {
+      stream.sendMessage(create("k".repeat(50_000 + i)));
+      assertEquals(i, next(responses).getWatchId());
+    }
+  }
+
+  @Test
+  void largeRequestsThatDoNotFitAtOnceAreRefusedWithoutAnEffect() throws Exception {
+    KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(channel());
+    long before = kv.put(putOf("a", "").build()).get().getHeader().getRevision();
+    PutRequest large = putOf("a", VALUE).build();
+    List<Future<PutResponse>> puts = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      puts.add(kv.put(large));
+    }
+    int done = 0;
+    for (Future<PutResponse> put : puts) {
+      try {
+        put.get();
+        done++;
+      } catch (ExecutionException e) {
+        assertEquals(
+            EtcdError.REQUEST_TOO_MANY_REQUESTS.text(), Status.fromThrowable(e).getDescription());
+      }
+    }
+    assertTrue(done > 0, "some get through");
+    assertEquals(before + done + 1, kv.put(large).get().getHeader().getRevision());
+  }
+
+  @Test
+  void aConnectionThatReadsNothingHoldsAPartOfThePoolAndDelaysNoOther() throws Exception {
+    stall(50);
+    BlockingQueue<WatchResponse> healthy = reader();
+    putAndReceive(healthy);
+    assertTrue(connections.unsent().usedBytes() < HEAP_BYTES / 4 + VALUE.length());
+  }
+
+  @Test
+  @Tag("extended")
+  void stalledStreamsThatFillThePoolAreResetForTheOthers() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      stall(1);
+    }
+    putAndReceive(reader());
+  }
+
+  private void putAndReceive(BlockingQueue<WatchResponse> watcher) throws InterruptedException {
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel());
+    for (int i = 0; i < 3; i++) {
+      long revision = kv.put(putOf("a", VALUE).build()).getHeader().getRevision();
+      assertEquals(revision, next(watcher).getEvents(0).getKv().getModRevision());
+      assertTrue(connections.unsent().usedBytes() < HEAP_BYTES / 4 + 2 * VALUE.length());
+    }
+  }
+
+  /** Opens watches on a connection that reads only their first response. */
+  private void stall(int streams) throws InterruptedException {
+    ManagedChannel channel = channel();
+    for (int i = 0; i < streams; i++) {
+      watchKey(channel, 1);
+    }
+  }
+
+  private BlockingQueue<WatchResponse> reader() throws InterruptedException {
+    return watchKey(channel(), Integer.MAX_VALUE);
+  }
+
+  private static BlockingQueue<WatchResponse> watchKey(ManagedChannel channel, int messages)
+      throws InterruptedException {
+    BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
+    ClientCall<WatchRequest, WatchResponse> stream = watch(channel, responses);
+    stream.request(messages);
+    stream.sendMessage(create("a"));
+    assertTrue(next(responses).getCreated());
+    return responses;
+  }
+
+  private static WatchResponse next(BlockingQueue<WatchResponse> responses)
+      throws InterruptedException {
+    return Objects.requireNonNull(responses.poll(60, TimeUnit.SECONDS), "no response");
+  }
+
+  private static WatchRequest create(String key) {
+    return WatchRequest.newBuilder()
+        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+        .build();
+  }
+
+  private static ClientCall<WatchRequest, WatchResponse> watch(
+      ManagedChannel channel, BlockingQueue<WatchResponse> responses) {
+    ClientCall<WatchRequest, WatchResponse> call =
+        channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(WatchResponse response) {
+            responses.add(response);
+          }
+        },
+        new Metadata());
+    return call;
+  }
+
+  private ManagedChannel channel() {
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
+            .usePlaintext()
+            .flowControlWindow(65_535)
+            .build();
+    channels.add(channel);
+    return channel;
+  }
+}
