@@ -62,6 +62,30 @@ done
 # All of the user's options, including those that the JVM reads from its own variables. The launcher must not override them.
 all_user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $user_options ${_JAVA_OPTIONS:-}"
 
+# Prints options, and after each one that names a file of options, those in the file. An argument file may name a VMOptionsFile.
+with_option_files() { # depth options...
+  depth=$1
+  shift
+  for option; do
+    printf '%s ' "$option"
+    option=${option#[\"\']} prefix=
+    case $option in
+      @*) file=${option#@} ;;
+      -XX:VMOptionsFile=*) file=${option#*=} ;;
+      -XX:Flags=*) file=${option#*=} prefix=-XX: ;;
+      *) continue ;;
+    esac
+    file=${file%[\"\']}
+    # shellcheck disable=SC2046
+    [ "$depth" -gt 2 ] || [ ! -f "$file" ] || [ ! -r "$file" ] ||
+      (with_option_files $((depth + 1)) $(tr '\r' ' ' <"$file" | sed "s/#.*//; s/[^[:space:]]\{1,\}/$prefix&/g"))
+  done
+}
+# shellcheck disable=SC2086
+case $all_user_options in
+  *@* | *-XX:VMOptionsFile=* | *-XX:Flags=*) all_user_options=$(set -f && with_option_files 0 $all_user_options) ;;
+esac
+
 # Whether one of the user's options matches a pattern. Options are matched one by one, so that a * never spans two.
 has_option() { # patterns...
   set -f

@@ -219,6 +219,25 @@ class LauncherTest {
   }
 
   @Test
+  void seesTheOptionsInFiles(@TempDir Path directory) throws Exception {
+    Path parallel =
+        Files.writeString(directory.resolve("parallel"), "-Xss1m\r\n\"-XX:+UseParallelGC\"\r\n");
+    Path nested = Files.writeString(directory.resolve("nested"), "-XX:VMOptionsFile=" + parallel);
+    Path flags = Files.writeString(directory.resolve("flags"), "+UseParallelGC");
+    for (String own :
+        List.of(
+            "@" + parallel, "-XX:VMOptionsFile=" + parallel, "@" + nested, "-XX:Flags=" + flags)) {
+      assertEquals(List.of(), collectorsOf(optionsWith(own)), own);
+      assertEquals(List.of(), collectorsOf(optionsWith("JDK_JAVA_OPTIONS", own)), own);
+    }
+    Path small = Files.writeString(directory.resolve("small"), "-Xmx128m # -XX:+UseZGC");
+    assertEquals(List.of("-XX:+UseSerialGC"), collectorsOf(optionsWith("@" + small)));
+    assertEquals(
+        collectorsOf(optionsWith("")),
+        collectorsOf(optionsWith("@" + directory.resolve("missing"))));
+  }
+
+  @Test
   void aUserWhoChoosesG1GetsShortPausesButKeepsOwnSizes() throws Exception {
     assertTrue(optionsWith("-XX:+UseG1GC").contains(YOUNG_SPACE));
     List<String> options =
