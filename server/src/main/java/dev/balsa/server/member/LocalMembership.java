@@ -161,12 +161,24 @@ final class LocalMembership implements MembershipApi {
         && (change instanceof MemberChange.Add || change instanceof MemberChange.Admit)) {
       addWhenReachable(change, reply);
     } else if (fault == null && change instanceof MemberChange.Remove remove) {
-      remove(remove, reply);
+      remove(remove, policy.isSelf(remove) ? confirmedByStop(reply) : reply);
     } else if (fault == null) {
       propose(change, reply);
     } else {
       refuse(change, fault, reply);
     }
+  }
+
+  /**
+   * The others disconnect a removed member, so it may learn of its removal from their refusals
+   * instead of the log. It then stops, and that is the success for which its client waits.
+   */
+  private CommandReply confirmedByStop(CommandReply reply) {
+    return reply.instead(
+        outcome -> {
+          boolean removed = node.failure().getNow(null) instanceof MemberRemovedException;
+          reply.done(removed ? policy.afterOwnRemoval() : outcome);
+        });
   }
 
   /**

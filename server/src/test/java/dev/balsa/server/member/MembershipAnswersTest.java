@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.member.membership.MemberChange;
 import dev.balsa.server.state.apply.CommandOutcome;
+import dev.balsa.server.state.apply.MemberInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +107,22 @@ class MembershipAnswersTest {
     cluster.crash(removed);
     cluster.boot(last);
     cluster.turnUntil(() -> cluster.leader() == last, "the last voter leads");
+  }
+
+  @ParameterizedTest(name = "{0} voters")
+  @CsvSource({"2", "3"})
+  void aMemberThatMissesTheCommitOfItsOwnRemovalStillAnswersWithSuccess(int voters)
+      throws Exception {
+    form(voters);
+    int leader = cluster.leader();
+    int removed = (leader + 1) % voters;
+    long id = cluster.ids.get(removed);
+    cluster.network.lost =
+        message -> message.to() == id && message.commit() > status(removed).committedIndex();
+    ask(removed, new MemberChange.Remove(id));
+    assertEquals(
+        cluster.ids.stream().filter(each -> each != id).collect(Collectors.toSet()),
+        answer().members().stream().map(MemberInfo::id).collect(Collectors.toSet()));
   }
 
   @ParameterizedTest(name = "the leader is removed: {0}, the removed member is asked: {1}")

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Links between members in one process that lose, delay and reorder what is sent, by a seed. */
 final class SimulatedNetwork {
@@ -38,6 +39,9 @@ final class SimulatedNetwork {
 
   /** The members that neither send nor see a {@link ReleaseReport} or a health report. */
   final Set<Long> olderReleases = new HashSet<>();
+
+  /** The messages that are lost on their way. */
+  Predicate<Message> lost = message -> false;
 
   /** The most turns that a message may take. */
   private static final int MAX_DELAY = 30;
@@ -75,7 +79,9 @@ final class SimulatedNetwork {
 
   private void deliver(Message message) {
     PeerHost host = hosts.get(message.to());
-    if (host == null || cut.contains(new Path(message.from(), message.to()))) {
+    if (host == null
+        || cut.contains(new Path(message.from(), message.to()))
+        || lost.test(message)) {
       return;
     }
     if (host.cluster().removed().contains(message.from())) {

@@ -4,6 +4,7 @@ import dev.balsa.raft.RaftRole;
 import dev.balsa.raft.RaftStatus;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.ClusterState;
+import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -68,6 +69,18 @@ public final class MembershipPolicy {
         cluster.snapshot().members().stream()
             .anyMatch(member -> member.id() == promote.memberId() && !member.learner());
     return votes ? EtcdError.MEMBER_NOT_LEARNER : checkQuorum(promote);
+  }
+
+  /** Whether a change removes this member. */
+  public boolean isSelf(MemberChange.Remove change) {
+    return change.memberId() == memberId;
+  }
+
+  /** The outcome of this member's removal, whether or not it has applied that entry. */
+  public CommandOutcome afterOwnRemoval() {
+    return new CommandOutcome.MembersChanged(
+        memberId,
+        cluster.snapshot().members().stream().filter(each -> each.id() != memberId).toList());
   }
 
   /** The voter that stays if a change removes one of two; else 0. */
