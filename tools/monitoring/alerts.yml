@@ -273,6 +273,15 @@ groups:
         annotations:
           summary: "The cluster has a problem that it cannot repair."
           description: "{{ $labels.job }} shows an alarm of the kind {{ $labels.kind }}: see balsactl cluster status."
+      - alert: BalsaCertificateExpiring
+        expr: |-
+          max without (instance) (balsa_cluster_notices{job=~".*(etcd|balsa).*", alarm="false", kind=~".*-certificate"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A certificate will expire soon."
+          description: "Renew the {{ $labels.kind }} of {{ $labels.job }}: balsactl cluster status names the member, the file and the date."
       - alert: BalsaAutopilotWaiting
         expr: |-
           balsa_cluster_autopilot_waiting{job=~".*(etcd|balsa).*"} > balsa_cluster_autopilot_paused{job=~".*(etcd|balsa).*"}

@@ -38,6 +38,7 @@ final class PeerPortOpener implements AutoCloseable {
   private final Environment environment;
   private final PeerTransport transport;
   private final EtcdLink etcd;
+  private final PeerTls tls;
   private final int electionTicks;
 
   /** Whether the cluster has etcd members and therefore uses etcd's peer protocol. */
@@ -57,7 +58,7 @@ final class PeerPortOpener implements AutoCloseable {
     this.environment = environment;
     PeerTiming timing =
         PeerTiming.of(node.tickNanos(), node.electionTicks(), node.requestTimeoutNanos());
-    PeerTls tls = TlsConfigFactory.forPeers(config, environment.clock());
+    this.tls = TlsConfigFactory.forPeers(config, environment.clock());
     this.transport =
         new PeerTransport(
             metrics.network, environment, timing, this::openThen, tls, config.apiVersion());
@@ -65,6 +66,10 @@ final class PeerPortOpener implements AutoCloseable {
     List<String> urls = config.initialAdvertisePeerUrls().stream().map(URI::toString).toList();
     this.etcd = new EtcdLink(environment, timing, tls, urls, transport::loops);
     this.electionTicks = node.electionTicks();
+  }
+
+  PeerTls tls() {
+    return tls;
   }
 
   /**

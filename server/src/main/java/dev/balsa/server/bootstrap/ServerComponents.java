@@ -14,6 +14,7 @@ import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
 import dev.balsa.server.cluster.join.JoinConfig;
+import dev.balsa.server.cluster.peer.PeerTls;
 import dev.balsa.server.config.AuditSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
@@ -171,7 +172,7 @@ public final class ServerComponents implements AutoCloseable {
       join.begin();
       probes.answer(join::waitingFor);
     }
-    startMember(config, metrics);
+    startMember(config, metrics, tls);
     var unused = environment.failure().thenAccept(member.failure()::complete);
     MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
@@ -303,7 +304,7 @@ public final class ServerComponents implements AutoCloseable {
         || IdentityResolver.joins(config);
   }
 
-  private void startMember(BalsaConfig config, Metrics metrics) throws IOException {
+  private void startMember(BalsaConfig config, Metrics metrics, TlsServer tls) throws IOException {
     MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());
     Optional<DataDamagedException> damaged = damage.recorded();
     PeerLink.Network network;
@@ -337,6 +338,8 @@ public final class ServerComponents implements AutoCloseable {
               memberConfig.membership().joined().map(JoinedCluster::members).orElse(List.of()));
     }
 
+    var certificates =
+        TlsConfigFactory.expiring(config, tls, peerPort == null ? PeerTls.NONE : peerPort.tls());
     member =
         Member.start(
             memberConfig,
@@ -344,7 +347,8 @@ public final class ServerComponents implements AutoCloseable {
             platform.store(),
             metrics,
             network,
-            parts -> MemberTasks.of(parts, config.get(ClusterSettings.FINISH_UPGRADE)),
+            parts ->
+                MemberTasks.of(parts, config.get(ClusterSettings.FINISH_UPGRADE), certificates),
             audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
     if (peerPort != null && expectsPeers(config)) {
       peerPort.open();

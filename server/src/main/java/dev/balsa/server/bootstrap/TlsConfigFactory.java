@@ -21,6 +21,7 @@ import dev.balsa.server.platform.tls.SelfSigned;
 import dev.balsa.server.platform.tls.TlsClient;
 import dev.balsa.server.platform.tls.TlsConfig;
 import dev.balsa.server.platform.tls.TlsServer;
+import dev.balsa.server.platform.tls.Validity;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import java.io.IOException;
 import java.net.URI;
@@ -28,6 +29,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Derives the TLS configuration of the ports from the settings. */
@@ -85,6 +89,27 @@ public final class TlsConfigFactory {
             .filter(host -> !UrlList.isAddress(host))
             .toList();
     return new PeerTls(TlsServer.open(tls), TlsClient.open(tls, joinNames), serverName);
+  }
+
+  /**
+   * The certificates whose expiry matters, by port: not those that the member has signed itself,
+   * nor those of a peer port without a secure URL.
+   *
+   * @param clients null for none
+   */
+  static Map<String, Supplier<Validity>> expiring(
+      BalsaConfig config, TlsServer clients, PeerTls peers) {
+    Map<String, Supplier<Validity>> byPort = new TreeMap<>();
+    if (clients != null && !clients.config().selfSigned()) {
+      byPort.put("client", () -> clients.validity(null));
+    }
+    boolean secure =
+        Stream.concat(config.listenPeerUrls().stream(), config.initialAdvertisePeerUrls().stream())
+            .anyMatch(UrlList::isSecure);
+    if (secure && peers.server() != null && !peers.server().config().selfSigned()) {
+      byPort.put("peer", () -> peers.server().validity(peers.client()));
+    }
+    return byPort;
   }
 
   private TlsConfig client(List<URI> urls, List<String> suites) throws IOException {

@@ -102,7 +102,7 @@ final class ClusterStatusReporter {
       status.addMembers(
           seen.setHealth(own.condition().label())
               .setHealthDetail(own.detail())
-              .setLost(own.condition().isLost()));
+              .setLost(health.isLost(member.id())));
     }
     return status
         .setFailuresTolerated(health.failuresTolerated())

@@ -270,6 +270,7 @@ public final class Member implements AutoCloseable {
             config,
             environment,
             location,
+            metrics,
             api,
             peers,
             cluster.state().cluster()::snapshot,

@@ -3,6 +3,7 @@ package dev.balsa.server.member;
 import dev.balsa.server.member.heap.HeapGuard;
 import dev.balsa.server.member.heap.HeapMeter;
 import dev.balsa.server.platform.env.Environment;
+import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.storage.store.StoreLocation;
 import java.util.function.BooleanSupplier;
@@ -19,6 +20,7 @@ public record MemberParts(
     MemberConfig config,
     Environment environment,
     StoreLocation location,
+    Metrics metrics,
     MemberApi api,
     PeerLink peers,
     Supplier<ClusterSnapshot> cluster,

@@ -84,13 +84,30 @@ public final class ClusterHealth {
     return members.getOrDefault(memberId, new MemberHealth(Condition.UNREACHABLE, ""));
   }
 
+  /** The kind of a member's notice about the certificates of a port; an alarm once they expire. */
+  public static String certificateKind(String port) {
+    return port + "-certificate";
+  }
+
+  /**
+   * Whether the cluster cannot count on a member when another one fails. An expired certificate is
+   * no {@link Condition}, because replacing or restarting its member would only do harm.
+   */
+  public boolean isLost(long memberId) {
+    return of(memberId).condition().isLost()
+        || reports
+            .getOrDefault(memberId, HealthReport.getDefaultInstance())
+            .getNoticesList()
+            .stream()
+            .anyMatch(each -> each.getAlarm() && each.getKind().equals(certificateKind("peer")));
+  }
+
   /**
    * How many more voters may fail before writes stop. It is negative only without a quorum: lost
    * voters that still acknowledge writes bring it down to 0 at most.
    */
   public int failuresTolerated() {
-    return Math.max(
-        spare(id -> !of(id).condition().isLost()), Math.min(0, spare(acknowledging::contains)));
+    return Math.max(spare(id -> !isLost(id)), Math.min(0, spare(acknowledging::contains)));
   }
 
   /** How many such voters there are beyond a majority. */

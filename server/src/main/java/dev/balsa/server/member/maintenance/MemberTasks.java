@@ -25,11 +25,13 @@ import dev.balsa.server.member.upgrade.FormatMonitor;
 import dev.balsa.server.member.upgrade.UpgradeFinisher;
 import dev.balsa.server.member.upgrade.VersionMonitor;
 import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.platform.tls.Validity;
 import dev.balsa.server.state.history.HistoryAge;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.StoreDirectory;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The list of a member's periodic tasks, with their intervals and conditions. A new task needs a
@@ -56,17 +58,19 @@ public final class MemberTasks {
     tasks = new TaskRunner(clock.nanoTime());
   }
 
-  /** The tasks of a member that leaves the end of an upgrade to the operator. */
+  /** The tasks of a member without TLS that leaves the end of an upgrade to the operator. */
   public static TaskRunner of(MemberParts member) {
-    return of(member, false);
+    return of(member, false, Map.of());
   }
 
   /**
    * The tasks of a member.
    *
    * @param finishesUpgrade {@code --balsa-finish-upgrade}
+   * @param certificates by the name of their port
    */
-  public static TaskRunner of(MemberParts member, boolean finishesUpgrade) {
+  public static TaskRunner of(
+      MemberParts member, boolean finishesUpgrade, Map<String, Supplier<Validity>> certificates) {
     MemberTasks list = new MemberTasks(member);
     list.start();
     list.upgrade(finishesUpgrade);
@@ -74,6 +78,9 @@ public final class MemberTasks {
     list.membership();
     list.damage();
     list.hashes();
+    certificates.forEach(
+        (port, validity) ->
+            list.tasks.every(SECOND, new CertificateMonitor(member, port, validity)));
     return list.tasks;
   }
 

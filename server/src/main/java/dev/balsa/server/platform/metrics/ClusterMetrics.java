@@ -1,6 +1,7 @@
 package dev.balsa.server.platform.metrics;
 
 import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Gauge;
 
 /** {@code balsa_cluster_*}: the members and their automatic management, as this member sees it. */
 public final class ClusterMetrics extends Series {
@@ -56,6 +57,12 @@ public final class ClusterMetrics extends Series {
       sampled(
           "balsa_cluster_name_conflict",
           "1 if this member finds another cluster of the same name at --balsa-join, otherwise 0.");
+
+  public final Gauge certificateExpiry =
+      gauge(
+          "balsa_certificate_expiry_timestamp_seconds",
+          "When the first certificate of the client or peer port expires, its CA included.",
+          "port");
 
   ClusterMetrics(CollectorRegistry registry) {
     super(registry);

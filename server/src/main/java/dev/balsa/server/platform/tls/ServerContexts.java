@@ -32,6 +32,7 @@ final class ServerContexts {
 
   private final TlsConfig config;
   private final KeyPairFiles self;
+  private final List<X509Certificate> authorities;
   private final OwnKeys keys;
   private final X509ExtendedTrustManager callers;
   private final TlsLibrary defaultLibrary;
@@ -49,9 +50,13 @@ final class ServerContexts {
         config.requiresClientCertificates()
             ? CallerChecks.read(config)
             : new Distrust("no certificate was requested");
+    this.authorities =
+        config.authorities() == null || config.selfSigned()
+            ? List.of()
+            : new PemFile(config.authorities()).certificates();
     TlsLibrary first =
         config.requiresClientCertificates()
-            ? TlsClient.firstLibrary(self.chain(), config.authorities())
+            ? TlsLibrary.forPeersLike(self.chain(), authorities)
             : TlsLibrary.fastest();
     this.defaultLibrary = recipe(true).usable(first);
   }
@@ -70,6 +75,20 @@ final class ServerContexts {
     contexts.warnIfNotValid();
     contexts.warnIfUnreadable();
     return contexts;
+  }
+
+  /** See {@link TlsServer#validity}. */
+  Validity validity(TlsClient outgoing) {
+    Validity own =
+        Validity.of(config.server().certificate(), self.chain(), config.authorities(), authorities);
+    return outgoing == null
+        ? own
+        : own.orEarlier(
+            Validity.of(
+                config.outgoing().certificate(),
+                outgoing.chain(),
+                config.authorities(),
+                authorities));
   }
 
   /** Clients reject such a certificate, and most of them tell their user only of a timeout. */

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -28,13 +29,16 @@ public final class TlsClient {
 
   private final SslContext context;
   private final SslContext http1;
+  private final Supplier<KeyPairFiles> keys;
 
   /**
    * Each context remembers its own servers: an etcd aborts every handshake that asks for HTTP/2,
    * which says nothing about its certificate.
    */
-  private TlsClient(Function<OddServers, ContextRecipe> recipe, TlsLibrary library)
+  private TlsClient(
+      Function<OddServers, ContextRecipe> recipe, TlsLibrary library, Supplier<KeyPairFiles> keys)
       throws IOException {
+    this.keys = keys;
     OddServers ofGrpc = new OddServers();
     OddServers ofHttp1 = new OddServers();
     this.context = new CallingContext(recipe.apply(ofGrpc), library, ofGrpc);
@@ -66,7 +70,8 @@ public final class TlsClient {
                 new OutgoingTrust(() -> trust, AllowedCertificateNames.ANY::check, odd),
                 ContextRecipe.ALL_VERSIONS,
                 List.of()),
-        firstLibrary(own == null ? List.of() : own.chain(), authorities));
+        firstLibrary(own == null ? List.of() : own.chain(), authorities),
+        () -> own);
   }
 
   /**
@@ -105,7 +110,8 @@ public final class TlsClient {
                 new OutgoingTrust(trust::current, AllowedCertificateNames.of(config)::check, odd),
                 config.protocols(),
                 config.cipherSuites()),
-        firstLibrary(keys.current().chain(), config.authorities()));
+        firstLibrary(keys.current().chain(), config.authorities()),
+        keys::current);
   }
 
   private static ContextRecipe recipe(
@@ -135,9 +141,15 @@ public final class TlsClient {
   }
 
   /** Guesses from this member's chain and the authorities which library its peers need. */
-  static TlsLibrary firstLibrary(List<X509Certificate> own, Path authorities) throws IOException {
+  private static TlsLibrary firstLibrary(List<X509Certificate> own, Path authorities)
+      throws IOException {
     return TlsLibrary.forPeersLike(
         own, authorities == null ? List.of() : new PemFile(authorities).certificates());
+  }
+
+  /** The current certificate of a client that has one, with its chain. */
+  List<X509Certificate> chain() {
+    return keys.get().chain();
   }
 
   /** The context for HTTP/1.1 connections, without ALPN. */

@@ -52,6 +52,15 @@ public final class TlsServer {
     return config;
   }
 
+  /**
+   * How long the certificates in use are valid. Blocks: it loads files that have changed.
+   *
+   * @param outgoing was opened with the same settings; null if the port makes no calls
+   */
+  public Validity validity(TlsClient outgoing) {
+    return contexts.current().validity(outgoing);
+  }
+
   /** The log of rejected connections. */
   RejectedConnections rejected() {
     return rejected;

@@ -1,0 +1,71 @@
+package dev.balsa.server.member.maintenance;
+
+import dev.balsa.server.member.MemberParts;
+import dev.balsa.server.member.health.ClusterHealth;
+import dev.balsa.server.member.health.HealthBoard;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
+import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.platform.tls.Validity;
+import java.time.Instant;
+import java.util.function.Supplier;
+
+/**
+ * Shows when the certificates of a port expire. Nothing else would: open connections keep working,
+ * so the outage comes with a later restart.
+ */
+final class CertificateMonitor implements PeriodicTask {
+  private static final Log LOG = Log.of(CertificateMonitor.class);
+
+  private final MemberParts member;
+  private final String port;
+  private final Supplier<Validity> validity;
+  private String shown = "";
+
+  /**
+   * @param port {@code client} or {@code peer}
+   */
+  CertificateMonitor(MemberParts member, String port, Supplier<Validity> validity) {
+    this.member = member;
+    this.port = port;
+    this.validity = validity;
+  }
+
+  @Override
+  public void run(TaskRun run) {
+    run.inBackground(member.api().background(), () -> show(validity.get()));
+  }
+
+  private void show(Validity valid) {
+    member
+        .metrics()
+        .cluster
+        .certificateExpiry
+        .labels(port)
+        .set((double) valid.until().getEpochSecond());
+    Instant now = Instant.ofEpochMilli(member.environment().clock().wallMillis());
+    HealthBoard board = member.api().cluster().health();
+    String kind = ClusterHealth.certificateKind(port);
+    String subject =
+        "the %s certificate of member %s in %s"
+            .formatted(port, member.config().name(), valid.file());
+    String text = "";
+    if (now.isAfter(valid.until())) {
+      text =
+          subject
+              + " expired at "
+              + valid.until()
+              + ", so new connections fail: renew it before you restart any member";
+      board.alarm(kind, text);
+    } else if (valid.isEnding(now)) {
+      text = subject + " expires at " + valid.until() + ": renew it";
+      board.notice(kind, text);
+    } else {
+      board.clear(kind);
+    }
+    if (!text.isEmpty() && !text.equals(shown)) {
+      LOG.warn(text);
+    }
+    shown = text;
+  }
+}
