@@ -70,7 +70,13 @@ public final class LiveCluster implements AutoCloseable {
 
   /** A cluster without proxies, whose links cannot be changed. */
   public static LiveCluster direct(Path program, Path directory, int count) throws IOException {
-    return new LiveCluster(program, directory, count, List.of(), false, null, null);
+    return direct(program, directory, count, List.of());
+  }
+
+  /** The same with additional flags for all members. */
+  public static LiveCluster direct(Path program, Path directory, int count, List<String> flags)
+      throws IOException {
+    return new LiveCluster(program, directory, count, flags, false, null, null);
   }
 
   /**
