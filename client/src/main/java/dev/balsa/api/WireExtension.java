@@ -32,6 +32,8 @@ import java.util.Optional;
 public enum WireExtension {
   /** {@code uint64}: see {@link StalenessBound}. */
   MAX_STALENESS_NANOS("RangeRequest", 1_000),
+  /** {@code bool}: the server picks the ID, and revokes the lease when it has no keys. */
+  POOLED_LEASE("LeaseGrantRequest", 1_000),
   /** {@code string}: a warning for the operator who enables authentication. */
   AUTH_WARNING("AuthEnableResponse", 1_000),
   /** {@code string}: the zone of a member that serves clients. */

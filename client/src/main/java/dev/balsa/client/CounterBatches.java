@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -45,7 +46,6 @@ final class CounterBatches {
 
   private final ClientRuntime calls;
   private final Kv kv;
-  private final ExpiryLeasePool leases;
 
   /** The additions that wait, for each counter with a request in flight. Guarded by this. */
   private final Map<Bytes, List<Addition>> waiting = new HashMap<>();
@@ -53,8 +53,7 @@ final class CounterBatches {
   /** For counters without a request in flight, oldest first. Guarded by this. */
   private final Map<Bytes, LastWrite> lastWrites = new LinkedHashMap<>();
 
-  CounterBatches(ClientRuntime calls, Kv kv, ExpiryLeasePool leases) {
-    this.leases = leases;
+  CounterBatches(ClientRuntime calls, Kv kv) {
     this.calls = calls;
     this.kv = kv;
   }
@@ -215,17 +214,16 @@ final class CounterBatches {
     long delta = total(batch);
     if (cells.isEmpty() && ttlSeconds > 0) {
       Compare noCells = Compare.createRevision(KeyRange.prefix(prefix)).equalTo(0);
-      return leases.write(
-          prefix,
-          prefix.size(),
-          ttlSeconds,
-          lease -> kv.commit(transaction(prefix, cells, cell, delta, lease).and(noCells)));
+      Txn first = transaction(prefix, cells, cell, delta, put -> put.withTtlSeconds(ttlSeconds));
+      return kv.commit(first.and(noCells));
     } else if (joinsLease(prefix, cells, cell)) {
       KeyValue other = cells.get(0);
       Compare sameLease = Compare.lease(KeyRange.key(other.key())).equalTo(other.lease());
-      return kv.commitInline(transaction(prefix, cells, cell, delta, other.lease()).and(sameLease));
+      return kv.commitInline(
+          transaction(prefix, cells, cell, delta, put -> put.withLease(other.lease()))
+              .and(sameLease));
     }
-    return kv.commitInline(transaction(prefix, cells, cell, delta, 0));
+    return kv.commitInline(transaction(prefix, cells, cell, delta, put -> put));
   }
 
   /** Whether a write adds a cell to a counter that expires. */
@@ -245,17 +243,17 @@ final class CounterBatches {
   }
 
   /**
-   * @param lease for a new cell; 0 for none
+   * @param expiry gives a new cell its lease or time to live
    */
   private static Txn transaction(
-      Bytes prefix, List<KeyValue> cells, int cell, long delta, long lease) {
+      Bytes prefix, List<KeyValue> cells, int cell, long delta, UnaryOperator<Put> expiry) {
     long ignored = sum(cells); // fails before the write if a cell holds no number
     Bytes key = key(prefix, cell);
     Optional<KeyValue> old = find(cells, key);
     long value = old.map(CounterBatches::number).orElse(0L) + delta;
     long revision = old.map(KeyValue::modRevision).orElse(0L);
     Txn unchanged = Txn.when(Compare.modRevision(KeyRange.key(key)).equalTo(revision));
-    Put put = Put.of(key, Bytes.of(Long.toString(value))).withLease(lease);
+    Put put = expiry.apply(Put.of(key, Bytes.of(Long.toString(value))));
     if (old.isPresent()) { // after a restore, the same revision may hold another value
       unchanged = unchanged.and(Compare.value(key).equalTo(old.get().value()));
       put = old.get().lease() == 0 ? put : put.keepingLease();

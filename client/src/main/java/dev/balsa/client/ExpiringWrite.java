@@ -2,102 +2,149 @@ package dev.balsa.client;
 
 import dev.balsa.client.ExpiryLeasePool.SharedLease;
 import dev.balsa.client.env.Recovery;
+import io.grpc.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 
 /**
- * A write with a shared lease. It waits for the lease, and is repeated once with a new one if the
- * lease was the reason for its refusal.
+ * A write of keys with shared leases. It takes the leases only when it leaves the request queue, so
+ * that waiting there costs the keys none of their time. It is repeated with new leases if one was
+ * the reason for its refusal.
  *
  * @param <T> the type of the result
  */
-final class ExpiringWrite<T> {
+final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
+
+  /** A key of the write, and its time to live. */
+  record ExpiringKey(Bytes key, long ttlSeconds) {}
+
+  /** A server may revoke a shared lease whenever it has lost its last key. */
+  private static final int MAX_ATTEMPTS = 5;
+
+  /**
+   * A lease runs while its write waits in the buffers of a slow link. So these writes count this
+   * many times in the queue's limit, which leaves half a megabyte of small ones in flight.
+   */
+  private static final int WEIGHT = 32;
 
   private final ClientRuntime calls;
   private final ExpiryLeasePool pool;
-  private final Bytes key;
+  private final List<ExpiringKey> keys;
   private final int bytes;
-  private final long ttlSeconds;
-  private final LongFunction<Reply<T>> request;
+  private final Function<List<Long>, Reply<T>> request;
+  private final Context context = Context.current().fork();
   private final ReplyChain<T> chain = new ReplyChain<>();
   private final Consumer<Throwable> abort = chain::abort;
+  private final AtomicBoolean inFlight = new AtomicBoolean();
+  private int attempts;
 
+  /** What is added to each time to live, because attempts took longer than their leases. */
+  private long extraSeconds;
+
+  /**
+   * @param request gets the lease of each key, and must bypass the request queue, in which this
+   *     write holds a place until it has ended
+   */
   ExpiringWrite(
       ClientRuntime calls,
       ExpiryLeasePool pool,
-      Bytes key,
+      List<ExpiringKey> keys,
       int bytes,
-      long ttlSeconds,
-      LongFunction<Reply<T>> request) {
+      Function<List<Long>, Reply<T>> request) {
     this.calls = calls;
     this.pool = pool;
-    this.key = key;
+    this.keys = keys;
     this.bytes = bytes;
-    this.ttlSeconds = ttlSeconds;
     this.request = request;
   }
 
   Reply<T> begin() {
-    attempt(true);
+    if (!calls.requestQueue().enter(this)) {
+      chain.fail(new RetryLaterException("too many queued requests", null));
+    }
     return chain.reply();
   }
 
-  private void attempt(boolean first) {
-    SharedLease lease = pool.take(key, ttlSeconds);
-    if (!pool.isPending(lease)) {
-      send(lease, first);
-    } else if (!calls.requestQueue().enter(new Waiter(lease, first))) {
-      chain.fail(new RetryLaterException("too many queued requests", null));
+  @Override
+  public int bytes() {
+    return bytes;
+  }
+
+  @Override
+  public long inFlightBytes() {
+    return Math.max(bytes, Math.min((long) WEIGHT * bytes, RequestQueue.MAX_IN_FLIGHT_BYTES / 8));
+  }
+
+  @Override
+  public void send(long sinceNanos) {
+    inFlight.set(true);
+    Recovery.whenDone(chain.reply(), (result, failure) -> leave(false), abort);
+    guarded(() -> begin(sinceNanos));
+  }
+
+  private void begin(long sinceNanos) {
+    if (calls.nanoTime() - sinceNanos >= calls.settings().requestTimeout().toNanos()) {
+      fail(new UnavailableException("request timed out; no server answered while it waited", null));
+    } else {
+      attempt();
     }
   }
 
-  /** Holds a place in the request queue during the grant, so that the queue's limits apply. */
-  private final class Waiter implements RequestQueue.QueuedRequest {
-    private final SharedLease lease;
-    private final boolean first;
-
-    Waiter(SharedLease lease, boolean first) {
-      this.lease = lease;
-      this.first = first;
-    }
-
-    @Override
-    public int bytes() {
-      return bytes;
-    }
-
-    @Override
-    public void send(long sinceNanos) {
-      try {
-        pool.afterGrant(lease, () -> RequestQueue.runDelivery(this::proceed));
-      } catch (Throwable thrown) {
-        Recovery.run(abort, thrown);
-        calls.requestQueue().leave(this, false);
-      }
-    }
-
-    private void proceed() {
-      try {
-        ExpiringWrite.this.send(lease, first);
-      } catch (Throwable thrown) { // the other waiters have to go on
-        Recovery.run(abort, thrown);
-      }
-      calls.requestQueue().leave(this, false);
+  private void guarded(Runnable step) {
+    try {
+      RequestQueue.runDelivery(step);
+    } catch (Throwable thrown) { // the other writes have to go on
+      Recovery.run(abort, thrown);
     }
   }
 
-  private void send(SharedLease lease, boolean first) {
-    Recovery.whenDone(
-        lease.id(),
-        (id, notGranted) -> {
-          if (notGranted != null) {
-            chain.fail(withoutEffect(notGranted));
-          } else {
+  private void attempt() {
+    if (chain.reply().isDone()) {
+      return;
+    }
+    attempts++;
+    long beganNanos = calls.nanoTime();
+    List<SharedLease> leases = new ArrayList<>(keys.size());
+    keys.forEach(each -> leases.add(pool.take(each.key(), each.ttlSeconds() + extraSeconds)));
+    afterGrants(leases.stream().distinct().toList(), () -> sendWith(leases, beganNanos));
+  }
+
+  private void afterGrants(List<SharedLease> leases, Runnable next) {
+    if (leases.isEmpty()) {
+      guarded(next);
+    } else {
+      pool.afterGrant(leases.get(0), () -> afterGrants(leases.subList(1, leases.size()), next));
+    }
+  }
+
+  private void sendWith(List<SharedLease> leases, long beganNanos) {
+    Throwable notGranted = null;
+    for (SharedLease lease : leases) {
+      notGranted = notGranted == null ? lease.failure() : notGranted;
+    }
+    if (notGranted != null) {
+      leases.stream().filter(lease -> lease.failure() == null).forEach(pool::refused);
+      if (is(notGranted, Leases.EXISTS) && attempts < MAX_ATTEMPTS) { // the server's ID was taken
+        attempt();
+      } else {
+        fail(withoutEffect(notGranted));
+      }
+      return;
+    }
+    List<Long> ids = leases.stream().map(SharedLease::id).toList();
+    context.run(
+        () ->
             chain.step(
-                () -> request.apply(id), chain::complete, failure -> failed(lease, first, failure));
-          }
-        },
-        abort);
+                () -> request.apply(ids),
+                result -> {
+                  leave(true);
+                  chain.complete(result);
+                },
+                failure -> failed(leases, beganNanos, failure)));
   }
 
   /** A grant with an unknown outcome has written no key. */
@@ -107,25 +154,43 @@ final class ExpiringWrite<T> {
         : grantFailure;
   }
 
-  private void failed(SharedLease lease, boolean first, Throwable failure) {
-    boolean dueToLease = false;
+  private void failed(List<SharedLease> leases, long beganNanos, Throwable failure) {
+    boolean shared = false;
     if (failure instanceof InvalidRequestException
-        && Leases.NOT_FOUND.equals(failure.getMessage())) {
-      dueToLease = true;
-    } else if (failure instanceof NotAllowedException) {
-      // A put needs the permission for the lease's other keys too, which may have been withdrawn.
-      dueToLease = pool.refused(lease);
-    } else if (failure instanceof InvalidRequestException
+        || failure instanceof NotAllowedException
         || failure instanceof RetryLaterException) {
-      boolean unused = pool.refused(lease);
+      for (SharedLease lease : leases) {
+        shared |= pool.refused(lease);
+      }
     }
-    if (dueToLease) {
-      pool.distrust(lease);
+    boolean ended = is(failure, Leases.NOT_FOUND);
+    // A put needs the permission for the lease's other keys too, which may have been withdrawn.
+    boolean forbidden = shared && failure instanceof NotAllowedException;
+    if (ended || forbidden) {
+      leases.forEach(pool::distrust);
     }
-    if (dueToLease && first) {
-      attempt(false);
+    if (ended ? attempts < MAX_ATTEMPTS : forbidden && attempts == 1) {
+      long tookSeconds = TimeUnit.NANOSECONDS.toSeconds(calls.nanoTime() - beganNanos);
+      extraSeconds = attempts > 1 ? tookSeconds : 0;
+      attempt();
     } else {
-      chain.fail(failure);
+      fail(failure);
+    }
+  }
+
+  private static boolean is(Throwable failure, String message) {
+    return failure instanceof InvalidRequestException && message.equals(failure.getMessage());
+  }
+
+  private void fail(Throwable failure) {
+    leave(!(failure instanceof UnavailableException || failure instanceof OutcomeUnknownException));
+    chain.fail(failure);
+  }
+
+  /** Precedes the reply, whose callbacks may wait for requests that need this place. */
+  private void leave(boolean responded) {
+    if (inFlight.compareAndSet(true, false)) {
+      calls.requestQueue().leave(this, responded);
     }
   }
 }

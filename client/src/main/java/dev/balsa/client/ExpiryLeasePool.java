@@ -1,5 +1,6 @@
 package dev.balsa.client;
 
+import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,14 +10,15 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 
 /**
  * Shares leases among keys that expire at nearly the same time, so that such a key costs one commit
  * and no lease of its own. Thread-safe.
  *
  * <p>A lease is granted for a key's time to live plus some slack, and is never renewed. Further
- * keys may use it while it has at least their time to live left.
+ * keys may use it while it has at least their time to live left. Balsa revokes it when it has no
+ * keys; etcd keeps it until it expires.
  */
 final class ExpiryLeasePool {
 
@@ -30,6 +32,9 @@ final class ExpiryLeasePool {
   /** A write that joined an older grant would fail with it, long before its own timeout. */
   private static final long MAX_PENDING_MILLIS = 1_000;
 
+  /** The part of the slack that is left for a write's way to the server. */
+  private static final long TRANSIT_MILLIS = 500;
+
   private final ClientRuntime calls;
   private final boolean claims;
 
@@ -38,7 +43,6 @@ final class ExpiryLeasePool {
 
   /** A lease, which may not have been granted yet. Its mutable state is guarded by the pool. */
   static final class SharedLease {
-    private final Reply<Long> id = new Reply<>();
     private final long seconds;
     private final long requestedNanos;
     private final long requestedMillis;
@@ -54,14 +58,24 @@ final class ExpiryLeasePool {
 
     private boolean distrusted;
 
+    /** Both null until the grant has ended. */
+    private volatile Long id;
+
+    private volatile Throwable failure;
+
     private SharedLease(long seconds, long requestedNanos, long requestedMillis) {
       this.seconds = seconds;
       this.requestedNanos = requestedNanos;
       this.requestedMillis = requestedMillis;
     }
 
-    Reply<Long> id() {
+    long id() {
       return id;
+    }
+
+    /** Why it was not granted; null if it was. */
+    Throwable failure() {
+      return failure;
     }
 
     /** The wall clock counts too, because the monotonic one stands still while a machine sleeps. */
@@ -97,9 +111,9 @@ final class ExpiryLeasePool {
     return ttlSeconds + Math.max(0, Math.min(slack, MAX_TTL_SECONDS - ttlSeconds));
   }
 
-  /** Sends a write of a key and this many bytes, with a lease that lasts at least this long. */
-  <T> Reply<T> write(Bytes key, int bytes, long ttlSeconds, LongFunction<Reply<T>> request) {
-    return new ExpiringWrite<>(calls, this, key, bytes, ttlSeconds, request).begin();
+  /** Sends a write of this many bytes; see {@link ExpiringWrite}. */
+  <T> Reply<T> write(List<ExpiringKey> keys, int bytes, Function<List<Long>, Reply<T>> request) {
+    return new ExpiringWrite<>(calls, this, keys, bytes, request).begin();
   }
 
   /** Returns a lease for a write of a key, and requests it if it is new. */
@@ -138,8 +152,8 @@ final class ExpiryLeasePool {
     for (SharedLease each :
         open.subMap(ttlSeconds, false, longestLease(ttlSeconds), true).values()) {
       long age = each.ageMillis(nanos, millis);
-      if (age < TimeUnit.SECONDS.toMillis(each.seconds - ttlSeconds)
-          && (each.id.isDone() || age < MAX_PENDING_MILLIS)) {
+      if (age + TRANSIT_MILLIS < TimeUnit.SECONDS.toMillis(each.seconds - ttlSeconds)
+          && (each.id != null || age < MAX_PENDING_MILLIS)) {
         return each;
       }
     }
@@ -162,7 +176,7 @@ final class ExpiryLeasePool {
 
   private void grant(SharedLease lease) {
     try {
-      Reply<Long> granted = ClientRuntime.detached(() -> Leases.grantAtOnce(calls, lease.seconds));
+      Reply<Long> granted = ClientRuntime.detached(() -> Leases.grantPooled(calls, lease.seconds));
       granted.markAwaited(); // callbacks may be blocked on the writes that wait for it
       Recovery.whenDone(
           granted,
@@ -177,7 +191,10 @@ final class ExpiryLeasePool {
     if (failure != null) {
       retire(lease);
     }
-    lease.id.settle(id, failure);
+    if (lease.id == null && lease.failure == null) {
+      lease.failure = failure;
+      lease.id = id;
+    }
     for (List<Runnable> next = takeWaiting(lease); !next.isEmpty(); next = takeWaiting(lease)) {
       next.forEach(Runnable::run);
     }
@@ -190,11 +207,6 @@ final class ExpiryLeasePool {
     }
     lease.waiting = taken.isEmpty() ? null : new ArrayList<>();
     return taken;
-  }
-
-  /** Whether a write has to wait for the grant, or for the writes that waited for it. */
-  synchronized boolean isPending(SharedLease lease) {
-    return lease.waiting != null;
   }
 
   /** Runs a task, which must not throw, when the grant has succeeded or failed. */
@@ -215,7 +227,7 @@ final class ExpiryLeasePool {
 
   /**
    * Gives no more keys to a lease that has made a write fail, nor to the others so far: a restore
-   * or a withdrawn permission affects them too, and a write is repeated only once.
+   * or a withdrawn permission affects them too, and a write is repeated only a few times.
    */
   synchronized void distrust(SharedLease lease) {
     if (!lease.distrusted) {
@@ -237,7 +249,7 @@ final class ExpiryLeasePool {
       retire(lease);
     }
     // If this fails, the empty lease expires.
-    var unused = Leases.revoke(calls, lease.id.join());
+    var unused = Leases.revoke(calls, lease.id());
     return false;
   }
 }

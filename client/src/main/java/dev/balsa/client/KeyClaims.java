@@ -1,7 +1,10 @@
 package dev.balsa.client;
 
+import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Creates keys that are absent, and finds out whether a call has won even if its response is lost.
@@ -38,7 +41,10 @@ final class KeyClaims {
   }
 
   private Reply<Boolean> claimShared(Bytes key, Bytes value, long ttlSeconds) {
-    return leases.write(key, value.size(), ttlSeconds, lease -> claim(key, value, lease));
+    return leases.write(
+        List.of(new ExpiringKey(key, ttlSeconds)),
+        key.size() + value.size(),
+        lease -> claim(key, value, lease.get(0), kv::commitAtOnce));
   }
 
   /** Creates a key that lasts. */
@@ -68,7 +74,7 @@ final class KeyClaims {
         () -> Leases.grantUnattended(calls, LASTING),
         lease ->
             chain.step(
-                () -> claim(key, value, lease),
+                () -> claim(key, value, lease, kv::commit),
                 won -> {
                   Runnable done = () -> chain.complete(won);
                   if (won) {
@@ -103,13 +109,14 @@ final class KeyClaims {
     chain.step(() -> Leases.revoke(calls, lease), revoked -> done.run(), failure -> done.run());
   }
 
-  private Reply<Boolean> claim(Bytes key, Bytes value, long lease) {
+  private Reply<Boolean> claim(
+      Bytes key, Bytes value, long lease, Function<Txn, Reply<TxnResult>> commit) {
     Txn create =
         Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
             .then(Put.of(key, value).withLease(lease));
     ReplyChain<Boolean> chain = new ReplyChain<>();
     chain.step(
-        () -> kv.commit(create),
+        () -> commit.apply(create),
         result -> chain.complete(result.succeeded()),
         failure -> {
           if (failure instanceof OutcomeUnknownException) {
@@ -123,18 +130,20 @@ final class KeyClaims {
 
   /**
    * Repeats a claim whose outcome is unknown. An existing key was won if it began with our lease.
+   * These steps bypass the request queue, whose places may all be held by claims.
    */
   private void repeat(ReplyChain<Boolean> chain, Txn create, Bytes key, long lease) {
     chain.step(
-        () -> kv.commit(create.orElse(Get.key(key)).idempotent()),
+        () -> kv.commitAtOnce(create.orElse(Get.key(key)).idempotent()),
         result -> {
           Optional<KeyValue> found = result.succeeded() ? Optional.empty() : result.get(0).first();
           if (found.isEmpty() || found.get().version() == 1) {
             chain.complete(found.isEmpty() || found.get().lease() == lease);
           } else {
             chain.step(
-                () -> kv.get(Get.key(key).atRevision(found.get().createRevision())),
-                created -> chain.complete(created.first().orElseThrow().lease() == lease),
+                () ->
+                    kv.commitAtOnce(Txn.of(Get.key(key).atRevision(found.get().createRevision()))),
+                created -> chain.complete(created.get(0).first().orElseThrow().lease() == lease),
                 failure -> chain.fail(unknown(failure)));
           }
         },

@@ -2,7 +2,10 @@ package dev.balsa.client;
 
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.TxnRequest;
+import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -42,7 +45,7 @@ public final class Kv {
     wire = new ProtoConverter(keys);
     expiring = new ExpiryLeasePool(calls, false);
     claims = new KeyClaims(calls, this);
-    counters = new CounterBatches(calls, this, expiring);
+    counters = new CounterBatches(calls, this);
   }
 
   /** Returns the current value of a key; empty if the key does not exist. */
@@ -96,6 +99,13 @@ public final class Kv {
 
   /** Stores a value with options. */
   public Reply<PutResult> put(Put put) {
+    List<ExpiringKey> expiringKeys = put.expiringKeys();
+    if (!expiringKeys.isEmpty()) {
+      return expiring.write(
+          expiringKeys,
+          put.request().getSerializedSize(),
+          leases -> putAtOnce(put.expiringWith(leases.get(0))));
+    }
     return calls.unary(
         KVGrpc.getPutMethod(),
         keys.stored(put.request()),
@@ -103,31 +113,23 @@ public final class Kv {
         wire::result);
   }
 
-  /** Stores a value that expires; see {@link #put(Put, Duration)}. */
+  private Reply<PutResult> putAtOnce(Put put) {
+    return calls.unary(
+        KVGrpc.getPutMethod(),
+        keys.stored(put.request()),
+        RetrySafety.ofWrite(put.isIdempotent()),
+        wire::result,
+        discarded -> {});
+  }
+
+  /** Stores a value that expires; see {@link Put#withTtl}. */
   public Reply<PutResult> put(String key, String value, Duration ttl) {
     return put(Put.of(key, value), ttl);
   }
 
-  /**
-   * Stores a value that is deleted after a time to live, unless the key is put again before.
-   *
-   * <p>Up to 100 keys with nearly the same deadline share a lease, so do not revoke or renew it. A
-   * key never expires early, and its lease lasts at most 1 % longer than asked: 1 s for short
-   * times, and 60 s for long ones.
-   *
-   * @param ttl rounded up to whole seconds; servers have a minimum, usually 2 s
-   * @throws IllegalArgumentException if the time is not positive, or the put has a lease
-   */
+  /** Stores a value that expires; see {@link Put#withTtl}. */
   public Reply<PutResult> put(Put put, Duration ttl) {
-    long seconds = ExpiryLeasePool.seconds(ttl);
-    if (put.request().getLease() != 0 || put.request().getIgnoreLease()) {
-      throw new IllegalArgumentException("a put cannot have both a lease and a time to live");
-    }
-    return expiring.write(
-        Bytes.from(put.request().getKey()),
-        put.request().getSerializedSize(),
-        seconds,
-        lease -> put(put.withLease(lease)));
+    return put(put.withTtl(ttl));
   }
 
   /** Creates a key unless it exists; see {@link #putIfAbsent(Bytes, Bytes)}. */
@@ -160,7 +162,7 @@ public final class Kv {
    * <p>The attempt whose response was lost may still be under way. If the key is deleted in the
    * next seconds, that attempt can create it once more, until its time to live ends.
    *
-   * @param ttl as in {@link #put(Put, Duration)}
+   * @param ttl as in {@link Put#withTtl}
    * @throws IllegalArgumentException if the time is not positive
    */
   public Reply<Boolean> putIfAbsent(Bytes key, Bytes value, Duration ttl) {
@@ -183,7 +185,7 @@ public final class Kv {
    * <p>Like every key, it may expire a few seconds late. For a rate limit with exact windows, put
    * the window into the name: {@code counter("calls/ada/" + minute, Duration.ofMinutes(2))}.
    *
-   * @param ttl as in {@link #put(Put, Duration)}
+   * @param ttl as in {@link Put#withTtl}
    * @throws IllegalArgumentException if the name contains {@code #/}, or the time is not positive
    */
   public SharedCounter counter(String name, Duration ttl) {
@@ -206,7 +208,20 @@ public final class Kv {
 
   /** Executes a transaction. */
   public Reply<TxnResult> commit(Txn txn) {
-    return calls.unary(KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result);
+    TxnRequest request = wire.request(txn);
+    List<ExpiringKey> expiringKeys = txn.expiringKeys();
+    return expiringKeys.isEmpty()
+        ? calls.unary(KVGrpc.getTxnMethod(), request, safety(txn), wire::result)
+        : expiring.write(
+            expiringKeys,
+            request.getSerializedSize(),
+            leases -> commitAtOnce(txn.expiringWith(leases.iterator())));
+  }
+
+  /** Like {@link #commit} without times to live, but bypasses the request queue. */
+  Reply<TxnResult> commitAtOnce(Txn txn) {
+    return calls.unary(
+        KVGrpc.getTxnMethod(), wire.request(txn), safety(txn), wire::result, discarded -> {});
   }
 
   /** Like {@link #commit}; see {@link ClientRuntime#unaryInline}. */

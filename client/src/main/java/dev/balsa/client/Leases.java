@@ -8,6 +8,7 @@ import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.LeaseStatus;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
+import dev.balsa.api.WireExtension;
 import java.time.Duration;
 import java.util.List;
 
@@ -27,6 +28,9 @@ public final class Leases {
 
   /** The servers' refusal of a request that names a lease which has ended. */
   static final String NOT_FOUND = "etcdserver: requested lease not found";
+
+  /** The servers' refusal of a grant whose ID is in use. */
+  static final String EXISTS = "etcdserver: lease already exists";
 
   private final ClientRuntime calls;
   private final KeyPrefix keys;
@@ -63,11 +67,13 @@ public final class Leases {
     return grantUnattended(calls, ttl);
   }
 
-  /** Grants a lease that is not kept alive, bypassing the request queue. */
-  static Reply<Long> grantAtOnce(ClientRuntime calls, long ttlSeconds) {
+  /** Grants a lease of an {@link ExpiryLeasePool}, bypassing the request queue. */
+  static Reply<Long> grantPooled(ClientRuntime calls, long ttlSeconds) {
+    LeaseGrantRequest.Builder request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds);
+    WireExtension.POOLED_LEASE.set(request, 1);
     return calls.unary(
         LeaseGrpc.getLeaseGrantMethod(),
-        LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build(),
+        request.build(),
         RetrySafety.IDEMPOTENT,
         LeaseGrantResponse::getID,
         unclaimed -> {}); // it expires

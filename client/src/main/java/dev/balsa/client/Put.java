@@ -1,6 +1,9 @@
 package dev.balsa.client;
 
 import dev.balsa.api.PutRequest;
+import dev.balsa.client.ExpiringWrite.ExpiringKey;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * A request to store a value under a key. Immutable: each method returns a new instance.
@@ -14,7 +17,14 @@ public final class Put implements Op {
   private final PutRequest request;
   private final boolean idempotent;
 
-  private Put(PutRequest request, boolean idempotent) {
+  /** 0 for none. */
+  private final long ttlSeconds;
+
+  private Put(PutRequest request, boolean idempotent, long ttlSeconds) {
+    if (ttlSeconds > 0 && (request.getLease() != 0 || request.getIgnoreLease())) {
+      throw new IllegalArgumentException("a put cannot have both a lease and a time to live");
+    }
+    this.ttlSeconds = ttlSeconds;
     this.request = request;
     this.idempotent = idempotent;
   }
@@ -28,7 +38,8 @@ public final class Put implements Op {
   public static Put of(Bytes key, Bytes value) {
     return new Put(
         PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString()).build(),
-        false);
+        false,
+        0);
   }
 
   /** Attaches the key to a lease: it is deleted when the lease ends. */
@@ -38,22 +49,63 @@ public final class Put implements Op {
 
   /** Attaches the key to the lease with this id; 0 for none. */
   public Put withLease(long lease) {
-    return new Put(request.toBuilder().setLease(lease).build(), idempotent);
+    return new Put(request.toBuilder().setLease(lease).build(), idempotent, ttlSeconds);
+  }
+
+  /**
+   * Deletes the key after a time to live, unless it is put again before. Also works in a {@link
+   * Txn}:
+   *
+   * <pre>{@code
+   * Txn.when(Compare.absent("seen/42"))
+   *     .then(Put.of("seen/42", "").withTtl(ttl), Put.of("orders/42", order))
+   * }</pre>
+   *
+   * <p>The time counts from when the client sends the request, after any wait in its queue. A key
+   * never expires early, and its lease lasts at most 1 % longer than asked: 1 s for short times,
+   * and 60 s for long ones. If the way to the server repeatedly takes longer than that lease, the
+   * client adds that time.
+   *
+   * <p>Up to 100 keys with nearly the same deadline share a lease, so do not revoke or renew it, or
+   * attach other keys. Balsa revokes it when it has no keys left. etcd keeps it until it expires,
+   * so there the leases of keys that you overwrite add up for as long as their time to live.
+   *
+   * @param ttl rounded up to whole seconds; servers have a minimum, usually 2 s
+   * @throws IllegalArgumentException if the time is not positive, or the put has a lease
+   */
+  public Put withTtl(Duration ttl) {
+    return withTtlSeconds(ExpiryLeasePool.seconds(ttl));
+  }
+
+  Put withTtlSeconds(long seconds) {
+    return new Put(request, idempotent, seconds);
+  }
+
+  /** Replaces the time to live by a lease that lasts as long. */
+  Put expiringWith(long lease) {
+    return withTtlSeconds(0).withLease(lease);
+  }
+
+  /** The key and its time to live; empty if it has none. */
+  List<ExpiringKey> expiringKeys() {
+    return ttlSeconds == 0
+        ? List.of()
+        : List.of(new ExpiringKey(Bytes.from(request.getKey()), ttlSeconds));
   }
 
   /** Includes the previous value in the result. */
   public Put returningPrevious() {
-    return new Put(request.toBuilder().setPrevKv(true).build(), idempotent);
+    return new Put(request.toBuilder().setPrevKv(true).build(), idempotent, ttlSeconds);
   }
 
   /** Keeps the current value of the key. The given value must be empty. */
   public Put keepingValue() {
-    return new Put(request.toBuilder().setIgnoreValue(true).build(), idempotent);
+    return new Put(request.toBuilder().setIgnoreValue(true).build(), idempotent, ttlSeconds);
   }
 
   /** Keeps the current lease of the key. {@link #withLease} must not be set. */
   public Put keepingLease() {
-    return new Put(request.toBuilder().setIgnoreLease(true).build(), idempotent);
+    return new Put(request.toBuilder().setIgnoreLease(true).build(), idempotent, ttlSeconds);
   }
 
   /**
@@ -61,7 +113,7 @@ public final class Put implements Op {
    * The key's version and revision may then increase twice.
    */
   public Put idempotent() {
-    return new Put(request, true);
+    return new Put(request, true, ttlSeconds);
   }
 
   boolean isIdempotent() {

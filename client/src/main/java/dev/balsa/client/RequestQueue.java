@@ -53,6 +53,11 @@ final class RequestQueue {
 
     int bytes();
 
+    /** What the request counts while it is in flight. */
+    default long inFlightBytes() {
+      return bytes();
+    }
+
     /**
      * Sends the request. {@link #leave} must be called when it is complete.
      *
@@ -144,11 +149,12 @@ final class RequestQueue {
 
   private boolean fits(QueuedRequest request) {
     return inFlight == 0
-        || (inFlight < MAX_IN_FLIGHT && inFlightBytes + request.bytes() <= MAX_IN_FLIGHT_BYTES);
+        || (inFlight < MAX_IN_FLIGHT
+            && inFlightBytes + request.inFlightBytes() <= MAX_IN_FLIGHT_BYTES);
   }
 
   private void begin(QueuedRequest request) {
-    count(1, request.bytes());
+    count(1, request.inFlightBytes());
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // written only under the lock
@@ -165,7 +171,7 @@ final class RequestQueue {
   void leave(QueuedRequest request, boolean responded) {
     lock.lock();
     try {
-      count(-1, -request.bytes());
+      count(-1, -request.inFlightBytes());
       if (responded) {
         lastResponseNanos = environment.nanoTime();
       }

@@ -1,7 +1,9 @@
 package dev.balsa.client;
 
+import dev.balsa.client.ExpiringWrite.ExpiringKey;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -73,6 +75,39 @@ public final class Txn implements Op {
     List<T> all = new ArrayList<>(first);
     all.addAll(second);
     return List.copyOf(all);
+  }
+
+  /** The keys that are put with a time to live, in both branches and at any depth. */
+  List<ExpiringKey> expiringKeys() {
+    List<ExpiringKey> keys = new ArrayList<>();
+    for (List<Op> branch : List.of(success, failure)) {
+      for (Op step : branch) {
+        if (step instanceof Put put) {
+          keys.addAll(put.expiringKeys());
+        } else if (step instanceof Txn inner) {
+          keys.addAll(inner.expiringKeys());
+        }
+      }
+    }
+    return keys;
+  }
+
+  /** Gives these leases to the {@link #expiringKeys}, in that order. */
+  Txn expiringWith(Iterator<Long> leases) {
+    List<Op> then = expiringWith(success, leases);
+    return new Txn(conditions, then, expiringWith(failure, leases), idempotent);
+  }
+
+  private static List<Op> expiringWith(List<Op> branch, Iterator<Long> leases) {
+    List<Op> steps = new ArrayList<>(branch.size());
+    for (Op step : branch) {
+      if (step instanceof Put put && !put.expiringKeys().isEmpty()) {
+        steps.add(put.expiringWith(leases.next()));
+      } else {
+        steps.add(step instanceof Txn inner ? inner.expiringWith(leases) : step);
+      }
+    }
+    return steps;
   }
 
   List<Compare> conditions() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -34,6 +35,7 @@ final class Attachments {
   private final Long2ObjectHashMap<LeaseKeys> leases = new Long2ObjectHashMap<>();
 
   private final LeaseKeyCache cache;
+  private LongConsumer emptied = leaseId -> {};
   private int links;
   private long heapBytes;
 
@@ -42,6 +44,11 @@ final class Attachments {
 
   Attachments(long cacheBytes) {
     cache = new LeaseKeyCache(cacheBytes);
+  }
+
+  /** See {@link LeaseTable#onEmptied}. */
+  void onEmptied(LongConsumer listener) {
+    emptied = listener;
   }
 
   /** How often a key was attached or detached, including the open batch. */
@@ -154,6 +161,7 @@ final class Attachments {
     cache.detached(lease, key);
     if (lease.count == 0) {
       forget(lease);
+      emptied.accept(lease.leaseId);
     } else if (maskOf(leaf.leases, lease) == 0) {
       remove(lease, leaf);
     }

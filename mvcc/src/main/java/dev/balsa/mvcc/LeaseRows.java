@@ -153,7 +153,11 @@ public final class LeaseRows {
       }
     }
     Arrays.fill(part, free, free + width, 0);
-    if (rows(part) > MIN_ROWS && counts[number] * 8L < rows(part)) {
+    if (counts[number] == 0) { // or leases with scattered IDs would leave every part behind
+      heapBytes -= (long) part.length * Long.BYTES;
+      part = NOTHING;
+      parts[number] = part;
+    } else if (rows(part) > MIN_ROWS && counts[number] * 8L < rows(part)) {
       part = resized(part, rows(part) / 2);
       parts[number] = part;
     }

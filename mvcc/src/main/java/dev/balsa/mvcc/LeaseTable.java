@@ -3,6 +3,7 @@ package dev.balsa.mvcc;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -95,6 +96,14 @@ public final class LeaseTable {
   /** The number of keys attached to a lease; 0 for an unknown lease. Any thread. */
   public int keyCount(long id) {
     return attachments().count(id);
+  }
+
+  /**
+   * Sets the listener for leases that lose their last key to a put or a delete. It is called in the
+   * middle of that write, and must not change the store. An installed snapshot has a new table.
+   */
+  public void onEmptied(LongConsumer listener) {
+    attachments().onEmptied(listener);
   }
 
   /** All leases by ascending id. */

@@ -21,10 +21,16 @@ final class LeaseProposer implements LeaseTimekeeper.Proposer {
   }
 
   @Override
-  public void revoke(long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete) {
+  public void revoke(
+      long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete, Runnable whenDone) {
     byte[] body = LeaseRevokeRequest.newBuilder().setID(leaseId).build().toByteArray();
     writes.propose(
-        CommandKind.LEASE_REVOKE, body, Caller.SERVER, leaderTerm, isObsolete, outcome -> {});
+        CommandKind.LEASE_REVOKE,
+        body,
+        Caller.SERVER,
+        leaderTerm,
+        isObsolete,
+        outcome -> whenDone.run());
   }
 
   @Override

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Compare;
 import dev.balsa.client.Get;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
+import dev.balsa.client.Txn;
 import dev.balsa.client.env.SystemEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,6 +179,38 @@ class ExpiringKeysTest extends OnEachServer {
     Duration endless = Duration.ofSeconds(Long.MAX_VALUE);
     Throwable refused = client.kv().put(put, endless).handle((ok, e) -> e).join();
     assertInstanceOf(InvalidRequestException.class, refused);
+  }
+
+  @Test
+  void aTransactionPutsKeysWithATimeToLiveTogetherWithOthersInOneCommit() {
+    Txn once =
+        Txn.when(Compare.absent("seen/42"))
+            .then(Put.of("seen/42", "").withTtl(DAY), Put.of("orders/42", "tea"));
+    assertTrue(tapped.kv().commit(once).await().succeeded());
+    assertFalse(tapped.kv().commit(once).await().succeeded());
+    assertEquals(List.of("LeaseGrant", "Txn", "Txn"), tap.drain());
+    assertEquals(stored("seen/42").modRevision(), stored("orders/42").modRevision());
+    assertEquals(0, stored("orders/42").lease());
+    assertEquals(DAY.toSeconds() + 60, grantedSecondsOf("seen/42"));
+  }
+
+  @Test
+  void eachPutOfATransactionHasItsOwnTimeToLiveAlsoIfItIsNestedOrItsLeaseHasEnded() {
+    client.leases().revoke(leaseOfPut("earlier", DAY)).await();
+    Txn inner = Txn.of(Put.of("inner", "").withTtl(Duration.ofSeconds(1_000)).returningPrevious());
+    Txn outer =
+        Txn.when(Compare.exists("absent"))
+            .then(Put.of("skipped", "").withTtl(Duration.ofSeconds(500)))
+            .orElse(inner, Put.of("outer", "").withTtl(DAY).idempotent());
+    assertFalse(tapped.kv().commit(outer).await().succeeded());
+    assertEquals(1_010, grantedSecondsOf("inner"));
+    assertEquals(DAY.toSeconds() + 60, grantedSecondsOf("outer"));
+    assertThrows(IllegalArgumentException.class, () -> Put.of("k", "").withTtl(DAY).withLease(7));
+    assertThrows(IllegalArgumentException.class, () -> Put.of("k", "").keepingLease().withTtl(DAY));
+  }
+
+  private long grantedSecondsOf(String key) {
+    return client.leases().info(stored(key).lease()).await().grantedSeconds();
   }
 
   @Test

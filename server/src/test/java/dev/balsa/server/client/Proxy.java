@@ -35,6 +35,7 @@ public final class Proxy implements AutoCloseable {
   private volatile boolean dropsResponses;
   private volatile boolean holds;
   private volatile long openingNanos;
+  private volatile long nanosPerRequestByte;
 
   /** Listens, and passes everything on at first. */
   public Proxy(int target) {
@@ -118,6 +119,11 @@ public final class Proxy implements AutoCloseable {
     openingNanos = by.toNanos();
   }
 
+  /** Limits the rate of requests on each connection. */
+  void throttle(long bytesPerSecond) {
+    nanosPerRequestByte = 1_000_000_000L / bytesPerSecond;
+  }
+
   private void accept() {
     while (!listener.isClosed()) {
       try {
@@ -152,6 +158,7 @@ public final class Proxy implements AutoCloseable {
         while (holds || System.nanoTime() - opensAtNanos < 0) {
           LockSupport.parkNanos(POLL_NANOS);
         }
+        LockSupport.parkNanos(requests ? read * nanosPerRequestByte : 0);
         if (!(requests ? swallowsRequests : dropsResponses) && !forgotten.contains(from)) {
           out.write(buffer, 0, read);
         }

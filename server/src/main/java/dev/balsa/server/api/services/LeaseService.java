@@ -10,6 +10,7 @@ import dev.balsa.api.LeaseRevokeResponse;
 import dev.balsa.api.LeaseStatus;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
 import dev.balsa.server.api.calls.MethodBinder;
@@ -19,6 +20,7 @@ import dev.balsa.server.api.wire.LeaseResponse;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.leases.LeaseListReply;
 import dev.balsa.server.member.leases.LeaseReply;
+import dev.balsa.server.member.leases.PooledLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
@@ -61,18 +63,24 @@ final class LeaseService {
       call.fail(EtcdError.LEASE_TTL_TOO_LARGE);
       return;
     }
-    LeaseGrantRequest complete =
-        request.toBuilder()
-            .setID(request.getID() == 0 ? newId() : request.getID())
-            .setTTL(Math.max(request.getTTL(), context.leases().minLeaseTtlSeconds()))
-            .build();
     WriteCall.propose(
         context,
         CommandKind.LEASE_GRANT,
-        complete.toByteArray(),
+        complete(request).toByteArray(),
         call,
         CallAuthorizer.KNOWN,
         this::granted);
+  }
+
+  /** Chooses the ID and the time to live. */
+  private LeaseGrantRequest complete(LeaseGrantRequest request) {
+    long id = request.getID() == 0 ? newId() : request.getID();
+    long ttl = Math.max(request.getTTL(), context.leases().minLeaseTtlSeconds());
+    boolean pooled =
+        request.getID() == 0 && WireExtension.POOLED_LEASE.varintIn(request).orElse(0L) != 0;
+    return pooled
+        ? LeaseGrantRequest.newBuilder().setID(PooledLeases.id(id, ttl)).setTTL(ttl).build()
+        : request.toBuilder().setID(id).setTTL(PooledLeases.unmarkedTtl(id, ttl)).build();
   }
 
   /** A positive id; 0 means "no lease" everywhere. */

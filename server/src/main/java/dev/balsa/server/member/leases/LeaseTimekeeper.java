@@ -30,8 +30,9 @@ public final class LeaseTimekeeper {
   /** Proposes commands that only count if this member still leads in the given term. */
   public interface Proposer {
 
-    /** Proposes that a lease be revoked because it has expired. */
-    void revoke(long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete);
+    /** Proposes that a lease be revoked; the callback may run on any thread. */
+    void revoke(
+        long leaseId, long leaderTerm, Predicate<List<Entry>> isObsolete, Runnable whenDone);
 
     /** Proposes a checkpoint command; the callback may run on any thread. */
     void checkpoint(byte[] body, long leaderTerm, Consumer<CommandOutcome> whenDone);
@@ -53,6 +54,9 @@ public final class LeaseTimekeeper {
   private final LeaseExpiryTracker tracker;
   private final LeaseCheckpointer checkpointer;
   private final RevocationPacer pacer = new RevocationPacer();
+
+  /** Null unless this member leads. */
+  private EmptyLeaseCollector collector;
 
   /** The term that this member has won, until it has applied that term's first entry; else 0. */
   private long electedTerm;
@@ -110,6 +114,9 @@ public final class LeaseTimekeeper {
     } else if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
       tracker.removeRevoked(applied.leaseId());
       pacer.remove(applied.leaseId());
+      if (collector != null) {
+        collector.revoked(applied.leaseId());
+      }
     }
   }
 
@@ -123,6 +130,9 @@ public final class LeaseTimekeeper {
       if (lease != null) { // unless the same batch has revoked it
         tracker.granted(lease.id(), lease.ttlSeconds(), nowNanos);
         checkpointer.watch(lease.id(), nowNanos);
+        if (collector != null) {
+          collector.granted(lease.id());
+        }
       }
     } else if (applied.kind() == CommandKind.LEASE_REVOKE && applied.leaseId() != 0) {
       tracker.notifyRevoked(applied.leaseId());
@@ -138,6 +148,8 @@ public final class LeaseTimekeeper {
     electedTerm = term;
     tracker.demote();
     pacer.clear();
+    collector = null;
+    store.leases().onEmptied(id -> {});
     checkpointer.demote(EtcdError.NO_LEADER);
   }
 
@@ -152,18 +164,25 @@ public final class LeaseTimekeeper {
     Takeover takeover = new Takeover(uncountedNanos);
     tracker.promote(takeover, nowNanos, nowNanos + LeadershipCheck.OVERLAP_NANOS, electedTerm);
     checkpointer.promote(nowNanos, nowNanos - uncountedNanos);
+    collector =
+        new EmptyLeaseCollector(store.leases(), tracker.ids(), proposer, electedTerm, nowNanos);
+    store.leases().onEmptied(collector::emptied);
     electedTerm = 0;
   }
 
   /** Does a bounded part of the leader's work, and returns how much. */
   public int doWork(long nowNanos) {
-    return tracker.queueInherited(nowNanos) + checkpointer.doWork(nowNanos);
+    return tracker.queueInherited(nowNanos)
+        + checkpointer.doWork(nowNanos)
+        + (collector == null ? 0 : collector.doWork(nowNanos));
   }
 
   /** Proposes the revocation of expired leases, and returns their number. */
   public int expire(long nowNanos) {
     LongConsumer revoke =
-        id -> proposer.revoke(id, tracker.term(), new ObsoleteExpiry(id, tracker, nowNanos));
+        id ->
+            proposer.revoke(
+                id, tracker.term(), new ObsoleteExpiry(id, tracker, nowNanos), () -> {});
     List<Long> expired = tracker.expired(nowNanos);
     int count = 0;
     for (int i = 0; i < expired.size(); i++) {
@@ -182,7 +201,7 @@ public final class LeaseTimekeeper {
 
   /** The heap that the time of the leases takes. */
   public long heapBytes() {
-    return tracker.heapBytes();
+    return tracker.heapBytes() + (collector == null ? 0 : collector.heapBytes());
   }
 
   /** When {@link #doWork} and {@link #expire} should be called next. */

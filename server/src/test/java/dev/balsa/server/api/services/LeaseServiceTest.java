@@ -9,7 +9,9 @@ import dev.balsa.api.LeaseGrantResponse;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.api.WireExtension;
 import dev.balsa.server.api.transport.ServerFixture;
+import dev.balsa.server.member.leases.PooledLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -31,6 +33,16 @@ class LeaseServiceTest {
     long first = grant(0, 60).getID();
     long second = grant(0, 60).getID();
     assertTrue(first > 0 && second > 0 && first != second);
+  }
+
+  @Test
+  void aUsersLeaseNeverGetsTheMarkOfAPooledOneEvenWithTheSameId() {
+    LeaseGrantRequest.Builder request = LeaseGrantRequest.newBuilder().setTTL(60);
+    WireExtension.POOLED_LEASE.set(request, 1);
+    long pooled = leases.leaseGrant(request.build()).getID();
+    assertEquals(61, PooledLeases.unmarkedTtl(pooled, 60));
+    assertEquals(61, grant(PooledLeases.id(1, 60), 60).getTTL());
+    assertEquals(60, grant(PooledLeases.id(2, 60) + 1, 60).getTTL());
   }
 
   @Test
