@@ -168,26 +168,20 @@ final class Attachments {
     unlinkIfUnused(leaf);
   }
 
-  /** Detaches all keys of a lease, and returns them in unsigned byte order. */
-  List<byte[]> detachAll(long leaseId) {
-    return keysIn(clear(leaseId));
-  }
-
-  private synchronized List<Slots> clear(long leaseId) {
+  /** Detaches all keys of a lease. */
+  synchronized void detachAll(long leaseId) {
     LeaseKeys lease = leases.get(leaseId);
     if (lease == null) {
-      return List.of();
+      return;
     }
     countChange();
-    List<Slots> slots = slotsOf(lease);
-    for (Slots each : slots) {
+    for (Slots each : slotsOf(lease)) {
       for (long left = each.mask; left != 0; left &= left - 1) {
         each.leaf.leases[Long.numberOfTrailingZeros(left)] = null;
       }
       unlinkIfUnused(each.leaf);
     }
     forget(lease);
-    return slots;
   }
 
   /**

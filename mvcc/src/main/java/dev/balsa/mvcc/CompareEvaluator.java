@@ -33,59 +33,43 @@ final class CompareEvaluator {
     }
   }
 
+  /** Reads one version at a time, and only for what is not in the index. */
   boolean holds(Compare compare) {
-    return switch (compare.target()) {
-      case VALUE, LEASE -> holdsForVersions(compare);
-      default -> holdsForEntries(compare);
-    };
-  }
-
-  /** Compares numbers that are in the index, without reading any value. */
-  private boolean holdsForEntries(Compare compare) {
     Judgement judgement = new Judgement();
     reader
         .index()
         .ascend(
             compare.range(),
+            reader.revision(),
             entry -> {
               KeyHistory history = entry.history();
               int position = history.visible(reader.revision());
               if (position >= 0) {
-                judgement.add(compare.holds(signOf(history, position, compare)));
+                judgement.add(compare.holds(signOf(entry, position, compare)));
               }
               return judgement.holds;
             });
-    return judgement.seen ? judgement.holds : compare.holds(signOfAbsent(compare));
+    if (judgement.seen) {
+      return judgement.holds;
+    }
+    // A missing value equals nothing, not even the empty value.
+    return compare.target() != Compare.Target.VALUE && compare.holds(signOfAbsent(compare));
   }
 
-  private static int signOf(KeyHistory history, int position, Compare compare) {
+  private int signOf(IndexEntry entry, int position, Compare compare) {
+    KeyHistory history = entry.history();
     return switch (compare.target()) {
       case VERSION -> Long.compare(history.version(position), compare.number());
       case CREATE -> Long.compare(history.createRevision(position), compare.number());
       case MOD -> Long.compare(history.main(position), compare.number());
-      default -> 0;
+      case VALUE -> reader.values().value(entry, position).compareValue(compare.value());
+      case LEASE -> Long.compare(reader.lease(entry, position), compare.number());
+      case UNKNOWN -> 0;
     };
   }
 
   private static int signOfAbsent(Compare compare) {
     return compare.target() == Compare.Target.UNKNOWN ? 0 : Long.compare(0, compare.number());
-  }
-
-  private boolean holdsForVersions(Compare compare) {
-    boolean byValue = compare.target() == Compare.Target.VALUE;
-    List<KeyValue> kvs = reader.range(Op.Range.of(compare.range(), 0)).kvs();
-    if (kvs.isEmpty()) {
-      // A missing value equals nothing, not even the empty value.
-      return !byValue && compare.holds(Long.compare(0, compare.number()));
-    }
-    for (KeyValue kv : kvs) {
-      int sign =
-          byValue ? kv.compareValue(compare.value()) : Long.compare(kv.lease(), compare.number());
-      if (!compare.holds(sign)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** The combined result for the keys checked so far. */

@@ -14,19 +14,18 @@ public final class Event {
   private final Type type;
   private final KeyValue kv;
   private final Revision previous;
-  private final KeyValue previousKv;
+
   private volatile byte[] wire;
 
-  Event(Type type, KeyValue kv, Revision previous, KeyValue previousKv) {
+  Event(Type type, KeyValue kv, Revision previous) {
     this.type = Objects.requireNonNull(type, "type");
     this.kv = Objects.requireNonNull(kv, "kv");
     this.previous = previous;
-    this.previousKv = previousKv;
   }
 
   /** A put, for tests of code that consumes events; the store makes its own. */
   public static Event put(KeyValue kv, Revision previous) {
-    return new Event(Type.PUT, kv, previous, null);
+    return new Event(Type.PUT, kv, previous);
   }
 
   /**
@@ -34,7 +33,7 @@ public final class Event {
    * own.
    */
   public static Event delete(byte[] key, long modRevision, Revision previous) {
-    return new Event(Type.DELETE, deleted(key, modRevision), previous, null);
+    return new Event(Type.DELETE, deleted(key, modRevision), previous);
   }
 
   static KeyValue deleted(byte[] key, long modRevision) {
@@ -58,11 +57,6 @@ public final class Event {
   /** The revision of the replaced version; null for a creation, or if it was not looked up. */
   public Revision previous() {
     return previous;
-  }
-
-  /** The replaced version if it was read while the change was applied; otherwise null. */
-  KeyValue previousKv() {
-    return previousKv;
   }
 
   /** Whether this change created the key. */

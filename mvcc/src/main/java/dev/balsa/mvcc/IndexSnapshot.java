@@ -71,11 +71,6 @@ final class IndexSnapshot {
     visit(range, false, mayHaveKeysAt(revision), visitor);
   }
 
-  /** The same in descending order. */
-  void descend(KeyRange range, long revision, Visitor visitor) {
-    visit(range, true, mayHaveKeysAt(revision), visitor);
-  }
-
   /** A queue leaves millions of deleted keys before its head, until they are compacted. */
   private static Predicate<IndexNode> mayHaveKeysAt(long revision) {
     return node -> node.liveAt(revision) != 0;
@@ -150,8 +145,8 @@ final class IndexSnapshot {
     }
   }
 
-  private void visit(
-      KeyRange range, boolean descending, Predicate<IndexNode> relevant, Visitor visitor) {
+  /** Visits the keys of a range, except in subtrees that are not relevant. */
+  void visit(KeyRange range, boolean descending, Predicate<IndexNode> relevant, Visitor visitor) {
     if (range.isSingle()) {
       IndexEntry entry = find(range.key());
       if (entry != null) {

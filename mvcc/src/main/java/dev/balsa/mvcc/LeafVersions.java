@@ -1,6 +1,8 @@
 package dev.balsa.mvcc;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -37,33 +39,80 @@ final class LeafVersions {
 
   private int count;
 
+  /** The length of the last version from the backend; 0 before the first. */
+  private int lastLength;
+
   LeafVersions(StoredValues values, ListParts parts) {
     this.values = values;
     this.ring = values.ring();
     this.parts = parts;
   }
 
-  /** Adds to the list the versions that these keys of one leaf have at a revision. */
-  void addAll(List<IndexEntry> existing, long revision) {
+  /**
+   * Adds to the page the versions that these keys of one leaf have at a revision, until it is full.
+   *
+   * @return the number of keys that were added
+   */
+  int add(List<IndexEntry> existing, long revision) {
     int[] visible = new int[existing.size()];
-    long[] locations = new long[existing.size()];
+    long[] known = new long[existing.size()];
+    KeyValue[] recent = new KeyValue[existing.size()];
     List<StoredValues.Version> elsewhere = new ArrayList<>();
     for (int i = 0; i < visible.length; i++) {
       IndexEntry entry = existing.get(i);
       KeyHistory history = entry.history();
       int position = history.visible(revision);
       visible[i] = position;
-      locations[i] = ring.locationOf(entry, position);
-      if (locations[i] == 0) {
-        elsewhere.add(
-            new StoredValues.Version(entry.key(), history.main(position), history.sub(position)));
+      known[i] =
+          parts.keeps() ? ring.locationOf(entry, position) : ValueRing.knownLength(entry, position);
+      if (known[i] == 0) {
+        StoredValues.Version version =
+            new StoredValues.Version(entry.key(), history.main(position), history.sub(position));
+        recent[i] = values.recent(version);
+        if (recent[i] == null) {
+          elsewhere.add(version);
+        }
       }
     }
-    KeyValue[] stored = values.values(elsewhere);
-    for (int i = 0, next = 0; i < visible.length; i++) {
-      add(existing.get(i), visible[i], locations[i], locations[i] == 0 ? stored[next++] : null);
+    Unread unread = new Unread(elsewhere);
+    int taken = 0;
+    for (; taken < visible.length && parts.room() > bytes(); taken++) {
+      KeyValue kv = known[taken] != 0 || recent[taken] != null ? recent[taken] : unread.next();
+      if (parts.keeps()) {
+        add(existing.get(taken), visible[taken], known[taken], kv);
+      } else if (kv == null) {
+        parts.count((int) known[taken]);
+      } else {
+        parts.count(kv.wire().length);
+        ring.measured(existing.get(taken), visible[taken], kv.wire().length);
+      }
     }
     end();
+    return taken;
+  }
+
+  /** The versions that have to come from the backend, which are read in groups. */
+  private final class Unread {
+    private final List<StoredValues.Version> versions;
+    private Iterator<KeyValue> group = Collections.emptyIterator();
+    private int next;
+
+    Unread(List<StoredValues.Version> versions) {
+      this.versions = versions;
+    }
+
+    KeyValue next() {
+      if (!group.hasNext()) {
+        // The first version is read alone, because its size suggests how many to read at a time.
+        long room = Math.min(MAX_BYTES, parts.room() - bytes());
+        long end = Math.min(versions.size(), next + 1 + (lastLength == 0 ? 0 : room / lastLength));
+        group = values.stored(versions.subList(next, (int) end), room).iterator();
+      }
+      KeyValue kv = group.next();
+      lastLength = kv.wire().length;
+      next++;
+      return kv;
+    }
   }
 
   /** Collects a version, which either has a place in the ring or was read. */

@@ -134,12 +134,14 @@ public final class LeaseTable {
     }
   }
 
-  /** Removes a lease, and returns the keys that were attached to it in unsigned byte order. */
+  /**
+   * Removes a lease, and returns its keys in unsigned byte order, which the caller has to detach.
+   */
   List<byte[]> remove(long id) {
     rows.remove(id);
     setStamp(id, 0);
     remaining.remove(id);
-    return attachments().detachAll(id);
+    return keysOf(id);
   }
 
   /**

@@ -3,7 +3,7 @@ package dev.balsa.mvcc;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects framed versions without copying them. Not thread-safe. */
+/** Collects the framed versions of a page without copying them. Not thread-safe. */
 final class ListParts {
 
   /** Field 2, length delimited. */
@@ -12,7 +12,18 @@ final class ListParts {
   private static final int MAX_HEAD_BYTES = 6;
 
   private final List<EncodedRange.Part> parts = new ArrayList<>();
+  private final long maxBytes;
+  private final boolean keeps;
   private long bytes;
+
+  /**
+   * @param maxBytes the page is full when it has reached this size
+   * @param keeps false if only the length is needed
+   */
+  ListParts(long maxBytes, boolean keeps) {
+    this.maxBytes = Math.max(1, maxBytes);
+    this.keeps = keeps;
+  }
 
   /** The length of a version with its frame. */
   static int framedSize(int length) {
@@ -41,10 +52,24 @@ final class ListParts {
 
   /** Adds framed versions. */
   void add(byte[] framed, int offset, int length) {
-    if (length > 0) {
+    if (length > 0 && keeps) {
       parts.add(new EncodedRange.Part(framed, offset, length));
-      bytes += length;
     }
+    bytes += length;
+  }
+
+  /** Counts a version of a page that is only measured. */
+  void count(int length) {
+    bytes += framedSize(length);
+  }
+
+  boolean keeps() {
+    return keeps;
+  }
+
+  /** The bytes that the page still takes; 0 or less if it is full. */
+  long room() {
+    return maxBytes - bytes;
   }
 
   /** The total length so far. */
@@ -52,8 +77,7 @@ final class ListParts {
     return bytes;
   }
 
-  /** The complete list. */
-  EncodedRange end(long keys, byte[] next, long count, long revision) {
-    return new EncodedRange(parts, bytes, keys, next != null, count, revision, next);
+  List<EncodedRange.Part> parts() {
+    return parts;
   }
 }

@@ -17,7 +17,7 @@ public sealed interface Op {
    * @param revision the state to read; 0 or less for the current one
    * @param order direction of the sort
    * @param target what to sort by
-   * @param keysOnly omit the values; the result then comes from the key index and has lease 0
+   * @param keysOnly omit the values
    * @param countOnly return only the count
    * @param minModRevision omit keys modified before this revision; 0 for no bound
    * @param maxModRevision omit keys modified after this revision; 0 for no bound
@@ -66,6 +66,22 @@ public sealed interface Op {
           && !keysOnly
           && !countOnly
           && !hasRevisionFilters();
+    }
+
+    /** The same request in ascending order of keys. */
+    Range inKeyOrder() {
+      return new Range(
+          range,
+          limit,
+          revision,
+          SortOrder.NONE,
+          SortTarget.KEY,
+          keysOnly,
+          countOnly,
+          minModRevision,
+          maxModRevision,
+          minCreateRevision,
+          maxCreateRevision);
     }
 
     boolean hasRevisionFilters() {

@@ -1,79 +1,41 @@
 package dev.balsa.mvcc;
 
 import dev.balsa.mvcc.MvccException.Kind;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import java.lang.invoke.VarHandle;
 import java.util.List;
 
-/**
- * Runs range requests on one state: an index, its revision, the compaction revision and a source of
- * values. Follows etcd's {@code executeRange}, but filters, sorts and limits on index entries, so
- * that only returned values are read.
- */
-final class RangeReader {
+/** Reads keys in one state: an index, its revision, the compaction revision and the values. */
+record RangeReader(IndexSnapshot index, long revision, long compactRevision, ValueSource values) {
 
   private static final byte[] NOTHING = {};
 
-  private final IndexSnapshot index;
-  private final long revision;
-  private final long compactRevision;
-  private final ValueSource values;
-
-  RangeReader(IndexSnapshot index, long revision, long compactRevision, ValueSource values) {
-    this.index = index;
-    this.revision = revision;
-    this.compactRevision = compactRevision;
-    this.values = values;
-  }
-
-  IndexSnapshot index() {
-    return index;
-  }
-
-  long revision() {
-    return revision;
-  }
-
-  long compactRevision() {
-    return compactRevision;
-  }
-
-  /** A key of the range at the requested revision. The value is set only if the sort needed it. */
-  private record Hit(IndexEntry entry, int position, KeyValue value) {
-
-    long main() {
-      return entry.history().main(position);
-    }
-
-    long create() {
-      return entry.history().createRevision(position);
-    }
-
-    long version() {
-      return entry.history().version(position);
-    }
-  }
-
-  OpResult.RangeResult range(Op.Range op) {
+  /** Checks a request and settles which revision it reads. */
+  RangeRead plan(Op.Range op) {
     long at = op.revision() <= 0 ? revision : op.revision();
     checkReadable(at);
-    if (op.countOnly()) {
-      return new OpResult.RangeResult(List.of(), false, index.count(op.range(), at), revision);
+    return new RangeRead(op, at, RangeRead.ALL);
+  }
+
+  /** The whole result of a request. */
+  OpResult.RangeResult range(Op.Range op) {
+    RangeRead read = plan(op);
+    if (op.range().isSingle() && !op.countOnly()) {
+      return single(read);
     }
-    if (op.range().isSingle()) {
-      return single(op, at);
-    }
-    List<Hit> hits = select(op, at);
-    // A page below the limit is its own count.
-    boolean exact =
-        isKeyOrder(op)
-            && !op.hasRevisionFilters()
-            && (op.limit() <= 0 || hits.size() <= op.limit());
-    long count = exact ? hits.size() : index.count(op.range(), at);
-    boolean more = op.limit() > 0 && hits.size() > op.limit();
-    List<Hit> kept = more ? hits.subList(0, (int) op.limit()) : hits;
-    return new OpResult.RangeResult(versions(kept, op), more, count, revision);
+    return range(read, revision, Long.MAX_VALUE);
+  }
+
+  /**
+   * The whole result of a read; null if that needs more than one page of this size.
+   *
+   * @param headerRevision the revision in the result
+   */
+  OpResult.RangeResult range(RangeRead read, long headerRevision, long maxBytes) {
+    RangeCursor cursor = new RangeCursor(read, maxBytes);
+    List<KeyValue> kvs = cursor.versions(this, Long.MAX_VALUE, maxBytes);
+    return cursor.isDone()
+        ? new OpResult.RangeResult(kvs, cursor.more(), cursor.count(this), headerRevision)
+        : null;
   }
 
   void checkReadable(long at) {
@@ -92,91 +54,58 @@ final class RangeReader {
     }
   }
 
-  private OpResult.RangeResult single(Op.Range op, long at) {
-    IndexEntry entry = index.find(op.range().key());
-    int position = entry == null ? -1 : entry.history().visible(at);
+  private OpResult.RangeResult single(RangeRead read) {
+    IndexEntry entry = index.find(read.op().range().key());
+    int position = entry == null ? -1 : read.selected(entry.history());
     if (position < 0) {
-      return new OpResult.RangeResult(List.of(), false, 0, revision);
+      long count = entry != null && read.visible(entry.history()) >= 0 ? 1 : 0;
+      return new OpResult.RangeResult(List.of(), false, count, revision);
     }
-    Hit hit = hit(entry, position, op);
-    List<KeyValue> kvs =
-        op.passes(hit.create(), hit.main()) ? List.of(version(hit, op)) : List.of();
-    return new OpResult.RangeResult(kvs, false, 1, revision);
+    KeyValue kv = version(entry, position, read.op().keysOnly());
+    return new OpResult.RangeResult(List.of(kv), false, 1, revision);
   }
 
-  private static boolean isKeyOrder(Op.Range op) {
-    return op.order() == SortOrder.NONE
-        || (op.target() == SortTarget.KEY && op.order() == SortOrder.ASCEND);
+  KeyValue version(IndexEntry entry, int position, boolean keyOnly) {
+    if (!keyOnly) {
+      return values.value(entry, position);
+    }
+    KeyHistory history = entry.history();
+    long lease = attachedLease(entry, position);
+    return KeyValue.of(
+        entry.key(),
+        history.createRevision(position),
+        history.main(position),
+        history.version(position),
+        NOTHING,
+        lease != 0 || isLast(entry, position) ? lease : values.value(entry, position).lease());
   }
 
   /**
-   * The keys to return, in order, and one more if the limit is exceeded. With sort order NONE, the
-   * limit applies in key order even if the request has another sort target, and the sort follows: a
-   * peculiarity of etcd that clients can observe.
+   * The lease of a version. Unlike the index, a version names even a lease that does not exist,
+   * which data from etcd may do.
    */
-  private List<Hit> select(Op.Range op, long at) {
-    long wanted =
-        op.limit() > 0 && op.limit() < Integer.MAX_VALUE ? op.limit() + 1 : Long.MAX_VALUE;
-    boolean byKey = op.target() == SortTarget.KEY;
-    boolean stopEarly = byKey || op.order() == SortOrder.NONE;
-    // With filters, a limit in key order counts only matching keys, which gives the same result as
-    // applying it afterwards, except if a sort by another target follows: that sort needs all keys.
-    long stopAt = stopEarly && !(op.hasRevisionFilters() && !byKey) ? wanted : Long.MAX_VALUE;
-    List<Hit> hits = new ArrayList<>();
-    IndexSnapshot.Visitor collect =
-        entry -> {
-          KeyHistory history = entry.history();
-          int position = history.visible(at);
-          if (position >= 0
-              && op.passes(history.createRevision(position), history.main(position))) {
-            hits.add(hit(entry, position, op));
-          }
-          return hits.size() < stopAt;
-        };
-    if (byKey && op.order() == SortOrder.DESCEND) {
-      index.descend(op.range(), at, collect);
-    } else {
-      index.ascend(op.range(), at, collect);
-    }
-    if (!byKey) {
-      Comparator<Hit> order = comparator(op.target());
-      hits.sort(op.order() == SortOrder.DESCEND ? Collections.reverseOrder(order) : order);
-    }
-    return hits;
+  long lease(IndexEntry entry, int position) {
+    long lease = attachedLease(entry, position);
+    return lease != 0 ? lease : values.value(entry, position).lease();
   }
 
-  private Hit hit(IndexEntry entry, int position, Op.Range op) {
-    KeyValue value = null;
-    if (op.target() == SortTarget.VALUE) {
-      value = values.value(entry, position);
-    }
-    return new Hit(entry, position, value);
+  /** The lease of a version according to the index; 0 if it has none, or the index cannot tell. */
+  private long attachedLease(IndexEntry entry, int position) {
+    LeaseKeys lease = entry.lease();
+    return lease != null && isLast(entry, position) ? lease.leaseId : 0;
   }
 
-  private static Comparator<Hit> comparator(SortTarget target) {
-    return switch (target) {
-      case KEY -> Comparator.comparing(Hit::entry, IndexEntry.BY_KEY);
-      case VERSION -> Comparator.comparingLong(Hit::version);
-      case CREATE -> Comparator.comparingLong(Hit::create);
-      case MOD -> Comparator.comparingLong(Hit::main);
-      case VALUE -> (a, b) -> a.value.compareValue(b.value);
-    };
-  }
-
-  private List<KeyValue> versions(List<Hit> hits, Op.Range op) {
-    List<KeyValue> kvs = new ArrayList<>(hits.size());
-    for (Hit hit : hits) {
-      kvs.add(version(hit, op));
-    }
-    return kvs;
-  }
-
-  private KeyValue version(Hit hit, Op.Range op) {
-    if (op.keysOnly()) {
-      long lease = hit.value == null ? 0 : hit.value.lease();
-      return KeyValue.of(hit.entry.key(), hit.create(), hit.main(), hit.version(), NOTHING, lease);
-    }
-    return hit.value != null ? hit.value : values.value(hit.entry, hit.position);
+  /**
+   * Whether a version is still its key's last one. If so, a lease that was read from the index
+   * before belongs to it, because the apply thread adds a version before it changes the lease.
+   */
+  private boolean isLast(IndexEntry entry, int position) {
+    VarHandle.acquireFence();
+    KeyHistory history =
+        entry.leaf().newest <= revision
+            ? entry.history()
+            : entry.leaf().find(entry.key()).history();
+    return position == history.last();
   }
 
   /** The current version of a key; null if it does not exist. */

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -128,9 +130,18 @@ public final class Store implements AutoCloseable {
    *     LEASE_NOT_FOUND
    */
   public ApplyResult apply(Op op) {
+    return write(Writer::applyAndRead, op);
+  }
+
+  /** The same without running the operation's reads, so that their results take no memory. */
+  public DeferredApply applyDeferred(Op op) {
+    return write(Writer::apply, op);
+  }
+
+  private <T> T write(BiFunction<Writer, Op, T> how, Op op) {
     checkInBatch();
     try {
-      return contents.writer.apply(op);
+      return how.apply(contents.writer, op);
     } catch (MissingVersionException missing) {
       throw failed(missing.asCorruption());
     } catch (RuntimeException | Error e) {
@@ -193,6 +204,7 @@ public final class Store implements AutoCloseable {
 
   private void publish(long appliedIndex, long appliedTerm) {
     view = new View(contents, this::view, compactions, appliedIndex, appliedTerm);
+    contents.pins.trim();
   }
 
   /** The revision after the operations applied so far, including the open batch. */
@@ -223,7 +235,7 @@ public final class Store implements AutoCloseable {
    * @throws MvccException LEASE_NOT_FOUND
    */
   public ApplyResult revokeLease(long id) {
-    return contents.writer.deleteAll(leaseWriter().revoke(id));
+    return contents.writer.deleteAll(id, leaseWriter().revoke(id));
   }
 
   /** Stores the remaining TTL of a lease; 0 removes it. Throws as {@link #revokeLease} does. */
@@ -287,6 +299,7 @@ public final class Store implements AutoCloseable {
     }
     contents.compactor.schedule(contents.writer.compactRevision());
     try {
+      contents.pins.beforeRemoval(view);
       int work = contents.compactor.step(maxWork);
       if (work > 0) {
         publish(view.appliedIndex(), view.appliedTerm());
@@ -322,27 +335,14 @@ public final class Store implements AutoCloseable {
    * which may hold data of this member alone.
    */
   public void putAux(Space space, byte[] key, byte[] value) {
-    checkAuxiliary(space);
-    contents.auxiliary.put(batch, space, key, value);
-    if (space != Space.META) {
-      contents.hash.auxiliary(space, key, value);
-    }
+    checkInBatch();
+    contents.changeAuxiliary(batch, space, key, Objects.requireNonNull(value));
   }
 
   /** Removes an auxiliary record in the open batch. */
   public void deleteAux(Space space, byte[] key) {
-    checkAuxiliary(space);
-    contents.auxiliary.delete(batch, space, key);
-    if (space != Space.META) {
-      contents.hash.auxiliary(space, key, null);
-    }
-  }
-
-  private void checkAuxiliary(Space space) {
     checkInBatch();
-    if (space == Space.KEY || space == Space.LEASE) {
-      throw new IllegalArgumentException(space + " can only be written through operations");
-    }
+    contents.changeAuxiliary(batch, space, key, null);
   }
 
   /** An auxiliary record, including the open batch; null if there is none. */

@@ -1,7 +1,9 @@
 package dev.balsa.mvcc;
 
 import dev.balsa.mvcc.backend.Backend;
+import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.DamageRecordingBackend;
+import dev.balsa.mvcc.backend.Space;
 import dev.balsa.mvcc.backend.WriteBehindBackend;
 import java.util.function.Consumer;
 
@@ -14,6 +16,9 @@ final class StoreContents {
   /** A leaf whose versions take more than this is not cached on the heap for lists. */
   private static final int MAX_LEAF_BYTES = 64 << 10;
 
+  /** Slow readers may keep as much of an old index as the caches take, and at least this much. */
+  private static final long MIN_PINNED_BYTES = 4 << 20;
+
   final WriteBehindBackend backend;
   final KeyIndex index;
   final StoredValues values;
@@ -21,6 +26,7 @@ final class StoreContents {
   final StateHash hash;
   final Writer writer;
   final Compactor compactor;
+  final RevisionPins pins;
   final AuxiliarySpaces auxiliary;
 
   /** The log position of the backend when it was read. */
@@ -57,6 +63,24 @@ final class StoreContents {
     this.writer = new Writer(index, values, leases, hash, rebuild.revision(), scheduled);
     this.compactor =
         new Compactor(index, backend, scheduled, finished, meta.removingCompactRevision());
+    long cacheBytes = config.recentBytesMax() + config.listedBytesMax();
+    this.pins =
+        new RevisionPins(index, compactor, scheduled, Math.max(MIN_PINNED_BYTES, cacheBytes));
     this.auxiliary = new AuxiliarySpaces(backend);
+  }
+
+  /** Stores an auxiliary record, or removes it if the value is null. */
+  void changeAuxiliary(Batch batch, Space space, byte[] key, byte[] value) {
+    if (space == Space.KEY || space == Space.LEASE) {
+      throw new IllegalArgumentException(space + " can only be written through operations");
+    }
+    if (value == null) {
+      auxiliary.delete(batch, space, key);
+    } else {
+      auxiliary.put(batch, space, key, value);
+    }
+    if (space != Space.META) {
+      hash.auxiliary(space, key, value);
+    }
   }
 }

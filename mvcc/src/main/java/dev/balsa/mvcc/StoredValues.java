@@ -11,9 +11,6 @@ import java.util.List;
  */
 final class StoredValues implements ValueSource {
 
-  /** Versions are read from the backend in groups of about this size, or fewer bytes. */
-  private static final int GROUP_BYTES = 1 << 20;
-
   /** A version of a key. */
   @SuppressWarnings("ArrayRecordComponent")
   record Version(byte[] key, long main, int sub) {}
@@ -24,10 +21,20 @@ final class StoredValues implements ValueSource {
   private final ValueRing ring;
 
   StoredValues(Backend backend, RecentValues recent, LeafVersionCache listed) {
+    this(backend, recent, listed, new ValueRing(backend.scratch()));
+  }
+
+  private StoredValues(
+      Backend backend, RecentValues recent, LeafVersionCache listed, ValueRing ring) {
     this.backend = backend;
     this.recent = recent;
     this.listed = listed;
-    this.ring = new ValueRing(backend.scratch());
+    this.ring = ring;
+  }
+
+  /** The same caches in front of a snapshot of the backend. */
+  StoredValues on(Backend snapshot) {
+    return new StoredValues(snapshot, recent, listed, ring);
   }
 
   /** The ring buffer with the last versions of keys. */
@@ -68,30 +75,22 @@ final class StoredValues implements ValueSource {
     return kv;
   }
 
-  /** Several versions, in the same order; cheaper than reading them one by one. */
-  KeyValue[] values(List<Version> versions) {
-    KeyValue[] kvs = new KeyValue[versions.size()];
-    List<Integer> missing = new ArrayList<>();
-    for (int i = 0; i < kvs.length; i++) {
-      Version version = versions.get(i);
-      kvs[i] = recent.get(version.key, version.main, version.sub);
-      if (kvs[i] == null) {
-        missing.add(i);
-      }
-    }
-    // The first version is read alone, because its size suggests how many to read at a time.
-    for (int from = 0, count = 1; from < missing.size(); ) {
-      List<Integer> group = missing.subList(from, Math.min(missing.size(), from + count));
-      List<byte[]> keys = new ArrayList<>(group.size());
-      group.forEach(
-          i -> keys.add(RevisionKey.of(versions.get(i).main, versions.get(i).sub, false)));
-      List<byte[]> wires = backend.getVersions(keys);
-      for (int i = 0; i < group.size(); i++) {
-        Version version = versions.get(group.get(i));
-        kvs[group.get(i)] = accept(wires.get(i), version.key, version.main, version.sub);
-      }
-      from += group.size();
-      count = 1 + GROUP_BYTES / wires.get(0).length;
+  /** A version if it is cached on the heap; otherwise null. */
+  KeyValue recent(Version version) {
+    return recent.get(version.key, version.main, version.sub);
+  }
+
+  /**
+   * Reads the first of these versions from the backend, up to about this size; cheaper than one by
+   * one.
+   */
+  List<KeyValue> stored(List<Version> versions, long maxBytes) {
+    List<byte[]> keys = new ArrayList<>(versions.size());
+    versions.forEach(version -> keys.add(RevisionKey.of(version.main, version.sub, false)));
+    List<KeyValue> kvs = new ArrayList<>(versions.size());
+    for (byte[] wire : backend.getVersions(keys, maxBytes)) {
+      Version version = versions.get(kvs.size());
+      kvs.add(accept(wire, version.key, version.main, version.sub));
     }
     return kvs;
   }

@@ -32,7 +32,10 @@ final class ValueRing {
   private static final int ALIGNMENT = 1 << POSITION_SHIFT;
   private static final int HEAD_BYTES = Integer.BYTES;
 
-  /** The location of a version that was read once; it is cached when it is read again. */
+  /**
+   * A version that is not in the ring may have a negative location: twice its length, plus this bit
+   * if it was read for a client. It is cached when it is read again.
+   */
   private static final long READ_ONCE = 1;
 
   /** Room for the largest record, and for a whole leaf of versions of some KiB. */
@@ -77,7 +80,20 @@ final class ValueRing {
   /** The location of a version; 0 if it is not in the ring. */
   long locationOf(IndexEntry key, int entry) {
     long place = key.location(entry);
-    return place > READ_ONCE && isPresent(positionOf(place)) ? place : 0;
+    return place > 0 && isPresent(positionOf(place)) ? place : 0;
+  }
+
+  /** The length of a version if an earlier read has noted it; otherwise 0. */
+  static int knownLength(IndexEntry key, int entry) {
+    long place = key.location(entry);
+    return place < 0 ? (int) (-place >>> 1) : lengthAt(place);
+  }
+
+  /** Notes the length of a large last version, without counting it as read. */
+  void measured(IndexEntry key, int entry, int length) {
+    if (length >= scratch.minValueBytes() && entry == key.history().last()) {
+      key.setLocation(entry, -2L * length);
+    }
   }
 
   private boolean isPresent(long position) {
@@ -192,8 +208,9 @@ final class ValueRing {
     if (length < scratch.minValueBytes() || length > MAX_LENGTH || entry != key.history().last()) {
       return false;
     }
-    if (key.location(entry) == 0) {
-      key.setLocation(entry, READ_ONCE);
+    long place = key.location(entry);
+    if (place <= 0 && (place & READ_ONCE) == 0) {
+      key.setLocation(entry, -(2L * length + READ_ONCE));
       return false;
     }
     return true;

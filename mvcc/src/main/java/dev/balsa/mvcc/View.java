@@ -5,9 +5,9 @@ import dev.balsa.mvcc.backend.Backend;
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -24,6 +24,7 @@ public final class View {
 
   private final RangeReader reader;
   private final StoredValues values;
+  private final RevisionPins pins;
   private final Attachments attachments;
   private final long attachmentChanges;
   private final HeapUsage heapUsage;
@@ -48,6 +49,7 @@ public final class View {
             contents.writer.compactRevision(),
             contents.values);
     this.values = contents.values;
+    this.pins = contents.pins;
     this.attachments = contents.index.attachments();
     this.attachmentChanges = attachments.changes();
     this.heapUsage = contents.leases.heapUsage();
@@ -57,6 +59,44 @@ public final class View {
     this.appliedIndex = appliedIndex;
     this.appliedTerm = appliedTerm;
     this.stateHash = contents.hash.value();
+  }
+
+  /** A copy that never falls back to another view. */
+  private View(View view, long compactRevision, StoredValues values) {
+    this.reader = new RangeReader(view.index(), view.revision(), compactRevision, values);
+    this.values = values;
+    this.pins = view.pins;
+    this.attachments = view.attachments;
+    this.attachmentChanges = view.attachmentChanges;
+    this.heapUsage = view.heapUsage;
+    this.versions = view.versions;
+    this.newest = () -> this;
+    this.compactions = view.compactions;
+    this.appliedIndex = view.appliedIndex;
+    this.appliedTerm = view.appliedTerm;
+    this.stateHash = view.stateHash;
+  }
+
+  /** This view for a reader that has pinned a revision. */
+  View readableFrom(long revision) {
+    return new View(this, Math.min(revision, compactRevision()), values);
+  }
+
+  /** This view with the versions of a snapshot of its backend. */
+  View on(Backend snapshot) {
+    return new View(this, compactRevision(), values.on(snapshot));
+  }
+
+  RangeReader reader() {
+    return reader;
+  }
+
+  StoredValues values() {
+    return values;
+  }
+
+  RevisionPins pins() {
+    return pins;
   }
 
   /** The current revision; 1 for a store without any writes. */
@@ -102,21 +142,12 @@ public final class View {
   }
 
   /**
-   * Reads keys.
+   * Reads keys, all at once; {@link #read(Op)} is for results of any size.
    *
    * @throws MvccException COMPACTED, FUTURE_REVISION; CORRUPT or STORAGE when the backend fails
    */
   public OpResult.RangeResult range(Op.Range op) {
-    View view = this;
-    while (true) {
-      try {
-        return view.reader.range(op);
-      } catch (MissingVersionException missing) {
-        view = view.after(missing);
-      } catch (MvccException e) {
-        view = view.afterClosing(e);
-      }
-    }
+    return retrying(view -> view.reader.range(op));
   }
 
   /**
@@ -129,22 +160,25 @@ public final class View {
     if (!op.isPlainList()) {
       throw new IllegalArgumentException("not a plain list request: " + op);
     }
-    View view = this;
-    while (true) {
-      try {
-        return view.listHere(op);
-      } catch (MissingVersionException missing) {
-        view = view.after(missing);
-      } catch (MvccException e) {
-        view = view.afterClosing(e);
-      }
-    }
+    return retrying(view -> view.list(view.reader.plan(op), view.revision(), Long.MAX_VALUE));
   }
 
-  private EncodedRange listHere(Op.Range op) {
-    long at = op.revision() <= 0 ? revision() : op.revision();
-    reader.checkReadable(at);
-    return new ListReader(reader.index(), op, at, values).read(revision());
+  /** A whole plain list; null if it is longer than about this. */
+  EncodedRange list(RangeRead read, long headerRevision, long maxBytes) {
+    RangeCursor cursor = new RangeCursor(read, 0);
+    ListParts page = cursor.list(this, Long.MAX_VALUE, new ListParts(maxBytes, true));
+    if (!cursor.isDone()) {
+      return null;
+    }
+    byte[] next = cursor.more() ? cursor.nextKey() : null;
+    return new EncodedRange(
+        page.parts(),
+        page.bytes(),
+        cursor.keys(),
+        cursor.more(),
+        cursor.count(this),
+        headerRevision,
+        next);
   }
 
   /**
@@ -154,30 +188,51 @@ public final class View {
    * @throws MvccException as for {@link #range}
    */
   public OpResult.TxnResult readOnlyTxn(Op.Txn txn) {
-    if (!txn.isReadOnly()) {
-      throw new IllegalArgumentException("the transaction is not read-only");
+    return (OpResult.TxnResult)
+        retrying(view -> DeferredResult.of(txn, view.reader).load(view.reader, Long.MAX_VALUE));
+  }
+
+  /**
+   * Starts a range, or a transaction that contains only ranges, whose result may have any size.
+   *
+   * @throws IllegalArgumentException if the operation could write
+   * @throws MvccException as for {@link #range}
+   */
+  public ResultReader read(Op op) {
+    for (View view = this; ; view = newest.get()) {
+      DeferredResult result = view.retrying(present -> DeferredResult.of(op, present.reader));
+      PinnedRevision pin = view.pin(result.oldestRevision());
+      if (!pin.lost) {
+        return new ResultReader(result, pin);
+      }
     }
+  }
+
+  /**
+   * Starts the reads of an operation that has been applied and published. Call it before the next
+   * {@link Store#compactStep}, which may remove what they need.
+   */
+  public ResultReader read(DeferredResult result) {
+    return new ResultReader(result, pin(result.oldestRevision()));
+  }
+
+  /** Keeps the history from a revision on readable until the result is closed. */
+  public PinnedRevision pin(long revision) {
+    return newest.get().pins.add(revision, newest);
+  }
+
+  /** Reads from this view, or from a newer one if a compaction or a snapshot has overtaken it. */
+  private <T> T retrying(Function<View, T> read) {
     View view = this;
     while (true) {
       try {
-        return view.run(txn);
+        return read.apply(view);
       } catch (MissingVersionException missing) {
         view = view.after(missing);
       } catch (MvccException e) {
         view = view.afterClosing(e);
       }
     }
-  }
-
-  private OpResult.TxnResult run(Op.Txn txn) {
-    List<Boolean> path = new CompareEvaluator(reader).pathOf(txn);
-    new TxnCheck(reader, null).check(txn, path);
-    Iterator<Op> branch = (path.get(0) ? txn.success() : txn.failure()).iterator();
-    List<OpResult> results = new ArrayList<>();
-    while (branch.hasNext()) {
-      results.add(reader.range((Op.Range) branch.next()));
-    }
-    return new OpResult.TxnResult(path.get(0), results, revision());
   }
 
   /** The view to retry on if a compaction explains the missing version. */
@@ -322,10 +377,7 @@ public final class View {
     if (event.isCreate()) {
       return null;
     }
-    KeyValue known = event.previousKv();
-    if (known != null && known.modRevision() <= before) {
-      return known;
-    }
+
     try {
       return previousFromStorage(event, before);
     } catch (MissingVersionException missing) {

@@ -2,10 +2,12 @@ package dev.balsa.mvcc;
 
 import dev.balsa.mvcc.OpResult.DeleteResult;
 import dev.balsa.mvcc.OpResult.PutResult;
+import dev.balsa.mvcc.OpResult.RangeResult;
 import dev.balsa.mvcc.OpResult.TxnResult;
 import dev.balsa.mvcc.backend.Batch;
 import dev.balsa.mvcc.backend.Space;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 
@@ -14,6 +16,8 @@ import java.util.List;
  * operation share the main revision {@code revision + 1} and have sub revisions from 0; only an
  * operation that changes something increments the revision. Every check that can reject an
  * operation runs before its first change.
+ *
+ * <p>Reads are only noted, with the number of changes before them: see {@link DeferredResult}.
  */
 final class Writer implements ValueSource {
 
@@ -39,6 +43,9 @@ final class Writer implements ValueSource {
   private int changes;
 
   private List<Event> events = new ArrayList<>();
+
+  /** The reads of the running operation; null while there are none. */
+  private IdentityHashMap<OpResult, RangeRead> reads;
 
   Writer(
       KeyIndex index,
@@ -84,16 +91,33 @@ final class Writer implements ValueSource {
     batch = null;
   }
 
-  ApplyResult apply(Op op) {
-    return applied(run(op));
+  DeferredApply apply(Op op) {
+    reads = null;
+    OpResult outline = run(op);
+    if (reads != null && changes > 0) {
+      // Whole revisions are faster to read.
+      reads.replaceAll(
+          (part, read) ->
+              read.changes() == changes
+                  ? new RangeRead(read.op(), read.at(), RangeRead.ALL)
+                  : read);
+    }
+    return new DeferredApply(new DeferredResult(outline, reads), finish());
+  }
+
+  /** The same with the results of the reads. */
+  ApplyResult applyAndRead(Op op) {
+    DeferredApply applied = apply(op);
+    return new ApplyResult(
+        applied.result().load(now(), Long.MAX_VALUE), revision, applied.events());
   }
 
   /** Deletes the keys of a revoked lease, all in one revision. */
-  ApplyResult deleteAll(List<byte[]> keys) {
-    for (byte[] key : keys) {
-      delete(key, null);
-    }
-    return applied(null);
+  ApplyResult deleteAll(long leaseId, List<byte[]> keys) {
+    keys.forEach(this::delete);
+    index.attachments().detachAll(leaseId);
+    List<Event> deletions = finish();
+    return new ApplyResult(null, revision, deletions);
   }
 
   /**
@@ -104,15 +128,16 @@ final class Writer implements ValueSource {
     return keys * DELETION_OVERHEAD_BYTES + keyBytes * DELETION_COPIES;
   }
 
-  private ApplyResult applied(OpResult result) {
+  /** Ends the running operation and returns its events. */
+  private List<Event> finish() {
     if (changes == 0) {
-      return new ApplyResult(result, revision, List.of());
+      return List.of();
     }
     revision++;
     changes = 0;
     List<Event> done = events;
     events = new ArrayList<>(1); // most operations change one key
-    return new ApplyResult(result, revision, done);
+    return done;
   }
 
   private OpResult run(Op op) {
@@ -131,12 +156,29 @@ final class Writer implements ValueSource {
 
   private OpResult runSimple(Op op) {
     if (op instanceof Op.Range range) {
-      return now().range(range);
+      RangeRead read = range.revision() > 0 ? now().plan(range) : readNow(range);
+      return deferred(new RangeResult(List.of(), false, 0, visibleRevision()), read);
     }
     if (op instanceof Op.Put put) {
       return put(put);
     }
     return delete((Op.Delete) op);
+  }
+
+  /** A read of the state after the changes so far. */
+  private RangeRead readNow(Op.Range range) {
+    return new RangeRead(range, visibleRevision(), changes == 0 ? RangeRead.ALL : changes);
+  }
+
+  /**
+   * @param read fills the part later; null for none
+   */
+  private OpResult deferred(OpResult part, RangeRead read) {
+    if (read != null) {
+      reads = reads == null ? new IdentityHashMap<>(2) : reads;
+      reads.put(part, read);
+    }
+    return part;
   }
 
   /** A reader for the running operation, which sees its own changes. */
@@ -158,12 +200,13 @@ final class Writer implements ValueSource {
     return new TxnResult(succeeded, results, nested ? 0 : visibleRevision());
   }
 
-  private PutResult put(Op.Put op) {
+  private OpResult put(Op.Put op) {
     boolean keeps = op.ignoreValue() || op.ignoreLease();
-    KeyValue before = keeps || op.prevKv() ? now().current(op.key()) : null;
+    KeyValue before = keeps ? now().current(op.key()) : null;
     if (keeps && before == null) {
       throw TxnCheck.keyNotFound(op.key());
     }
+    RangeRead prev = op.prevKv() ? readNow(Op.Range.of(KeyRange.single(op.key()), 0)) : null;
     boolean keepsValue = op.ignoreValue();
     long lease = op.ignoreLease() ? before.lease() : op.lease();
 
@@ -187,8 +230,8 @@ final class Writer implements ValueSource {
     values.written(sub, kv);
     hash.change(main, sub, kv.wire());
     leases.attach(op.key(), lease);
-    events.add(new Event(Event.Type.PUT, kv, previous(history), before));
-    return new PutResult(op.prevKv() ? before : null, main);
+    events.add(new Event(Event.Type.PUT, kv, previous(history)));
+    return deferred(new PutResult(null, main), prev);
   }
 
   /**
@@ -199,8 +242,8 @@ final class Writer implements ValueSource {
     return before < 0 || history.isTombstone(before) ? null : history.revision(before);
   }
 
-  private DeleteResult delete(Op.Delete op) {
-    List<KeyValue> prevs = op.prevKv() ? now().range(Op.Range.of(op.range(), 0)).kvs() : List.of();
+  private OpResult delete(Op.Delete op) {
+    RangeRead prevs = op.prevKv() ? readNow(Op.Range.of(op.range(), 0)) : null;
     List<byte[]> keys = new ArrayList<>();
     index
         .snapshot()
@@ -208,21 +251,22 @@ final class Writer implements ValueSource {
             op.range(),
             visibleRevision(),
             entry -> !entry.history().isLive() || keys.add(entry.key()));
-    for (int i = 0; i < keys.size(); i++) {
-      leases.attach(keys.get(i), 0);
-      delete(keys.get(i), op.prevKv() ? prevs.get(i) : null);
+    for (byte[] key : keys) {
+      delete(key);
+      leases.attach(key, 0); // afterwards, as readers of the lease expect
     }
-    return new DeleteResult(keys.size(), prevs, visibleRevision());
+    return deferred(
+        new DeleteResult(keys.size(), List.of(), visibleRevision()), keys.isEmpty() ? null : prevs);
   }
 
-  private void delete(byte[] key, KeyValue before) {
+  private void delete(byte[] key) {
     long main = revision + 1;
     int sub = changes++;
     Revision replaced = previous(index.tombstone(key, main, sub));
     RevisionKey.write(tombstoneKey, main, sub);
     batch.put(Space.KEY, tombstoneKey, tombstoneRecord(key));
     hash.change(main, sub, key);
-    events.add(new Event(Event.Type.DELETE, Event.deleted(key, main), replaced, before));
+    events.add(new Event(Event.Type.DELETE, Event.deleted(key, main), replaced));
   }
 
   private static byte[] tombstoneRecord(byte[] key) {

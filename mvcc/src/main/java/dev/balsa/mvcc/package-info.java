@@ -51,8 +51,8 @@
  *
  * <p>{@code main} counts operations that changed something; {@code sub} counts the changes inside
  * one. A get is one lookup in the index and, unless the version is among the recent ones, one read
- * of the backend. Counts, keys-only lists, revision filters and sorts by anything but the value
- * never leave the index.
+ * of the backend. Counts, revision filters, sorts by anything but the value, and keys-only lists of
+ * current versions never leave the index.
  *
  * <p>A plain list ({@link dev.balsa.mvcc.View#list}) is encoded leaf by leaf, directly in wire
  * format. The second list that reads an unchanged leaf of the index caches the versions of all its
@@ -116,6 +116,14 @@
  *       explains it, the storage is damaged, and the read fails with that message.
  * </ol>
  *
+ * <h2>Results of any size</h2>
+ *
+ * <p>{@link dev.balsa.mvcc.Store#applyDeferred} only notes the reads of an operation, each with the
+ * revision and the number of changes before it. The history has that state, so a {@link
+ * dev.balsa.mvcc.ResultReader} can run them later, on any thread, and a {@link
+ * dev.balsa.mvcc.RangeCursor} page by page. A {@link dev.balsa.mvcc.PinnedRevision} keeps them
+ * readable if a compaction comes first.
+ *
  * <h2>The saved key index</h2>
  *
  * <p>Opening a store reads its whole history: about a third of a million versions a second and
@@ -167,8 +175,6 @@
  *       afterwards, as etcd does; clients can observe it.
  *   <li>The revision in a nested transaction's response is 0, because etcd leaves that header
  *       empty.
- *   <li>A keys-only response has lease 0, because the index does not contain leases; if it is
- *       sorted by value, it has the lease, because then the version was read.
  *   <li>A compare of a missing value is false whatever the operator; of a missing number it
  *       compares with 0.
  *   <li>compactRevision is -1, not 0, in a store that has never been compacted.

@@ -223,7 +223,8 @@ final class IndexModel {
       for (long revision : new long[] {at, earlier}) {
         List<Row> existing = expected.stream().filter(row -> existsAt(row, revision)).toList();
         seen.clear();
-        snapshot.descend(range, revision, into(seen));
+        new RangeRead(Op.Range.of(range, 0), revision, RangeRead.ALL)
+            .visit(snapshot, range, true, into(seen));
         Collections.reverse(seen);
         seen.removeIf(row -> !existsAt(row, revision));
         assertEquals(existing, seen);

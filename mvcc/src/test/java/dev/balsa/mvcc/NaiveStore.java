@@ -276,19 +276,14 @@ final class NaiveStore {
       kvs = kvs.subList(0, (int) op.limit());
     }
     if (op.keysOnly()) {
-      kvs = kvs.stream().map(kv -> withoutValue(kv, op.target() == SortTarget.VALUE)).toList();
+      kvs = kvs.stream().map(NaiveStore::withoutValue).toList();
     }
     return new RangeResult(List.copyOf(kvs), more, count, current);
   }
 
-  private static KeyValue withoutValue(KeyValue kv, boolean withLease) {
+  private static KeyValue withoutValue(KeyValue kv) {
     return KeyValue.of(
-        kv.key(),
-        kv.createRevision(),
-        kv.modRevision(),
-        kv.version(),
-        new byte[0],
-        withLease ? kv.lease() : 0);
+        kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), new byte[0], kv.lease());
   }
 
   private static void sort(List<KeyValue> kvs, Op.Range op) {

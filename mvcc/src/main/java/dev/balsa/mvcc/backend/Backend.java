@@ -31,8 +31,19 @@ public interface Backend extends AutoCloseable {
 
   /** What {@link #get} returns for each of these keys of {@link Space#KEY}; may be cheaper. */
   default List<byte[]> getVersions(List<byte[]> keys) {
+    return getVersions(keys, Long.MAX_VALUE);
+  }
+
+  /**
+   * The same for the first keys: at least one, and no more once the values have reached this size.
+   */
+  default List<byte[]> getVersions(List<byte[]> keys, long maxBytes) {
     List<byte[]> values = new ArrayList<>(keys.size());
-    keys.forEach(key -> values.add(get(Space.KEY, key)));
+    for (long bytes = 0; values.size() < keys.size() && (bytes < maxBytes || values.isEmpty()); ) {
+      byte[] value = get(Space.KEY, keys.get(values.size()));
+      values.add(value);
+      bytes += value == null ? 0 : value.length;
+    }
     return values;
   }
 

@@ -54,9 +54,9 @@ public final class DamageRecordingBackend extends ForwardingBackend {
   }
 
   @Override
-  public List<byte[]> getVersions(List<byte[]> keys) {
+  public List<byte[]> getVersions(List<byte[]> keys, long maxBytes) {
     try {
-      return target().getVersions(keys);
+      return target().getVersions(keys, maxBytes);
     } catch (MvccException e) {
       if (e.kind() == MvccException.Kind.STORAGE) {
         unread = keys.stream().map(byte[]::clone).toList();
@@ -69,7 +69,9 @@ public final class DamageRecordingBackend extends ForwardingBackend {
   public void repeatFailedRead() {
     List<byte[]> keys = unread;
     if (keys != null) {
-      var unused = getVersions(keys);
+      for (int at = 0; at < keys.size(); ) {
+        at += getVersions(keys.subList(at, keys.size()), 0).size();
+      }
       unread = null;
     }
   }

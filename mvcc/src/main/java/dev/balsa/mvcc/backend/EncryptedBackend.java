@@ -134,9 +134,9 @@ public final class EncryptedBackend implements Backend {
   }
 
   @Override
-  public List<byte[]> getVersions(List<byte[]> keys) {
+  public List<byte[]> getVersions(List<byte[]> keys, long maxBytes) {
     List<byte[]> values = new ArrayList<>(keys.size());
-    for (byte[] value : raw.getVersions(keys)) {
+    for (byte[] value : raw.getVersions(keys, maxBytes)) {
       values.add(value == null ? null : codec.decryptVersion(keys.get(values.size()), value));
     }
     return values;

@@ -217,21 +217,29 @@ public final class RocksBackend implements Backend {
     }
   }
 
-  /** One native call, which reads and decompresses each block once. */
   @Override
   public List<byte[]> getVersions(List<byte[]> keys) {
+    return getVersions(keys, Long.MAX_VALUE);
+  }
+
+  /** One native call, which reads and decompresses each block once. */
+  @Override
+  public List<byte[]> getVersions(List<byte[]> keys, long maxBytes) {
     if (keys.isEmpty()) {
       return List.of();
     }
     List<ColumnFamilyHandle> families = Collections.nCopies(keys.size(), history);
     List<byte[]> values =
         new ArrayList<>(guarded("read", () -> db.multiGetAsList(options.list, families, keys)));
-    for (int i = 0; i < keys.size(); i++) {
-      if (values.get(i) == null) { // also stands for an error, which only a single read reports
-        values.set(i, get(Space.KEY, keys.get(i)));
-      }
+    int count = 0;
+    for (long bytes = 0; count < keys.size() && (bytes < maxBytes || count == 0); count++) {
+      // Null also stands for an error, which only a single read reports, and for the size limit.
+      byte[] value =
+          values.get(count) != null ? values.get(count) : get(Space.KEY, keys.get(count));
+      values.set(count, value);
+      bytes += value == null ? 0 : value.length;
     }
-    return values;
+    return values.subList(0, count);
   }
 
   private interface EngineCall<T> {

@@ -125,6 +125,7 @@ final class RocksOptions implements AutoCloseable {
     write = own(new WriteOptions()).setDisableWAL(true);
     read = own(new ReadOptions()).setVerifyChecksums(true);
     list = own(new ReadOptions()).setVerifyChecksums(true).setFillCache(false);
+    list.setValueSizeSoftLimit(1 << 20); // the caller cannot know how large the values are
     fullScan =
         own(new ReadOptions())
             .setVerifyChecksums(true)

@@ -70,8 +70,8 @@ public final class WriteBehindBackend extends ForwardingBackend {
   }
 
   @Override
-  public List<byte[]> getVersions(List<byte[]> keys) {
-    return target().getVersions(keys);
+  public List<byte[]> getVersions(List<byte[]> keys, long maxBytes) {
+    return target().getVersions(keys, maxBytes);
   }
 
   // These can do without the records held back, and must not wait or fail because of them.

@@ -58,11 +58,12 @@ final class KvStateMachine
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   /**
-   * The most that the deletions of one batch of the store may add up to, counting a key by its
-   * length and {@link #DELETION_BYTES}. A few bytes in the log can delete any number of keys, and a
-   * member that catches up gets many such entries at once.
+   * The most that the changes of one batch of the store may add to the size of their entries,
+   * counting a deleted key by its length and {@link #DELETION_BYTES}. A few bytes in the log can
+   * delete any number of keys or write a large value again, and a member that catches up gets many
+   * such entries at once.
    */
-  private static final long MAX_DELETED_BYTES = 256 << 10;
+  private static final long MAX_ADDED_BYTES = 256 << 10;
 
   private static final int DELETION_BYTES = 64;
 
@@ -150,10 +151,10 @@ final class KvStateMachine
   private int applySome(List<Entry> batch, Results<CommandOutcome> results) throws IOException {
     store.beginBatch();
     int count = 0;
-    long deletedBytes = 0;
+    long addedBytes = 0;
     long copyLimit = store.copiedIndexBytes() + MAX_COPIED_BYTES;
     while (count < batch.size()
-        && deletedBytes < MAX_DELETED_BYTES
+        && addedBytes < MAX_ADDED_BYTES
         && store.copiedIndexBytes() < copyLimit) {
       Entry entry = batch.get(count++);
       if (entry.type() != EntryType.NORMAL) {
@@ -162,7 +163,7 @@ final class KvStateMachine
         results.add(entry, result.applied().requestId(), result.applied().outcome(), 0);
       } else if (entry.sizeBytes() > 0) {
         applyCommand(entry, results);
-        deletedBytes += deletedBytes(commands.get(commands.size() - 1));
+        addedBytes += addedBytes(entry, commands.get(commands.size() - 1));
       }
     }
     Entry last = batch.get(count - 1);
@@ -179,12 +180,14 @@ final class KvStateMachine
     return count;
   }
 
-  private static long deletedBytes(AppliedEntry applied) {
-    long sum = 0;
+  private static long addedBytes(Entry entry, AppliedEntry applied) {
+    long deleted = 0;
+    long written = 0;
     for (Event event : applied.events()) {
-      sum += event.type() == Event.Type.DELETE ? DELETION_BYTES + event.kv().keyLength() : 0;
+      deleted += event.type() == Event.Type.DELETE ? DELETION_BYTES + event.kv().keyLength() : 0;
+      written += event.kv().valueLength();
     }
-    return sum;
+    return deleted + Math.max(0, written - entry.sizeBytes());
   }
 
   private void applyCommand(Entry entry, Results<CommandOutcome> results) throws IOException {

@@ -53,7 +53,7 @@ enum KnownDifferences {
       return reply;
     }
   },
-  KEYS_ONLY_LEASE("keys_only is answered from the key index since 3.7, so the lease field is 0") {
+  KEYS_ONLY_LEASE("etcd 3.7 answers keys_only from its key index, so its lease field is 0") {
     @Override
     RangeResponse plainRange(RangeRequest request, RangeResponse reply) {
       if (!request.getKeysOnly()) {

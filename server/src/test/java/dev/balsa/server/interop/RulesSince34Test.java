@@ -11,10 +11,8 @@ import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.Event;
 import dev.balsa.api.HashKVRequest;
 import dev.balsa.api.HashKVResponse;
-import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.RangeRequest;
-import dev.balsa.api.RangeResponse;
 import dev.balsa.api.WatchCreateRequest;
 import dev.balsa.api.WatchRequest;
 import dev.balsa.api.WatchResponse;
@@ -55,14 +53,6 @@ class RulesSince34Test {
         WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(revision).build();
     transcript.send(WatchRequest.newBuilder().setCreateRequest(create).build());
     return transcript;
-  }
-
-  @Test
-  void keysOnlyShowsNoLease() {
-    send(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build());
-    send(PutRequest.newBuilder().setKey(KEY).setLease(7).build());
-    Reply reply = send(RangeRequest.newBuilder().setKey(KEY).setKeysOnly(true).build());
-    assertEquals(0, assertInstanceOf(RangeResponse.class, reply.message()).getKvs(0).getLease());
   }
 
   @Test

@@ -18,11 +18,11 @@ public final class PiecewiseResponses {
   /** How long a response waits for a client that reads nothing of it. */
   public static final int STALL_SECONDS = 30;
 
-  static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(STALL_SECONDS);
+  public static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(STALL_SECONDS);
 
   /** A response that holds a revision of the store. */
   @FunctionalInterface
-  interface Holder {
+  public interface Holder {
     /** Gives the response up if its client has read nothing for too long. */
     void checkStall(long nowNanos);
   }
@@ -52,11 +52,11 @@ public final class PiecewiseResponses {
     steps.addAdmitted(source, null, step);
   }
 
-  void add(Holder response) {
+  public void add(Holder response) {
     open.add(response);
   }
 
-  void remove(Holder response) {
+  public void remove(Holder response) {
     open.remove(response);
   }
 

@@ -46,6 +46,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   private final PiecewiseResponses shared;
   private final ServerCall<?, ?> call;
   private final RequestSource source;
+  private final UnreadResponseLimit unread;
   private final PieceSink sink;
   private final PiecewiseMessage message;
   private final Target target;
@@ -77,6 +78,7 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
     this.shared = shared;
     this.call = call;
     this.source = ReplyLoop.sourceOf(call.getAttributes());
+    this.unread = call.getAttributes().get(UnreadResponseLimit.ATTRIBUTE);
     this.sink = sink;
     this.message = message;
     this.target = target;
@@ -156,6 +158,9 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
   }
 
   private void sent(long bytes) {
+    if (unread != null) {
+      unread.progressed();
+    }
     boolean resumes;
     synchronized (this) {
       unsentBytes -= bytes;

@@ -3,12 +3,14 @@ package dev.balsa.server.api.calls;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.View;
+import dev.balsa.server.api.wire.Response;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Authority;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** Runs reads: gets the view, chooses the thread and sends the response. */
 public record ReadPath(ApiContext context, LongReads longReads) {
@@ -58,6 +60,17 @@ public record ReadPath(ApiContext context, LongReads longReads) {
         || range.maxCreateRevision() != 0;
   }
 
+  /** Makes the response to a read; may throw what {@link View} throws. */
+  @FunctionalInterface
+  public interface Query {
+    /**
+     * Reads from a view.
+     *
+     * @param wholeBytes a response that is larger than about this has to come in pieces
+     */
+    Response answer(View view, long wholeBytes);
+  }
+
   /**
    * Answers a call from a view.
    *
@@ -65,20 +78,29 @@ public record ReadPath(ApiContext context, LongReads longReads) {
    * @param isShort whether the read takes only microseconds
    * @param rule whether the caller may read it; checked when the view is available, so that a
    *     caller never sees what was written after a permission was revoked
-   * @param read makes the response; may throw what {@link View} throws
    */
   public void run(
       boolean serializable,
       boolean isShort,
       UnaryCall call,
       Authority.AccessRule rule,
-      Function<View, WireMessage> read) {
+      Query read) {
     Consumer<View> ready = view -> call.continueOnLoop(() -> read(view, isShort, call, rule, read));
     if (serializable) {
       ready.accept(context.reads().view());
     } else {
       context.reads().linearize(new Linearizable(call, ready));
     }
+  }
+
+  /** The same for a response that is always small. */
+  public void run(
+      boolean serializable,
+      boolean isShort,
+      UnaryCall call,
+      Authority.AccessRule rule,
+      Function<View, WireMessage> read) {
+    run(serializable, isShort, call, rule, (view, wholeBytes) -> read.apply(view));
   }
 
   /** A call that waits for its view, and continues with it on its connection's loop. */
@@ -107,26 +129,41 @@ public record ReadPath(ApiContext context, LongReads longReads) {
   }
 
   private void read(
-      View view,
-      boolean isShort,
-      UnaryCall call,
-      Authority.AccessRule rule,
-      Function<View, WireMessage> read) {
+      View view, boolean isShort, UnaryCall call, Authority.AccessRule rule, Query read) {
     if (!context.authorizer().isPermitted(call, rule)) {
       return;
     }
+    // A read that waits keeps no view, which would keep an old index in memory.
+    StoreResponder responder =
+        new StoreResponder(
+            context.piecewise(), call, new Attempts(isShort ? view : null, call, rule, read));
     if (isShort) {
-      attempt(call, () -> call.answerRead(() -> read.apply(view), again -> attempt(call, again)));
+      responder.answer();
     } else {
-      Runnable first = () -> call.answerRead(() -> read.apply(view), again -> repeat(call, again));
-      call.readInBackground(longReads, () -> attemptInBackground(call, first));
+      call.readInBackground(longReads, () -> responder.work(0));
     }
   }
 
-  /** Repeats a long read that has had its turn, and for whose response room is now reserved. */
-  private void repeat(UnaryCall call, Runnable read) {
-    if (!context.background().executeLongRead(() -> attemptInBackground(call, read))) {
-      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+  /** Runs a query on the view that was checked, or else on the newest one. */
+  private final class Attempts implements LongFunction<Response> {
+    private final UnaryCall call;
+    private final Authority.AccessRule rule;
+    private final Query query;
+    private View checked;
+
+    Attempts(View checked, UnaryCall call, Authority.AccessRule rule, Query query) {
+      this.checked = checked;
+      this.call = call;
+      this.rule = rule;
+      this.query = query;
+    }
+
+    @Override
+    public Response apply(long wholeBytes) {
+      View view = checked != null ? checked : context.reads().view();
+      boolean permitted = checked != null || context.authorizer().isPermitted(call, rule);
+      checked = null;
+      return permitted ? query.answer(view, wholeBytes) : null;
     }
   }
 
@@ -137,25 +174,5 @@ public record ReadPath(ApiContext context, LongReads longReads) {
       return;
     }
     context.reads().linearize(ReadReply.of(ready, failed));
-  }
-
-  private static void attemptInBackground(UnaryCall call, Runnable read) {
-    long since = call.startWork();
-    try {
-      attempt(call, read);
-    } finally {
-      call.stopWork(since);
-    }
-  }
-
-  private static void attempt(UnaryCall call, Runnable read) {
-    if (call.isEnded()) {
-      return;
-    }
-    try {
-      read.run();
-    } catch (RuntimeException | OutOfMemoryError e) { // a large list may not fit into the heap
-      call.fail(StatusMapper.of(e));
-    }
   }
 }

@@ -123,11 +123,8 @@ public final class StatusMapper {
    * The status for an executed request whose response cannot be sent. Clients take this code for an
    * unknown outcome, not for a refusal, and do not repeat the request.
    */
-  static Status responseDropped(long bytes, String reason) {
+  static Status responseDropped(String reason) {
     return Status.UNKNOWN.withDescription(
-        "balsa: the request was executed, but its response of "
-            + bytes
-            + " bytes was dropped: "
-            + reason);
+        "balsa: the request was executed, but its response was dropped: " + reason);
   }
 }

@@ -2,11 +2,13 @@ package dev.balsa.server.api.calls;
 
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.NoEffectTrailer;
+import dev.balsa.mvcc.ResultReader;
 import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.audit.AuditedCaller;
 import dev.balsa.server.api.audit.AuditedRequest;
 import dev.balsa.server.api.audit.MethodAudit;
 import dev.balsa.server.api.top.UsageSample;
+import dev.balsa.server.api.wire.Response;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -19,11 +21,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The server side of one unary call. The first event that ends it counts (a response, a failure, a
@@ -31,15 +30,9 @@ import java.util.function.Supplier;
  */
 public final class UnaryCall {
 
-  private static final AtomicLongFieldUpdater<UnaryCall> UNREAD_BYTES =
-      AtomicLongFieldUpdater.newUpdater(UnaryCall.class, "unreadBytes");
-
   @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
   private static final BiConsumer<UnaryCall, Throwable> FAIL =
       (call, error) -> call.fail(Status.INTERNAL.withDescription("the server failed: " + error));
-
-  /** The value of {@link #unreadBytes} when the response is no longer in memory. */
-  private static final long OVER = -1;
 
   private final ServerCall<byte[], WireMessage> call;
   private final Metadata headers;
@@ -58,15 +51,7 @@ public final class UnaryCall {
 
   private final ReplyLoop loop;
 
-  /** The limit of the connection; null if responses are not queued there. */
-  private final UnreadResponseLimit unread;
-
-  /**
-   * The bytes of this call's response that count towards the limit; {@link #OVER} when they no
-   * longer do.
-   */
-  @SuppressWarnings("UnusedVariable") // read through its updater
-  private volatile long unreadBytes;
+  private final ResponseRoom room;
 
   /** Both are written before the method is called. */
   private byte[] request;
@@ -78,13 +63,16 @@ public final class UnaryCall {
 
   private AuditedCaller caller;
 
-  /** Null unless the call has waited for its client to read responses. */
-  private volatile UnreadResponseLimit.Waiter waiter;
-
   /** Measures the cost of the call; null if it is not sampled. */
   private UsageSample sample;
 
   private final AtomicReference<Runnable> onAbandoned = new AtomicReference<>();
+
+  /** Null unless the call is a write that has been applied, and whose response is not read yet. */
+  private volatile Executed executed;
+
+  /** What a write holds until its response is read. */
+  private record Executed(WireMessage outline, ResultReader reader, AtomicBoolean over) {}
 
   UnaryCall(ServerCall<byte[], WireMessage> call, Metadata headers, CallMeter meter) {
     this.call = call;
@@ -93,7 +81,7 @@ public final class UnaryCall {
     this.startedNanos = meter.started();
     this.trace = meter.trace(headers);
     this.loop = ReplyLoop.of(call.getAttributes());
-    this.unread = call.getAttributes().get(UnreadResponseLimit.ATTRIBUTE);
+    this.room = new ResponseRoom(call.getAttributes().get(UnreadResponseLimit.ATTRIBUTE));
   }
 
   /**
@@ -112,7 +100,7 @@ public final class UnaryCall {
   }
 
   /** Writes the call's line in the audit log, if it is logged. */
-  private void log(Status.Code code, String error, WireMessage response, long nanos) {
+  private void log(Status.Code code, String error, Response response, long nanos) {
     if (audited != null) {
       audited.ended(StatusNames.of(code), error, response, startedNanos + nanos, nanos);
     }
@@ -227,7 +215,7 @@ public final class UnaryCall {
   void readInBackground(LongReads reads, Runnable read) {
     reads.add(
         source(),
-        unread,
+        unread(),
         new LongReads.Read(read, () -> fail(EtcdError.REQUEST_TOO_MANY_REQUESTS)));
   }
 
@@ -253,7 +241,7 @@ public final class UnaryCall {
 
   /** Whether the client has so many unread responses that its next requests wait. */
   boolean isClientBehind() {
-    return unread != null && unread.isFull();
+    return unread() != null && unread().isFull();
   }
 
   /** Continues on the connection's event loop when the client has read enough responses. */
@@ -262,20 +250,15 @@ public final class UnaryCall {
   }
 
   /** Runs a step when a response of this size has room, which is then reserved for it. */
-  private void await(long responseBytes, Runnable step) {
-    UnreadResponseLimit.Waiter next =
-        new UnreadResponseLimit.Waiter(
-            requestBytes,
-            responseBytes,
-            () -> {
-              own(responseBytes);
-              if (!isEnded()) {
-                // Room is freed in a callback of the transport, which has to return first.
-                loop.runAfterReading(() -> continueOnLoop(step));
-              }
-            });
-    waiter = next;
-    if (!unread.await(next)) {
+  void await(long responseBytes, Runnable step) {
+    Runnable resume =
+        () -> {
+          if (!isEnded()) {
+            // Room is freed in a callback of the transport, which has to return first.
+            loop.runAfterReading(() -> continueOnLoop(step));
+          }
+        };
+    if (!room.await(isExecuted() ? 0 : requestBytes, responseBytes, resume)) {
       fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
@@ -297,64 +280,73 @@ public final class UnaryCall {
     long bytes = response.size();
     if (bytes > Integer.MAX_VALUE) {
       drop(response, "it is too large for any client");
-    } else if (!isCounted(bytes)) {
-      deliver(response, bytes);
-    } else if (unread.addExecuted(bytes)) {
-      own(bytes);
-      deliver(response, bytes);
+    } else if (room.take(bytes, true)) {
+      deliver(response);
     } else {
       drop(response, "the client is too far behind in reading responses");
     }
   }
 
   /**
-   * Runs a read, sends its response and ends the call. A response that has no room is discarded, so
-   * that it takes no memory, and the read is repeated when there is room.
+   * The call's write has been applied, and its response has to be read. Closes the reader at the
+   * end of the call.
    *
-   * @param read returns the same response each time
-   * @param repeat runs the repetition on a suitable thread
+   * @param outline the response without what is read, for the audit log
    */
-  void answerRead(Supplier<WireMessage> read, Consumer<Runnable> repeat) {
-    WireMessage response = read.get();
-    long bytes = response.size();
-    if (bytes > Integer.MAX_VALUE) {
-      fail(StatusMapper.tooLargeToSend(bytes));
-    } else if (!isCounted(bytes)) {
-      deliver(response, bytes);
-    } else if (unread.add(bytes)) {
-      own(bytes);
-      deliver(response, bytes);
-    } else {
-      await(bytes, () -> repeat.accept(() -> answerInReservedRoom(read)));
+  void executed(WireMessage outline, ResultReader reader) {
+    executed = new Executed(outline, reader, new AtomicBoolean());
+    if (isEnded()) {
+      finishWrite(false);
     }
   }
 
-  private void answerInReservedRoom(Supplier<WireMessage> read) {
-    WireMessage response = read.get();
-    deliver(response, response.size());
+  boolean isExecuted() {
+    return executed != null;
   }
 
-  private boolean isCounted(long bytes) {
-    return unread != null && bytes >= UnreadResponseLimit.COUNTED_BYTES;
-  }
-
-  /** Takes over bytes that the limit has counted, until the call is completed. */
-  private void own(long bytes) {
-    if (!UNREAD_BYTES.compareAndSet(this, 0, bytes)) {
-      unread.remove(bytes); // the call was cancelled or has been answered
+  private void finishWrite(boolean answered) {
+    Executed write = executed;
+    if (write != null && !write.over.getAndSet(true)) {
+      write.reader.close();
+      outcomeKnown(!answered);
+      if (!answered) {
+        appliedAfterEnd(write.outline);
+      }
     }
   }
 
-  private void deliver(WireMessage response, long bytes) {
-    if (end(Status.Code.OK, null, response, bytes)) {
-      meter.sent(1, bytes);
+  /** Counts a response in place of the room that the call has had; false if it has to wait. */
+  boolean takeRoom(long bytes) {
+    return room.take(bytes, isExecuted());
+  }
+
+  /** Null if responses are not queued at the connection. */
+  UnreadResponseLimit unread() {
+    return room.limit();
+  }
+
+  ServerCall<byte[], WireMessage> transport() {
+    return call;
+  }
+
+  void deliver(WireMessage response) {
+    if (begin(response, response.size())) {
       send(response);
     }
   }
 
+  /** Ends the call for this member, and sends the headers; false if it has ended before. */
+  boolean begin(Response response, long bytes) {
+    if (!end(Status.Code.OK, null, response, bytes)) {
+      return false;
+    }
+    meter.sent(1, bytes);
+    return pass(() -> call.sendHeaders(new Metadata()));
+  }
+
   /** Ends the call without its response; the audit log has its effect all the same. */
   private void drop(WireMessage response, String reason) {
-    Status status = StatusMapper.responseDropped(response.size(), reason);
+    Status status = StatusMapper.responseDropped(reason);
     if (end(status.getCode(), status.getDescription(), response, 0)) {
       close(status);
     }
@@ -362,35 +354,27 @@ public final class UnaryCall {
 
   /** The transport holds no data of this call any more. */
   void completed() {
-    if (unread != null) {
-      UnreadResponseLimit.Waiter waiting = waiter;
-      if (waiting != null) {
-        unread.cancel(waiting);
-      }
-      long bytes = UNREAD_BYTES.getAndSet(this, OVER);
-      if (bytes > 0) {
-        unread.remove(bytes);
-      }
-    }
+    room.release();
   }
 
   /** Passes the response to the transport. */
-  private void send(WireMessage response) {
-    try {
-      call.sendHeaders(new Metadata());
-      call.sendMessage(response);
-    } catch (RuntimeException | OutOfMemoryError e) {
-      CallAbort.abort(call, e);
-      return;
+  void send(WireMessage response) {
+    if (pass(() -> call.sendMessage(response))) {
+      close(Status.OK);
     }
-    close(Status.OK);
   }
 
-  private void close(Status status) {
+  void close(Status status) {
+    pass(() -> call.close(status, NoEffectTrailer.trailersFor(status)));
+  }
+
+  private boolean pass(Runnable sending) {
     try {
-      call.close(status, NoEffectTrailer.trailersFor(status));
+      sending.run();
+      return true;
     } catch (RuntimeException | OutOfMemoryError e) {
       CallAbort.abort(call, e);
+      return false;
     }
   }
 
@@ -415,11 +399,17 @@ public final class UnaryCall {
   /**
    * @param error the text for the audit log; null if the status may contain data of the client
    */
-  private void fail(Status status, String error) {
+  private void fail(Status cause, String error) {
+    Status status = failure(cause);
     if (end(status.getCode(), error, null, 0)) {
       completed();
       close(status);
     }
+  }
+
+  /** After a write has had its effect, no error may look like a refusal. */
+  Status failure(Status cause) {
+    return isExecuted() ? StatusMapper.responseDropped(cause.getDescription()) : cause;
   }
 
   /**
@@ -445,7 +435,7 @@ public final class UnaryCall {
   /** Marks that the call was cancelled before an action was set. */
   private static void tooLate() {}
 
-  private boolean end(Status.Code code, String error, WireMessage response, long responseBytes) {
+  private boolean end(Status.Code code, String error, Response response, long responseBytes) {
     if (!ended.compareAndSet(false, true)) {
       return false;
     }
@@ -454,11 +444,13 @@ public final class UnaryCall {
     } catch (OutOfMemoryError e) { // nothing else can end the call now
       CallAbort.abort(call, e);
       throw e;
+    } finally {
+      finishWrite(code == Status.Code.OK);
     }
     return true;
   }
 
-  private void report(Status.Code code, String error, WireMessage response, long responseBytes) {
+  private void report(Status.Code code, String error, Response response, long responseBytes) {
     long nanos = meter.ended(code, startedNanos);
     if (meter.slow().shouldLog(nanos, startedNanos + nanos)) {
       List<Object> parts = stages.fields(startedNanos, startedNanos + nanos);

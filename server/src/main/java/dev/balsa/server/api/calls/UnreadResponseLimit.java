@@ -109,6 +109,7 @@ public final class UnreadResponseLimit {
 
   private final Total total;
   private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong progress = new AtomicLong();
   private final AtomicReference<Waiting> waiting = new AtomicReference<>();
 
   // Guarded by this, like the changes of bytes. In the order of arrival.
@@ -129,6 +130,20 @@ public final class UnreadResponseLimit {
   /** The number of unread bytes. */
   long bytes() {
     return bytes.get();
+  }
+
+  /** What the limit of all connections leaves. */
+  long roomOfAll() {
+    return total.maxBytes - total.bytes();
+  }
+
+  /** A number that changes whenever the client has read a counted response or a piece of one. */
+  long progress() {
+    return progress.get();
+  }
+
+  void progressed() {
+    progress.incrementAndGet();
   }
 
   /** Counts the response of a read; false if it has no room, or earlier reads wait for room. */
@@ -210,6 +225,7 @@ public final class UnreadResponseLimit {
 
   /** The response was sent or dropped. */
   void remove(long responseBytes) {
+    progressed();
     synchronized (this) {
       bytes.addAndGet(-responseBytes);
       total.bytes.addAndGet(-responseBytes);

@@ -1,6 +1,7 @@
 package dev.balsa.server.api.calls;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.balsa.mvcc.ResultReader;
 import dev.balsa.raft.node.RequestSource;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.member.AuthenticatedProposals;
@@ -70,7 +71,8 @@ public final class WriteCall implements CommandReply {
    *
    * @param body the request's bytes, spliced into the log entry
    * @param accessRule the preliminary permission check
-   * @param response makes the response from any outcome except a failure
+   * @param response makes the response from any outcome except a failure; for an operation with
+   *     reads, only what the audit log needs
    */
   public static void propose(
       ApiContext context,
@@ -158,7 +160,21 @@ public final class WriteCall implements CommandReply {
 
   @Override
   public void done(CommandOutcome outcome) {
-    call.continueOnLoop(() -> answer(outcome));
+    if (outcome instanceof CommandOutcome.Executed executed && executed.deferred().hasReads()) {
+      // On the apply thread, before a compaction can remove what the response needs.
+      ResultReader reader = context.reads().view().read(executed.deferred());
+      call.continueOnLoop(() -> answerWithReads(executed, reader));
+    } else {
+      call.continueOnLoop(() -> answer(outcome));
+    }
+  }
+
+  private void answerWithReads(CommandOutcome.Executed outcome, ResultReader reader) {
+    call.executed(response.apply(outcome), reader);
+    if (!call.isEnded()) {
+      StoreResponder.answerWrite(
+          context.piecewise(), call, context.headers().at(outcome.result().revision()), reader);
+    }
   }
 
   private void answer(CommandOutcome outcome) {

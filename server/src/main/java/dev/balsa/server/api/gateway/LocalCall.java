@@ -262,6 +262,11 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
   }
 
   @Override
+  public boolean prefersPieces() {
+    return true;
+  }
+
+  @Override
   public void reset() {
     reply
         .executor()

@@ -8,6 +8,7 @@ import dev.balsa.api.TxnRequest;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.OpResult;
+import dev.balsa.mvcc.ResultReader;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.member.AuthenticatedProposals;
 import dev.balsa.server.member.MemberApi;
@@ -85,8 +86,19 @@ public final class ReplicaCalls {
     if (full != null) {
       return CompletableFuture.failedFuture(full.asException());
     }
-    return propose(CommandKind.TXN, request.toByteArray())
-        .thenApply(outcome -> (OpResult.TxnResult) ((CommandOutcome.Executed) outcome).result());
+    CompletableFuture<CommandOutcome> done = new CompletableFuture<>();
+    // Added first, so that it runs on the apply thread, before a compaction can remove anything.
+    CompletableFuture<OpResult.TxnResult> result = done.thenApply(this::withReads);
+    propose(CommandKind.TXN, request.toByteArray(), done);
+    return result;
+  }
+
+  /** The transactions of locks and elections read only the participant's own key. */
+  private OpResult.TxnResult withReads(CommandOutcome outcome) {
+    try (ResultReader reader =
+        memberApi.reads().view().read(((CommandOutcome.Executed) outcome).deferred())) {
+      return (OpResult.TxnResult) reader.load(Long.MAX_VALUE);
+    }
   }
 
   /**
@@ -171,6 +183,11 @@ public final class ReplicaCalls {
 
   private CompletableFuture<CommandOutcome> propose(CommandKind kind, byte[] body) {
     CompletableFuture<CommandOutcome> done = new CompletableFuture<>();
+    propose(kind, body, done);
+    return done;
+  }
+
+  private void propose(CommandKind kind, byte[] body, CompletableFuture<CommandOutcome> done) {
     onBehalf.propose(
         kind,
         body,
@@ -181,7 +198,6 @@ public final class ReplicaCalls {
             done.complete(outcome);
           }
         });
-    return done;
   }
 
   /** Executes a linearizable read, in the background. */

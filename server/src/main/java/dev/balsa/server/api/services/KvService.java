@@ -8,9 +8,10 @@ import dev.balsa.api.RangeRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.StalenessBound;
 import dev.balsa.api.TxnRequest;
-import dev.balsa.mvcc.EncodedRange;
+import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.OpResult;
+import dev.balsa.mvcc.ResultReader;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.api.calls.ApiContext;
 import dev.balsa.server.api.calls.CallAuthorizer;
@@ -18,16 +19,17 @@ import dev.balsa.server.api.calls.MethodBinder;
 import dev.balsa.server.api.calls.PermissionCheck;
 import dev.balsa.server.api.calls.ReadPath;
 import dev.balsa.server.api.calls.ServerStreamHandler;
+import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StoreFreshness;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WriteCall;
 import dev.balsa.server.api.wire.KvResponses;
+import dev.balsa.server.api.wire.Response;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
-import dev.balsa.server.state.apply.OpCount;
 import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.apply.RequestParser;
 import dev.balsa.server.state.apply.TxnCost;
@@ -98,7 +100,7 @@ final class KvService {
         ReadPath.isShort(range),
         call,
         mayRead(request),
-        view -> answerRange(view, range));
+        (view, wholeBytes) -> answerRange(view, range, wholeBytes));
   }
 
   /** Answers from this member's store if that is current enough. */
@@ -110,11 +112,11 @@ final class KvService {
         ReadPath.isShort(range),
         call,
         mayRead(request),
-        view -> {
+        (view, wholeBytes) -> {
           if (!fresh) {
             freshness.confirmed(startNanos);
           }
-          return answerRange(view, range);
+          return answerRange(view, range, wholeBytes);
         });
   }
 
@@ -136,19 +138,24 @@ final class KvService {
         request.getSerializable(),
         view -> {
           if (context.authorizer().isPermitted(call, mayRead(request))) {
-            RangePages pages = new RangePages(context, view, range, call);
-            onReady.accept(pages::proceed);
-            pages.proceed();
+            try {
+              RangePages pages = new RangePages(context, view, range, call);
+              onReady.accept(pages::proceed);
+              pages.start();
+            } catch (MvccException e) {
+              call.end(StatusMapper.of(e));
+            }
           }
         },
         call::fail);
   }
 
-  private WireMessage answerRange(View view, Op.Range range) {
+  private Response answerRange(View view, Op.Range range, long wholeBytes) {
     long startNanos = context.clock().nanoTime();
     boolean success = false;
     try {
-      WireMessage response = range.isPlainList() ? list(view, range) : found(view, range);
+      Response response =
+          range.range().isSingle() ? found(view, range) : read(view, range, wholeBytes);
       success = true;
       return response;
     } finally {
@@ -158,9 +165,14 @@ final class KvService {
     }
   }
 
-  private WireMessage list(View view, Op.Range range) {
-    EncodedRange list = view.list(range);
-    return new KvResponses.EncodedList(context.headers().at(list.revision()), list);
+  private Response read(View view, Op op, long wholeBytes) {
+    try (ResultReader reader = view.read(op)) {
+      OpResult outline = reader.outline();
+      if (outline instanceof OpResult.TxnResult txn) {
+        context.metrics().mvcc.transaction(txn.results().size(), 0, 0);
+      }
+      return KvResponses.read(context.headers().at(outline.revision()), reader, wholeBytes);
+    }
   }
 
   private WireMessage found(View view, Op.Range range) {
@@ -214,18 +226,11 @@ final class KvService {
           ReadPath.isShort(txn),
           call,
           PermissionCheck.txn(request),
-          view -> answerTxn(view, txn));
+          (view, wholeBytes) -> read(view, txn, wholeBytes));
     } else {
       WriteCall.propose(
           context, CommandKind.TXN, checked, call, PermissionCheck.txn(checked), this::executed);
     }
-  }
-
-  private WireMessage answerTxn(View view, Op.Txn txn) {
-    OpResult.TxnResult result = view.readOnlyTxn(txn);
-    OpCount ops = OpCount.of(result);
-    context.metrics().mvcc.transaction(ops.ranges(), ops.puts(), ops.deletes());
-    return KvResponses.of(context.headers().at(result.revision()), result);
   }
 
   private void compact(byte[] bytes, UnaryCall call) throws IOException {

@@ -1,64 +1,77 @@
 package dev.balsa.server.api.services;
 
 import dev.balsa.mvcc.EncodedRange;
-import dev.balsa.mvcc.KeyRange;
-import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.Op;
-import dev.balsa.mvcc.OpResult;
-import dev.balsa.mvcc.SortTarget;
+import dev.balsa.mvcc.PinnedRevision;
+import dev.balsa.mvcc.RangeCursor;
+import dev.balsa.mvcc.ResultReader;
 import dev.balsa.mvcc.View;
 import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.PiecewiseResponses;
 import dev.balsa.server.api.calls.StatusMapper;
 import dev.balsa.server.api.calls.StreamCall;
 import dev.balsa.server.api.wire.KvResponses;
-import dev.balsa.server.api.wire.ResponseHeaderBytes;
-import dev.balsa.server.api.wire.WireMessage;
+import dev.balsa.server.api.wire.PiecewiseMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Streams one range in pages, read in the background from one view at one revision, each when the
- * client has taken the previous ones.
+ * Streams one range in pages, read in the background at one revision, each when the client has
+ * taken the previous ones.
  *
- * <p>The first page has 10 keys. If a page encodes to less than half of the request limit, the next
- * one has twice as many keys; if to more than twice the limit, half as many. Header, {@code more}
- * and {@code count} are only in the last page.
+ * <p>The first page has 10 keys, and each further one twice as many, until they reach the size of a
+ * piece. Header, {@code more} and {@code count} are only in the last page.
  */
-final class RangePages {
+final class RangePages implements PiecewiseResponses.Holder {
 
   private static final int FIRST_PAGE_KEYS = 10;
   private static final int MAX_PAGE_KEYS = 1 << 20;
 
   private final ApiContext context;
-  private final View view;
-  private final Op.Range whole;
-  private final long revision;
   private final StreamCall call;
+  private final long headerRevision;
+  private final long revision;
 
   /** Calls of {@link #proceed} not yet handled; the call that raises it from 0 starts the work. */
   private final AtomicInteger wanted = new AtomicInteger();
 
-  // Fields below: used by the background task only.
-  private byte[] nextKey;
-
-  /** The whole result if it is not sorted by key; null until the first read. */
-  private OpResult.RangeResult sorted;
-
-  private long sentKeys;
-  private long count = -1;
+  // Used by the background task only.
+  private final RangeCursor cursor;
   private int pageKeys = FIRST_PAGE_KEYS;
-  private boolean finished;
 
-  RangePages(ApiContext context, View view, Op.Range whole, StreamCall call) {
+  /** Null while the client is stalled, and after the end. Guarded by this. */
+  private PinnedRevision pin;
+
+  /**
+   * Since when it waits for the client; {@link Long#MAX_VALUE} while it does not. Guarded by this.
+   */
+  private long idleSinceNanos = Long.MAX_VALUE;
+
+  /**
+   * @throws dev.balsa.mvcc.MvccException if the revision cannot be read
+   */
+  RangePages(ApiContext context, View view, Op.Range range, StreamCall call) {
     this.context = context;
-    this.view = view;
-    this.whole = whole;
-    this.revision = whole.revision() > 0 ? whole.revision() : view.revision();
     this.call = call;
-    this.nextKey = whole.range().key();
+    try (ResultReader reader = view.read(range)) {
+      this.cursor = reader.cursor(reader.outline(), KvResponses.SORT_BYTES);
+      this.headerRevision = reader.outline().revision();
+      this.revision = range.revision() > 0 ? range.revision() : headerRevision;
+      this.pin = view.pin(revision);
+    }
+  }
+
+  /** Sends the first pages. */
+  void start() {
+    context.piecewise().add(this);
+    call.onEnd(
+        () -> {
+          context.piecewise().remove(this);
+          unpin();
+        });
+    proceed();
   }
 
   /** Sends pages in the background for as long as the transport accepts them. Any thread. */
@@ -73,112 +86,61 @@ final class RangePages {
     do {
       seen = wanted.get();
       try {
-        while (!finished && call.isReady()) {
+        while (call.isReady()) {
           sendPage();
         }
       } catch (RuntimeException e) {
-        finished = true;
         call.end(StatusMapper.of(e));
       }
+      idle();
     } while (!wanted.compareAndSet(seen, 0));
   }
 
   private void sendPage() {
-    long left = whole.limit() > 0 ? whole.limit() - sentKeys : Long.MAX_VALUE;
-    if (whole.isPlainList()) {
-      sendList(left);
-      return;
-    }
-    OpResult.RangeResult page =
-        whole.target() == SortTarget.KEY
-            ? view.range(pageOf(Math.min(left, pageKeys)))
-            : sortedPage();
-    List<KeyValue> kvs = page.kvs();
-    if (count < 0) {
-      count = page.count(); // later pages count only the remaining keys
-    }
-    sentKeys += kvs.size();
-    finished = !page.more() || kvs.size() >= left;
-    if (finished) {
-      OpResult.RangeResult last =
-          new OpResult.RangeResult(kvs, page.more(), count, page.revision());
-      end(new KvResponses.Range(context.headers().at(view.revision()), last));
-      return;
-    }
-    KvResponses.Page message =
+    PinnedRevision pinned = pinned();
+    List<EncodedRange.Part> parts =
+        pinned.read(
+            view -> cursor.next(view, KvResponses.KVS, pageKeys, PiecewiseMessage.PIECE_BYTES));
+    pageKeys = Math.min(2 * pageKeys, MAX_PAGE_KEYS);
+    long bytes = parts.stream().mapToLong(EncodedRange.Part::length).sum();
+    boolean last = cursor.isDone();
+    long count = last ? pinned.read(cursor::count) : 0;
+    EncodedRange page = new EncodedRange(parts, bytes, 0, cursor.more(), count, revision, null);
+    call.send(
         new KvResponses.Page(
-            new KvResponses.Range(null, new OpResult.RangeResult(kvs, false, 0, 0)));
-    call.send(message);
-    byte[] lastKey = kvs.get(kvs.size() - 1).key();
-    nextKey = Arrays.copyOf(lastKey, lastKey.length + 1);
-    adjustPage(message.size());
-  }
-
-  /** Sends the next page as encoded bytes, without an object per key. */
-  private void sendList(long left) {
-    EncodedRange page = view.list(pageOf(Math.min(left, pageKeys)));
-    if (count < 0) {
-      count = page.count();
+            new KvResponses.EncodedList(last ? context.headers().at(headerRevision) : null, page)));
+    if (last) {
+      call.end(Status.OK);
+      context.metrics().mvcc.ranges.inc();
     }
-    sentKeys += page.keys();
-    finished = !page.more() || page.keys() >= left;
-    if (finished) {
-      ResponseHeaderBytes header = context.headers().at(view.revision());
-      end(new KvResponses.EncodedList(header, page.withCount(count)));
-      return;
+  }
+
+  private synchronized PinnedRevision pinned() {
+    idleSinceNanos = Long.MAX_VALUE;
+    pin = pin != null ? pin : context.reads().view().pin(revision);
+    return pin;
+  }
+
+  private synchronized void idle() {
+    idleSinceNanos = Math.min(idleSinceNanos, context.clock().nanoTime());
+    if (call.isEnded()) {
+      unpin();
     }
-    KvResponses.Page message =
-        new KvResponses.Page(new KvResponses.EncodedList(null, page.versionsAlone()));
-    call.send(message);
-    nextKey = page.next();
-    adjustPage(message.size());
   }
 
-  private void end(WireMessage last) {
-    call.send(new KvResponses.Page(last));
-    call.end(Status.OK);
-    context.metrics().mvcc.ranges.inc();
-  }
-
-  /** A page of a result that is not sorted by key, which requires reading the whole range first. */
-  private OpResult.RangeResult sortedPage() {
-    if (sorted == null) {
-      sorted = view.range(rangeOf(whole.range(), whole.limit()));
+  /** The stream goes on when its client does, unless its revision has been compacted by then. */
+  @Override
+  public synchronized void checkStall(long nowNanos) {
+    if (idleSinceNanos != Long.MAX_VALUE
+        && nowNanos - idleSinceNanos >= PiecewiseResponses.STALL_NANOS) {
+      unpin();
     }
-    List<KeyValue> all = sorted.kvs();
-    int from = (int) sentKeys;
-    int to = Math.min(all.size(), from + pageKeys);
-    return new OpResult.RangeResult(
-        all.subList(from, to), to < all.size() || sorted.more(), sorted.count(), sorted.revision());
   }
 
-  private Op.Range pageOf(long keys) {
-    return rangeOf(
-        whole.range().isSingle() ? whole.range() : new KeyRange(nextKey, whole.range().end()),
-        keys);
-  }
-
-  private Op.Range rangeOf(KeyRange range, long keys) {
-    return new Op.Range(
-        range,
-        keys,
-        revision,
-        whole.order(),
-        whole.target(),
-        whole.keysOnly(),
-        whole.countOnly(),
-        0,
-        0,
-        0,
-        0);
-  }
-
-  private void adjustPage(long bytes) {
-    long limit = context.settings().maxRequestBytes();
-    if (bytes < limit / 2 && pageKeys < MAX_PAGE_KEYS) {
-      pageKeys *= 2;
-    } else if (bytes > limit * 2 && pageKeys > 1) {
-      pageKeys /= 2;
+  private synchronized void unpin() {
+    if (pin != null) {
+      pin.close();
+      pin = null;
     }
   }
 }

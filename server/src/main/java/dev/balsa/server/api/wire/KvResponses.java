@@ -6,6 +6,7 @@ import dev.balsa.api.ResponseHeader;
 import dev.balsa.mvcc.EncodedRange;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.OpResult;
+import dev.balsa.mvcc.ResultReader;
 import dev.balsa.server.api.audit.JsonLine;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,20 +20,38 @@ import java.util.List;
  */
 public final class KvResponses {
 
-  private static final int KVS = 2;
-  private static final int MORE = 3;
-  private static final int COUNT = 4;
-  private static final int PREV_KV = 2;
-  private static final int DELETED = 2;
-  private static final int PREV_KVS = 3;
-  private static final int SUCCEEDED = 2;
-  private static final int RESPONSES = 3;
+  public static final int KVS = 2;
+  static final int MORE = 3;
+  static final int COUNT = 4;
+  static final int PREV_KV = 2;
+  static final int DELETED = 2;
+  static final int PREV_KVS = 3;
+  static final int SUCCEEDED = 2;
+  static final int RESPONSES = 3;
   private static final int RANGE_RESPONSE = 1;
 
   private static final JsonLine.Name DELETED_NAME = JsonLine.Name.of("deleted");
   private static final JsonLine.Name SUCCEEDED_NAME = JsonLine.Name.of("succeeded");
 
+  /** The memory for sorting the keys of one response; a larger heap has more keys to sort. */
+  public static final long SORT_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
   private KvResponses() {}
+
+  /**
+   * Reads the response to an operation.
+   *
+   * @param reader stays open for a response in pieces, until that is closed as well
+   * @param wholeBytes a response that is larger than about this comes in pieces
+   */
+  public static Response read(ResponseHeaderBytes header, ResultReader reader, long wholeBytes) {
+    if (reader.isPlainList()) {
+      EncodedRange list = reader.loadList(wholeBytes);
+      return list != null ? new EncodedList(header, list) : new KvPieces(header, reader.retain());
+    }
+    OpResult result = reader.load(wholeBytes);
+    return result != null ? of(header, result) : new KvPieces(header, reader.retain());
+  }
 
   /** The response to an operation that the store executed. */
   public static WireMessage of(ResponseHeaderBytes header, OpResult result) {
@@ -254,23 +273,23 @@ public final class KvResponses {
     }
   }
 
-  /**
-   * The response to one operation of a transaction.
-   *
-   * @param field the field of the oneof: 1 range, 2 put, 3 delete, 4 transaction
-   */
+  /** The field of an operation's response in {@code ResponseOp}. */
+  static int fieldOf(OpResult result) {
+    return result instanceof OpResult.RangeResult
+        ? 1
+        : result instanceof OpResult.PutResult
+            ? 2
+            : result instanceof OpResult.DeleteResult ? 3 : 4;
+  }
+
+  /** The response to one operation of a transaction. */
   private record ResponseOp(int field, WireMessage content, long contentSize)
       implements WireMessage {
 
     static ResponseOp of(OpResult result) {
-      int field =
-          result instanceof OpResult.RangeResult
-              ? 1
-              : result instanceof OpResult.PutResult
-                  ? 2
-                  : result instanceof OpResult.DeleteResult ? 3 : 4;
+
       WireMessage content = KvResponses.of(ResponseHeaderBytes.inner(result.revision()), result);
-      return new ResponseOp(field, content, content.size());
+      return new ResponseOp(fieldOf(result), content, content.size());
     }
 
     @Override

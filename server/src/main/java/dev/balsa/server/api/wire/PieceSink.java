@@ -13,6 +13,11 @@ public interface PieceSink {
    */
   void sendPiece(WireMessage piece, long offset, long size, Runnable sent);
 
+  /** Whether a whole message takes several times its size in this transport. */
+  default boolean prefersPieces() {
+    return false;
+  }
+
   /** Ends the call without a status, which would have to wait behind the unsent pieces. */
   void reset();
 }

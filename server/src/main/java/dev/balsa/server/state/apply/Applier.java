@@ -7,6 +7,7 @@ import dev.balsa.api.LeaseCheckpoint;
 import dev.balsa.api.LeaseCheckpointRequest;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.mvcc.ApplyResult;
+import dev.balsa.mvcc.DeferredApply;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
@@ -220,7 +221,7 @@ public final class Applier {
 
   private AppliedEntry operate(Command command) {
     deletions.beforeOperation(command.op());
-    ApplyResult applied = store.apply(command.op());
+    DeferredApply applied = store.applyDeferred(command.op());
     CommandOutcome outcome = new CommandOutcome.Executed(applied.result());
     return new AppliedEntry(command.requestId(), command.kind(), outcome, applied.events(), 0);
   }

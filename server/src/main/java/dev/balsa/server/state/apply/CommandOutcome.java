@@ -1,5 +1,6 @@
 package dev.balsa.server.state.apply;
 
+import dev.balsa.mvcc.DeferredResult;
 import dev.balsa.mvcc.OpResult;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
@@ -10,9 +11,16 @@ public sealed interface CommandOutcome {
   /**
    * The store executed a put, a delete or a transaction.
    *
-   * @param result the store's result; its {@code revision()} is the header's revision
+   * @param deferred the store's result, whose reads only the member runs where a client waits
    */
-  record Executed(OpResult result) implements CommandOutcome {}
+  record Executed(DeferredResult deferred) implements CommandOutcome {
+    /**
+     * The result without what its reads return; its {@code revision()} is the header's revision.
+     */
+    public OpResult result() {
+      return deferred.outline();
+    }
+  }
 
   /**
    * A lease was granted.

@@ -13,6 +13,8 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.Compare;
 import dev.balsa.api.DeleteRangeRequest;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.LeaseGrantRequest;
+import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
 import dev.balsa.api.RequestOp;
@@ -34,6 +36,18 @@ class KvServiceTest {
     PutResponse response = kv.put(putOf("foo", "bar").build());
     assertEquals(DirectReplica.header(2), response.getHeader());
     assertFalse(response.hasPrevKv());
+  }
+
+  @Test
+  void aReadOfKeysAloneHasTheirLeases() {
+    LeaseGrpc.newBlockingStub(server.channel)
+        .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build());
+    long leased = kv.put(putOf("a", "x").setLease(7).build()).getHeader().getRevision();
+    assertEquals(7, kv.range(allKeys().setKeysOnly(true).build()).getKvs(0).getLease());
+    kv.put(putOf("a", "y").build());
+    assertEquals(0, kv.range(rangeOf("a").setKeysOnly(true).build()).getKvs(0).getLease());
+    assertEquals(
+        7, kv.range(allKeys().setKeysOnly(true).setRevision(leased).build()).getKvs(0).getLease());
   }
 
   @Test

@@ -53,13 +53,13 @@ class RangeStreamTest {
   }
 
   @Test
-  void halvesPagesThatAreLarge() {
-    ByteString large = ByteString.copyFrom(new byte[600_000]);
+  void aPageEndsWithTheValueThatMakesItLarge() {
+    ByteString large = ByteString.copyFrom(new byte[60_000]);
     for (int i = 0; i < 16; i++) {
       kv.put(putOf("k" + (char) ('a' + i), "").setValue(large).build());
     }
     List<RangeResponse> pages = pages(allKeys().build());
-    assertEquals(List.of(10, 5, 1), pages.stream().map(RangeResponse::getKvsCount).toList());
+    assertEquals(List.of(5, 5, 5, 1), pages.stream().map(RangeResponse::getKvsCount).toList());
   }
 
   @Test

@@ -225,7 +225,7 @@ class UnreadAnswersTest {
   }
 
   @Test
-  void responsesOfAppliedWritesAreDroppedBeyondTwiceTheLimitButNotAsRefusals() throws Exception {
+  void responsesOfAppliedWritesWaitBeyondTwiceTheLimitWithoutTakingMemory() throws Exception {
     putLargeValues(10);
     TxnRequest txn =
         TxnRequest.newBuilder()
@@ -233,18 +233,18 @@ class UnreadAnswersTest {
             .addSuccess(RequestOp.newBuilder().setRequestRange(list()))
             .build();
     BlockingQueue<Status> ends = new LinkedBlockingQueue<>();
+    List<ClientCall<?, ?>> calls = new ArrayList<>();
     replica.paused(
         () -> {
-          for (int i = 0; i < 8; i++) {
-            request(KVGrpc.getTxnMethod(), txn, ends);
+          for (int i = 0; i < 30; i++) {
+            calls.add(request(KVGrpc.getTxnMethod(), txn, ends));
           }
           KVGrpc.newBlockingStub(sleeper).range(rangeOf("none").build()); // the others have arrived
         });
-    for (Status end : take(8 - 4, ends)) {
-      assertEquals(Status.Code.UNKNOWN, end.getCode(), end.toString());
-      assertTrue(end.getDescription().contains("the request was executed"), end.toString());
-    }
+    until(() -> unread.waitingBytes() > 0);
     assertTrue(unread.bytes() < 2 * LIMIT_BYTES + 11 * VALUE_BYTES, "" + unread.bytes());
     assertEquals(2, KVGrpc.newBlockingStub(reader).txn(txn).getResponsesCount());
+    calls.forEach(call -> call.request(2));
+    take(30, ends).forEach(end -> assertTrue(end.isOk(), end.toString()));
   }
 }

@@ -1,0 +1,121 @@
+package dev.balsa.mvcc;
+
+import dev.balsa.mvcc.backend.BackendSnapshot;
+import dev.balsa.mvcc.backend.SnapshotBackend;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The open {@link PinnedRevision}s of a store. Thread-safe.
+ *
+ * <p>A pin costs nothing while its revision is not compacted: its reader uses the newest view. When
+ * a removal is about to pass it, it gets the view of that moment with a snapshot of the backend. So
+ * compaction never waits for a reader. That view keeps the parts of the index that the store
+ * replaces from then on, and its readers lose it if these take too much heap.
+ */
+final class RevisionPins {
+
+  /** What an entry of a long history may take in its arrays, with their spare room. */
+  private static final int ENTRY_BYTES = 16;
+
+  /**
+   * The state before a removal, and the pins that it has overtaken.
+   *
+   * @param replacedBytes the value of {@link #replacedBytes} at that time
+   */
+  record Frozen(View view, SnapshotBackend backend, long replacedBytes, Set<PinnedRevision> pins) {}
+
+  private final KeyIndex index;
+  private final Compactor compactor;
+  private final long maxBytes;
+
+  // Guarded by this.
+  private final Set<PinnedRevision> following = new LinkedHashSet<>();
+  private final ArrayDeque<Frozen> frozen = new ArrayDeque<>();
+
+  /** Versions that only older revisions need may be gone. */
+  private volatile long removing;
+
+  private volatile boolean hasFrozen;
+
+  /**
+   * @param maxBytes the most heap that frozen views may keep
+   */
+  RevisionPins(KeyIndex index, Compactor compactor, long compactRevision, long maxBytes) {
+    this.index = index;
+    this.compactor = compactor;
+    this.removing = compactRevision;
+    this.maxBytes = maxBytes;
+  }
+
+  synchronized PinnedRevision add(long revision, Supplier<View> newest) {
+    PinnedRevision pin = new PinnedRevision(this, newest, revision);
+    if (revision < removing) {
+      pin.lost = true;
+    } else {
+      following.add(pin);
+    }
+    return pin;
+  }
+
+  synchronized void remove(PinnedRevision pin) {
+    Frozen kept = pin.frozen;
+    pin.lost = true;
+    pin.frozen = null;
+    if (kept == null) {
+      following.remove(pin);
+    } else if (kept.pins.remove(pin) && kept.pins.isEmpty()) {
+      frozen.removeIf(other -> other.pins.isEmpty());
+      hasFrozen = !frozen.isEmpty();
+      kept.backend.close();
+    }
+  }
+
+  /** Called before the compacted versions of a view are removed. Apply thread, between batches. */
+  void beforeRemoval(View view) {
+    if (view.compactRevision() > removing) {
+      freeze(view);
+    }
+  }
+
+  private synchronized void freeze(View view) {
+    removing = view.compactRevision();
+    Set<PinnedRevision> overtaken = new LinkedHashSet<>(following);
+    overtaken.removeIf(pin -> pin.revision() >= removing);
+    if (!overtaken.isEmpty()) {
+      BackendSnapshot snapshot = view.backend().snapshot();
+      SnapshotBackend backend = new SnapshotBackend(view.backend(), snapshot);
+      Frozen kept = new Frozen(view.on(backend), backend, replacedBytes(), overtaken);
+      following.removeAll(overtaken);
+      overtaken.forEach(pin -> pin.frozen = kept);
+      frozen.add(kept);
+      hasFrozen = true;
+    }
+  }
+
+  /** Grows by what the index lets go of. */
+  private long replacedBytes() {
+    return index.replacedBytes() + compactor.removed() * ENTRY_BYTES;
+  }
+
+  /** Takes the oldest views from their readers while they keep too much heap. Apply thread. */
+  void trim() {
+    if (hasFrozen) {
+      synchronized (this) {
+        while (!frozen.isEmpty() && keptBytes() > maxBytes) {
+          new LinkedHashSet<>(frozen.element().pins).forEach(this::remove);
+        }
+      }
+    }
+  }
+
+  private long keptBytes() {
+    long whole = 0;
+    for (Frozen kept : frozen) {
+      whole += kept.view.heapUsage().indexBytes();
+    }
+    return Math.min(whole, replacedBytes() - frozen.element().replacedBytes);
+  }
+}

@@ -1,0 +1,92 @@
+package dev.balsa.server.api.calls;
+
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+
+/**
+ * What the response of one call counts towards the {@link UnreadResponseLimit} of its connection.
+ * Thread-safe.
+ */
+final class ResponseRoom {
+
+  private static final AtomicLongFieldUpdater<ResponseRoom> BYTES =
+      AtomicLongFieldUpdater.newUpdater(ResponseRoom.class, "bytes");
+
+  /** The value of {@link #bytes} when the response is no longer in memory. */
+  private static final long OVER = -1;
+
+  private final UnreadResponseLimit limit;
+  private volatile long bytes;
+
+  /** Null unless the call has waited for its client to read responses. */
+  private volatile UnreadResponseLimit.Waiter waiter;
+
+  /**
+   * @param limit null if responses are not queued at the connection
+   */
+  ResponseRoom(UnreadResponseLimit limit) {
+    this.limit = limit;
+  }
+
+  UnreadResponseLimit limit() {
+    return limit;
+  }
+
+  /**
+   * Counts a response in place of the room that the call has had; false if it does not fit.
+   *
+   * @param executed whether it belongs to a write, which may exceed the limit
+   */
+  boolean take(long responseBytes, boolean executed) {
+    if (limit == null || responseBytes < UnreadResponseLimit.COUNTED_BYTES) {
+      return true;
+    }
+    long before = bytes;
+    if (before > 0 && BYTES.compareAndSet(this, before, 0)) {
+      limit.remove(before);
+    }
+    boolean fits = executed ? limit.addExecuted(responseBytes) : limit.add(responseBytes);
+    if (fits) {
+      own(responseBytes);
+    }
+    return fits;
+  }
+
+  /**
+   * Runs a step when a response of this size has room, which is then reserved for it.
+   *
+   * @return false if too many calls wait already
+   */
+  boolean await(long requestBytes, long responseBytes, Runnable step) {
+    UnreadResponseLimit.Waiter next =
+        new UnreadResponseLimit.Waiter(
+            requestBytes,
+            responseBytes,
+            () -> {
+              own(responseBytes);
+              step.run();
+            });
+    waiter = next;
+    return limit.await(next);
+  }
+
+  /** Takes over bytes that the limit has counted, until the call is completed. */
+  private void own(long counted) {
+    if (!BYTES.compareAndSet(this, 0, counted)) {
+      limit.remove(counted); // the call was cancelled or has been answered
+    }
+  }
+
+  /** The transport holds no data of the call any more. */
+  void release() {
+    if (limit != null) {
+      UnreadResponseLimit.Waiter waiting = waiter;
+      if (waiting != null) {
+        limit.cancel(waiting);
+      }
+      long counted = BYTES.getAndSet(this, OVER);
+      if (counted > 0) {
+        limit.remove(counted);
+      }
+    }
+  }
+}
