@@ -25,6 +25,9 @@ import java.util.stream.Collectors;
  * java -XX:AOTCacheOutput=app.aot -cp app.jar dev.balsa.embedded.TrainingRun
  * java -XX:AOTCache=app.aot -jar app.jar
  * </pre>
+ *
+ * <p>On two cores with Temurin 25, three new instances had each written a key after 3.5 to 4.2 s
+ * instead of 7.0 to 7.9 s; those of a Spring application had started after 11 s instead of 22 s.
  */
 public final class TrainingRun {
 

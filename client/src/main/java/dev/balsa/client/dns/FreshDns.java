@@ -23,7 +23,8 @@ import java.util.function.LongSupplier;
  *
  * <p>So does the JVM, unless the security property {@code networkaddress.cache.ttl} says otherwise.
  * With the system property {@code balsa.dns.bypassCache=true}, lookups bypass the JVM's cache by
- * varying the letter case of the host name.
+ * varying the letter case of the host name. An address is then at most half a second old for names
+ * of six letters or more, and two seconds for four.
  *
  * <pre>{@code
  * FreshDns.in(NettyChannelBuilder.forTarget("dns:///etcd-0.etcd:2379")).build()

@@ -8,7 +8,8 @@
  * that its parser refuses, such as extra values at the end of a signed field), and accepts some
  * that Go rejects: it ignores the validity, basic constraints and path length of a trusted
  * certificate, and the extended key usage of authorities. Only the rules are here; the JDK verifies
- * the signatures.
+ * the signatures. A root, an intermediate or the certificate itself can be trusted. Authorities
+ * need {@code CA:TRUE}, except version 1 roots; P-224 keys and negative serial numbers do not work.
  *
  * <p>{@link dev.balsa.client.x509.ParsedCertificate} reads a certificate, and {@link
  * dev.balsa.client.x509.ChainVerifier} finds a path to a trusted one. Error messages begin like

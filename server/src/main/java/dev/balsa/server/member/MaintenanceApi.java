@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 /** Maintenance of this member's store. See {@link MemberApi} for the threading rules. */
 public interface MaintenanceApi {
 
-  /** Size of the store on disk, in bytes. */
+  /** {@code dbSize}: the bytes of the store's files, and of data that will be written to them. */
   long storeSizeBytes();
 
-  /** Bytes of the store that hold live data. */
+  /** {@code dbSizeInUse}: the part of that which compaction has not removed. */
   long storeSizeInUseBytes();
 
   /**

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  *   # set in /etc/balsa/balsa.yaml:  followed by lines "#   key: value"
  *   COMMAND   # ... repeat ...       is repeated until it succeeds; all other commands must succeed at once
  *   COMMAND   # the ID of m3         the member ID in the command stands for that of m3
+ *   COMMAND   # ... prints "TEXT"    its output must contain that text
  * </pre>
  */
 record Runbook(List<Step> steps) {
@@ -47,7 +48,8 @@ record Runbook(List<Step> steps) {
     List<Step> steps = new ArrayList<>();
     String section = text.substring(begin, text.indexOf("\n## ", begin + 1));
     for (MatchResult block : BLOCK.matcher(section).results().toList()) {
-      for (String stanza : block.group(1).replace("\\\n", "").split("(?m)^(?=# on )", -1)) {
+      for (String stanza :
+          block.group(1).stripIndent().replace("\\\n", "").split("(?m)^(?=# on )", -1)) {
         addStanza(stanza, steps);
       }
     }

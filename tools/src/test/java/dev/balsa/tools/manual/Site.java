@@ -37,6 +37,7 @@ import java.util.stream.IntStream;
 final class Site implements AutoCloseable {
 
   private static final Pattern ID_OF = Pattern.compile("the ID of (m\\d)");
+  private static final Pattern PRINTS = Pattern.compile("prints \"([^\"]+)\"");
   private static final Output DONE = new Output(0, "", "");
 
   private final Path directory = Scratch.directory("runbook");
@@ -145,6 +146,11 @@ final class Site implements AutoCloseable {
     }
     Output last = output;
     assertEquals(0, last.exit(), () -> command.line() + "\n" + last + "\n" + logs());
+    Matcher expected = PRINTS.matcher(command.comment());
+    if (expected.find()) {
+      assertTrue(
+          (last.out() + last.err()).contains(expected.group(1)), () -> command + "\n" + last);
+    }
     return last.out();
   }
 

@@ -17,5 +17,9 @@
  * <p>A key in valid UTF-8 is a normal JSON string. Other keys are written as {@code key_escaped},
  * with {@code \xff} for bytes outside of valid characters and {@code \\} for a backslash, so that
  * two different keys never look the same.
+ *
+ * <p>{@code writes} includes logins and snapshots; {@code reads} includes health checks, the
+ * console and {@code top}. Prefixes do not filter requests without keys, such as one that was
+ * refused unread. A new file is readable only by its owner; rotation keeps other permissions.
  */
 package dev.balsa.server.api.audit;

@@ -13,6 +13,11 @@
  * write. A restore loads a backup and applies the entries that follow it, as a member does.
  * Segments may overlap: entries written by two members are applied once.
  *
+ * <p>Files get their names when they are complete and synced, and other files are never touched. A
+ * segment is deleted with the oldest backup that needs it, and the backups of a removed member once
+ * there is a full set of newer ones. Those of short-lived members count together, and are kept for
+ * at least the retention times the interval.
+ *
  * <p>{@link dev.balsa.server.storage.archive.ArchiveAgent} writes the log, {@link
  * dev.balsa.server.storage.archive.ArchiveDirectory} manages the files, and {@link
  * dev.balsa.server.storage.archive.Chunk} describes their format.

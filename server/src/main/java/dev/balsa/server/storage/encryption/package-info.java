@@ -12,5 +12,9 @@
  * started; only a clone of a running process repeats them. {@link
  * dev.balsa.server.storage.encryption.KeyRing} describes the file with the wrapped data keys,
  * {@link dev.balsa.server.storage.encryption.DataEncryption} when they are made and forgotten.
+ *
+ * <p>Sizes of records, names of metadata records and the ID of the key stay readable. The temporary
+ * file of cached values is encrypted with a key in memory, but not authenticated. A takeover from
+ * etcd with a key writes nothing in plain text.
  */
 package dev.balsa.server.storage.encryption;
