@@ -93,12 +93,8 @@ final class CallbackExecutor implements Executor, AutoCloseable {
 
     @Override
     public void run() {
-      try {
-        if (start()) {
-          RequestQueue.runDelivery(task);
-        }
-      } catch (Throwable thrown) {
-        Recovery.run(this, thrown);
+      if (start()) {
+        Recovery.guard(RequestQueue::runDelivery, task, this);
       }
     }
 

@@ -20,9 +20,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Builds the gRPC channels to a client's endpoints. */
 final class ChannelBuilder implements AutoCloseable {
+
+  private static final Consumer<Throwable> NOT_ENDED =
+      Recovery.logging(ChannelBuilder.class, "failed to end the client's event loops");
 
   /**
    * HTTP/2 receive window of a stream, large enough that a large response does not wait for window
@@ -138,11 +142,7 @@ final class ChannelBuilder implements AutoCloseable {
     }
     ClientEventLoops broken = eventLoops;
     eventLoops = null;
-    try {
-      broken.abandon();
-    } catch (RuntimeException | Error e) {
-      Recovery.log(ChannelBuilder.class, "failed to end the client's event loops", e);
-    }
+    Recovery.guard(ClientEventLoops::abandon, broken, NOT_ENDED);
     return true;
   }
 

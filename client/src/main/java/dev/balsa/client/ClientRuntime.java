@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,8 +23,6 @@ import java.util.function.Supplier;
  * queue and auth token.
  */
 final class ClientRuntime {
-
-  private static final long RESUBMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final ClientSettings settings;
 
@@ -251,7 +248,7 @@ final class ClientRuntime {
           executorFailureLogged =
               Recovery.log(ClientRuntime.class, "the callback executor failed; will retry", e);
         }
-        pause(RESUBMIT_NANOS, () -> submit(delivery));
+        pause(Recovery.PAUSE_NANOS, () -> submit(delivery));
       }
     }
   }

@@ -3,7 +3,6 @@ package dev.balsa.client;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -11,9 +10,6 @@ import java.util.function.Consumer;
  * many tasks set the alarm for the next one. So every task must be safe to repeat.
  */
 final class ClientTimer implements Executor, AutoCloseable {
-
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final int MAX_DOUBLINGS = 5;
 
   private final ClientEnvironment.Scheduler scheduler;
 
@@ -52,7 +48,7 @@ final class ClientTimer implements Executor, AutoCloseable {
     private final boolean periodic;
     private volatile Runnable unschedule;
     private volatile boolean cancelled;
-    private int failuresInARow;
+    private boolean failing;
 
     private Task(Runnable action, boolean periodic) {
       this.action = action;
@@ -61,25 +57,25 @@ final class ClientTimer implements Executor, AutoCloseable {
 
     @Override
     public void run() {
-      try {
-        if (!cancelled) {
-          RequestQueue.runDelivery(action);
-        }
-        failuresInARow = 0;
-      } catch (Throwable thrown) {
-        Recovery.run(this, thrown);
+      Recovery.guard(Task::attempt, this, this);
+    }
+
+    private void attempt() {
+      if (!cancelled) {
+        RequestQueue.runDelivery(action);
       }
+      failing = false;
     }
 
     @Override
     public void accept(Throwable thrown) {
-      if (failuresInARow == 0) {
+      if (!failing) {
         Recovery.log(ClientTimer.class, "scheduled client task failed; it will run again", thrown);
       }
       if (!periodic) {
-        unschedule = scheduler.after(RETRY_NANOS << failuresInARow, this);
+        unschedule = scheduler.after(Recovery.PAUSE_NANOS, this);
       }
-      failuresInARow = Math.min(MAX_DOUBLINGS, failuresInARow + 1);
+      failing = true;
     }
 
     @Override

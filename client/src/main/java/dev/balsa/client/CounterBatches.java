@@ -115,15 +115,15 @@ final class CounterBatches {
   }
 
   private void start(Batch batch) {
-    try {
-      LastWrite last = forget(batch.prefix);
-      if (last == null) {
-        read(batch);
-      } else {
-        write(batch, last.state(), last.cell());
-      }
-    } catch (Throwable thrown) {
-      Recovery.run(batch, thrown);
+    Recovery.guard(CounterBatches::begin, this, batch, batch);
+  }
+
+  private void begin(Batch batch) {
+    LastWrite last = forget(batch.prefix);
+    if (last == null) {
+      read(batch);
+    } else {
+      write(batch, last.state(), last.cell());
     }
   }
 

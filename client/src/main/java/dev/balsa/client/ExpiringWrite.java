@@ -95,11 +95,7 @@ final class ExpiringWrite<T> implements RequestQueue.QueuedRequest {
   }
 
   private void guarded(Runnable step) {
-    try {
-      RequestQueue.runDelivery(step);
-    } catch (Throwable thrown) { // the other writes have to go on
-      Recovery.run(abort, thrown);
-    }
+    Recovery.guard(RequestQueue::runDelivery, step, abort); // the other writes have to go on
   }
 
   private void attempt() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.client.env.Recovery;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -81,11 +82,7 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
 
   @Override
   public void onMessage(LeaseKeepAliveResponse response) {
-    try {
-      handle(response);
-    } catch (Throwable thrown) {
-      renewer.recover(thrown);
-    }
+    Recovery.guard(KeepAliveStream::handle, this, response, renewer.restart);
   }
 
   private void handle(LeaseKeepAliveResponse response) {
@@ -121,13 +118,13 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     synchronized (renewer) {
       if (!ended) {
         ended = true;
-        Asked first = pending.peek();
-        try {
-          renewer.lost(this, RetryDecision.of(status, true), first == null ? null : first.lease());
-        } catch (Throwable thrown) {
-          renewer.recover(thrown);
-        }
+        Recovery.guard(KeepAliveStream::lost, this, status, renewer.restart);
       }
     }
+  }
+
+  private void lost(Status status) {
+    Asked first = pending.peek();
+    renewer.lost(this, RetryDecision.of(status, true), first == null ? null : first.lease());
   }
 }

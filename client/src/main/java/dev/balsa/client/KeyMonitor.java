@@ -39,13 +39,13 @@ final class KeyMonitor {
       run = new Run();
       current = run;
     }
-    try {
-      Reply<GetResult> reading = ClientRuntime.detached(() -> kv.get(Get.key(key)));
-      reading.markAwaited();
-      Recovery.whenDone(reading, run::found, run.stop);
-    } catch (Throwable thrown) {
-      Recovery.run(run.stop, thrown);
-    }
+    Recovery.guard(KeyMonitor::read, this, run, run.stop);
+  }
+
+  private void read(Run run) {
+    Reply<GetResult> reading = ClientRuntime.detached(() -> kv.get(Get.key(key)));
+    reading.markAwaited();
+    Recovery.whenDone(reading, run::found, run.stop);
   }
 
   /** Makes the next {@link #start} report the key again. */
@@ -92,12 +92,12 @@ final class KeyMonitor {
 
     @Override
     public void onBatch(WatchBatch batch) {
-      try {
-        WatchEvent last = batch.events().get(batch.events().size() - 1);
-        listener.accept(last.isPut() ? last.kv() : null);
-      } catch (Throwable thrown) {
-        Recovery.run(stop, thrown);
-      }
+      Recovery.guard(Run::report, this, batch, stop);
+    }
+
+    private void report(WatchBatch batch) {
+      WatchEvent last = batch.events().get(batch.events().size() - 1);
+      listener.accept(last.isPut() ? last.kv() : null);
     }
 
     @Override

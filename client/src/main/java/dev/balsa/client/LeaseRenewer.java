@@ -1,6 +1,7 @@
 package dev.balsa.client;
 
 import dev.balsa.client.RetryDecision.Advice;
+import dev.balsa.client.env.Recovery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -83,11 +84,7 @@ final class LeaseRenewer extends StreamOpener {
     if (closed || !leases.contains(lease)) {
       return;
     }
-    try {
-      send(lease);
-    } catch (Throwable thrown) {
-      recover(thrown);
-    }
+    Recovery.guard(LeaseRenewer::send, this, lease, restart);
   }
 
   private void send(Lease lease) {

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** Observes the leader of an election until it is closed; see {@link Elections#observe}. */
 public final class Observation implements AutoCloseable, WatchListener {
 
+  private static final Consumer<Throwable> OBSERVER_FAILED =
+      Recovery.logging(Observation.class, "election observer failed; the observation continues");
+
   private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ClientRuntime calls;
@@ -70,14 +73,12 @@ public final class Observation implements AutoCloseable, WatchListener {
   }
 
   private void restart() {
-    try {
-      synchronized (this) {
-        watcher.close();
-        watch();
-      }
-    } catch (Throwable thrown) {
-      Recovery.run(restartLater, thrown);
-    }
+    Recovery.guard(Observation::watchAgain, this, restartLater);
+  }
+
+  private synchronized void watchAgain() {
+    watcher.close();
+    watch();
   }
 
   /**
@@ -119,11 +120,11 @@ public final class Observation implements AutoCloseable, WatchListener {
       }
       refreshing = true;
     }
-    try {
-      Recovery.whenDone(elections.leader(election), this::seen, refreshLater);
-    } catch (Throwable thrown) {
-      Recovery.run(refreshLater, thrown);
-    }
+    Recovery.guard(Observation::readLeader, this, refreshLater);
+  }
+
+  private void readLeader() {
+    Recovery.whenDone(elections.leader(election), this::seen, refreshLater);
   }
 
   private void refreshLater(Throwable thrown) {
@@ -166,12 +167,7 @@ public final class Observation implements AutoCloseable, WatchListener {
   }
 
   private void notifyObserver(Optional<KeyValue> leader) {
-    try {
-      observer.accept(leader);
-    } catch (Throwable thrown) {
-      Recovery.log(
-          Observation.class, "election observer failed; the observation continues", thrown);
-    }
+    Recovery.guard(observer, leader, OBSERVER_FAILED);
   }
 
   @Override

@@ -102,11 +102,7 @@ final class QueueEntry {
       }
       joining = join.joined;
     }
-    try {
-      join.begin(onlyIfFree);
-    } catch (Throwable thrown) {
-      Recovery.run(join.onThrow, thrown);
-    }
+    Recovery.guard(Join::begin, join, onlyIfFree, join.onThrow);
     return join.joined;
   }
 

@@ -166,21 +166,21 @@ final class QueueTicket implements QueueWatches.Monitored {
 
   private void enterAfter(CompletableFuture<Void> ready, WaitLimit limit) {
     this.limit = limit;
-    try {
-      queues.monitor(this);
-      lease.queueKeys().add(this);
-      if (lease.hasEnded()) {
-        LeaseLostException reason = lease.loss();
-        if (reason == null) { // a detached lease can hold the key until it expires
-          lost.cancel(false);
-        } else {
-          leaseEnded(reason);
-        }
+    Recovery.guard(QueueTicket::enter, this, ready, fail);
+  }
+
+  private void enter(CompletableFuture<Void> ready) {
+    queues.monitor(this);
+    lease.queueKeys().add(this);
+    if (lease.hasEnded()) {
+      LeaseLostException reason = lease.loss();
+      if (reason == null) { // a detached lease can hold the key until it expires
+        lost.cancel(false);
+      } else {
+        leaseEnded(reason);
       }
-      Recovery.whenDone(ready, (done, never) -> join(limit.isShort()), fail);
-    } catch (Throwable thrown) {
-      Recovery.run(fail, thrown);
     }
+    Recovery.whenDone(ready, (done, never) -> join(limit.isShort()), fail);
   }
 
   private void join(boolean onlyIfFree) {

@@ -78,18 +78,20 @@ final class QueueWatch implements WatchListener {
       waiters.put(ticket.createRevision(), ticket);
       first = ticketsAdded++ == 0;
     }
-    try {
-      if (!first) {
-        decide();
-      } else if (seen.more()) {
-        load();
-      } else {
-        follow(seen);
-      }
-    } catch (Throwable thrown) {
-      Recovery.run(fail, thrown);
+    if (first) {
+      Recovery.guard(QueueWatch::begin, this, seen, fail);
+    } else {
+      Recovery.guard(QueueWatch::decide, this, fail);
     }
     return true;
+  }
+
+  private void begin(GetResult seen) {
+    if (seen.more()) {
+      load();
+    } else {
+      follow(seen);
+    }
   }
 
   /** Removes a ticket that no longer waits. */
@@ -135,12 +137,12 @@ final class QueueWatch implements WatchListener {
 
   @Override
   public void onBatch(WatchBatch batch) {
-    try {
-      apply(batch);
-      decide();
-    } catch (Throwable thrown) { // the copy may lack a change
-      Recovery.run(fail, thrown);
-    }
+    Recovery.guard(QueueWatch::changed, this, batch, fail); // the copy may lack a change then
+  }
+
+  private void changed(WatchBatch batch) {
+    apply(batch);
+    decide();
   }
 
   private synchronized void apply(WatchBatch batch) {
@@ -156,14 +158,10 @@ final class QueueWatch implements WatchListener {
 
   @Override
   public void onEnd(RuntimeException reason) {
-    try {
-      if (reason instanceof CompactedException) {
-        load();
-      } else {
-        fail(reason);
-      }
-    } catch (Throwable thrown) {
-      Recovery.run(fail, thrown);
+    if (reason instanceof CompactedException) {
+      Recovery.guard(QueueWatch::load, this, fail);
+    } else {
+      Recovery.run(fail, reason);
     }
   }
 

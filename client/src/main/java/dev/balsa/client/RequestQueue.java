@@ -188,11 +188,7 @@ final class RequestQueue {
 
   /** No other thread sends until this has ended normally. */
   private void sendAll() {
-    try {
-      sendWhileRoom();
-    } catch (Throwable thrown) {
-      Recovery.run(sendRest, thrown);
-    }
+    Recovery.guard(RequestQueue::sendWhileRoom, this, sendRest);
   }
 
   private void sendRest(Throwable thrown) {

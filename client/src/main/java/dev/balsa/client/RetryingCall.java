@@ -198,15 +198,15 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
   }
 
   private void attempt() {
+    Recovery.guard(RetryingCall::attachAndAttempt, this, onThrow);
+  }
+
+  private void attachAndAttempt() {
+    Context previous = context.attach();
     try {
-      Context previous = context.attach();
-      try {
-        attemptInContext();
-      } finally {
-        context.detach(previous);
-      }
-    } catch (Throwable thrown) {
-      Recovery.run(onThrow, thrown);
+      attemptInContext();
+    } finally {
+      context.detach(previous);
     }
   }
 

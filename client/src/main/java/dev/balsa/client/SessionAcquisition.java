@@ -46,11 +46,7 @@ final class SessionAcquisition<T> {
     acquired.cancelHasNoEffect();
     acquired.onCancel(this::withdraw);
     Recovery.whenDone(acquired, (any, failure) -> withdraw(), thrown -> withdraw());
-    try {
-      attempt();
-    } catch (Throwable thrown) {
-      Recovery.run(onThrow, thrown);
-    }
+    Recovery.guard(SessionAcquisition::attempt, this, onThrow);
     return this;
   }
 

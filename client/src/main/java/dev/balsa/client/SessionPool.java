@@ -123,30 +123,31 @@ final class SessionPool {
     return null;
   }
 
+  /** Other users may be waiting for the session already. */
   private void grant(Session session) {
-    try {
-      Reply<Lease> granting = ClientRuntime.detached(() -> leases.grant(session.ttl));
-      granting.markAwaited();
-      Recovery.whenDone(
-          granting,
-          (lease, failure) -> {
-            if (failure == null) {
-              var unused = lease.lost().whenComplete((reason, detached) -> retire(session));
-              session.granted.complete(lease);
-            } else {
-              session.fail.accept(failure);
-            }
-          },
-          thrown -> {
-            if (granting.isCompletedExceptionally()) {
-              session.fail.accept(thrown);
-            } else { // the lease tells by itself whether it is still usable
-              session.granted.complete(granting.join());
-            }
-          });
-    } catch (Throwable thrown) { // other users may be waiting for the session already
-      Recovery.run(session.fail, thrown);
-    }
+    Recovery.guard(SessionPool::requestLease, this, session, session.fail);
+  }
+
+  private void requestLease(Session session) {
+    Reply<Lease> granting = ClientRuntime.detached(() -> leases.grant(session.ttl));
+    granting.markAwaited();
+    Recovery.whenDone(
+        granting,
+        (lease, failure) -> {
+          if (failure == null) {
+            var unused = lease.lost().whenComplete((reason, detached) -> retire(session));
+            session.granted.complete(lease);
+          } else {
+            session.fail.accept(failure);
+          }
+        },
+        thrown -> {
+          if (granting.isCompletedExceptionally()) {
+            session.fail.accept(thrown);
+          } else { // the lease tells by itself whether it is still usable
+            session.granted.complete(granting.join());
+          }
+        });
   }
 
   /** Keeps new users from a session. */

@@ -103,21 +103,22 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
   /** Cancels a watch, and the stream if that was its last one. */
   void cancel(long id) {
-    if (ended || watchers.remove(id) == null) {
+    Long key = id; // boxing needs memory, so it comes before the change
+    if (ended || watchers.remove(key) == null) {
       return;
     }
-    try {
-      if (watchers.isEmpty()) {
-        streams.left(this);
-        abandon("no watches left");
-      } else {
-        call.sendMessage(
-            WatchRequest.newBuilder()
-                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
-                .build());
-      }
-    } catch (Throwable thrown) {
-      streams.recover(thrown);
+    Recovery.guard(SharedWatchStream::sendCancel, this, key, streams.restart);
+  }
+
+  private void sendCancel(long id) {
+    if (watchers.isEmpty()) {
+      streams.left(this);
+      abandon("no watches left");
+    } else {
+      call.sendMessage(
+          WatchRequest.newBuilder()
+              .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
+              .build());
     }
   }
 
@@ -132,11 +133,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
 
   @Override
   public void onMessage(WatchResponse response) {
-    try {
-      received(response);
-    } catch (Throwable thrown) {
-      streams.recover(thrown);
-    }
+    Recovery.guard(SharedWatchStream::received, this, response, streams.restart);
   }
 
   private void received(WatchResponse response) {
@@ -153,7 +150,7 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
       Recovery.whenDone(
           restores.verify(endpoint, opened, response.getHeader(), key),
           (done, failure) -> verified(response, failure),
-          streams::recover);
+          streams.restart);
     } else {
       handle(response);
     }
@@ -240,12 +237,12 @@ final class SharedWatchStream extends ClientCall.Listener<WatchResponse> {
     synchronized (streams) {
       if (!ended) {
         ended = true;
-        try {
-          streams.lost(this, RetryDecision.of(status, true));
-        } catch (Throwable thrown) {
-          streams.recover(thrown);
-        }
+        Recovery.guard(SharedWatchStream::lost, this, status, streams.restart);
       }
     }
+  }
+
+  private void lost(Status status) {
+    streams.lost(this, RetryDecision.of(status, true));
   }
 }

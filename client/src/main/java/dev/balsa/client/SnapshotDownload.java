@@ -112,11 +112,11 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     synchronized (this) {
       writing = true;
     }
-    try {
-      calls.execute(1, null, () -> write(piece.getBlob(), piece.getRemainingBytes()));
-    } catch (Throwable thrown) {
-      Recovery.run(abort, thrown);
-    }
+    Recovery.guard(SnapshotDownload::writeLater, this, piece, abort);
+  }
+
+  private void writeLater(SnapshotResponse piece) {
+    calls.execute(1, null, () -> write(piece.getBlob(), piece.getRemainingBytes()));
   }
 
   /** Never throws, because a chunk must not be written again. */
@@ -146,11 +146,11 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
     synchronized (this) {
       closed = status;
     }
-    try {
-      calls.execute(1, null, this::finishIfClosed);
-    } catch (Throwable thrown) {
-      Recovery.run(abort, thrown);
-    }
+    Recovery.guard(SnapshotDownload::finishLater, this, abort);
+  }
+
+  private void finishLater() {
+    calls.execute(1, null, this::finishIfClosed);
   }
 
   private void finishIfClosed() {

@@ -13,11 +13,17 @@ import java.util.function.Consumer;
  */
 abstract class StreamOpener {
 
+  private static final Consumer<Throwable> NOT_CANCELLED =
+      Recovery.logging(StreamOpener.class, "failed to cancel a stream");
+
   private static final long CONNECTION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   final ClientRuntime calls;
   private final Backoff backoff;
-  private final Consumer<Throwable> restart = this::restart;
+
+  /** The handler for a step that has thrown: it replaces all streams. */
+  final Consumer<Throwable> restart = this::restart;
+
   private boolean opening;
   private int failures;
 
@@ -66,12 +72,8 @@ abstract class StreamOpener {
    * @param call null if opening the stream has thrown
    */
   static void cancel(ClientCall<?, ?> call, String reason) {
-    try {
-      if (call != null) {
-        call.cancel(reason, null);
-      }
-    } catch (RuntimeException | Error e) {
-      Recovery.log(StreamOpener.class, "failed to cancel a stream", e);
+    if (call != null) {
+      Recovery.guard((open, why) -> open.cancel(why, null), call, reason, NOT_CANCELLED);
     }
   }
 
@@ -90,11 +92,7 @@ abstract class StreamOpener {
     if (opening || !needsStream()) {
       return;
     }
-    try {
-      openNext();
-    } catch (Throwable thrown) {
-      recover(thrown);
-    }
+    Recovery.guard(StreamOpener::openNext, this, restart);
   }
 
   private void openNext() {

@@ -95,6 +95,7 @@ final class TokenCache {
     Reply<String> reply;
     Reply<String> fresh = new Reply<>();
     Consumer<Throwable> abort = thrown -> abort(fresh, thrown);
+    Consumer<Reply<String>> fetch = pending -> fetch(pending, abort);
     boolean first = false;
     synchronized (this) {
       if (token != null) {
@@ -108,11 +109,7 @@ final class TokenCache {
       }
     }
     if (first) {
-      try {
-        fetch(reply, abort);
-      } catch (Throwable thrown) {
-        Recovery.run(abort, thrown);
-      }
+      Recovery.guard(fetch, fresh, abort);
     }
     Recovery.whenDone(reply, then, onThrow);
   }

@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.api.WatchResponse;
 import dev.balsa.client.RetryDecision.Advice;
+import dev.balsa.client.env.Recovery;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -68,11 +69,7 @@ final class WatchStreamPool extends StreamOpener {
   void assign(Watcher watcher) {
     for (SharedWatchStream each : streams) {
       if (!each.hasEnded() && each.size() < MAX_WATCHES_PER_STREAM) {
-        try {
-          each.create(watcher);
-        } catch (Throwable thrown) {
-          recover(thrown);
-        }
+        Recovery.guard(SharedWatchStream::create, each, watcher, restart);
         return;
       }
     }

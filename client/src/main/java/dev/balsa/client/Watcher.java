@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Watcher implements AutoCloseable {
 
+  private static final Consumer<Throwable> LISTENER_FAILED =
+      Recovery.logging(Watcher.class, "watch listener failed; the watch continues");
+
   static final int MAX_EVENTS_WAITING = 4_096;
   static final long MAX_BYTES_WAITING = 8 << 20;
 
@@ -344,11 +347,7 @@ public final class Watcher implements AutoCloseable {
 
   private void scheduleDelivery() {
     if (beginDelivery()) {
-      try {
-        dispatch();
-      } catch (Throwable thrown) {
-        Recovery.run(dispatchAgain, thrown);
-      }
+      Recovery.guard(Watcher::dispatch, this, dispatchAgain);
     }
   }
 
@@ -363,11 +362,7 @@ public final class Watcher implements AutoCloseable {
   /** Called by a stream after {@link #events}, when it no longer holds the monitor. */
   void deliverInline() {
     if (depth == INLINE && beginDelivery()) {
-      try {
-        RequestQueue.runDelivery(deliverAll);
-      } catch (Throwable thrown) {
-        Recovery.run(dispatchAgain, thrown);
-      }
+      Recovery.guard(RequestQueue::runDelivery, deliverAll, dispatchAgain);
     }
   }
 
@@ -389,11 +384,7 @@ public final class Watcher implements AutoCloseable {
 
   private void deliverAll() {
     for (Signal next = take(); next != null; next = take()) {
-      try {
-        next.delivery().run();
-      } catch (Throwable thrown) { // other JVM languages throw checked exceptions, too
-        Recovery.log(Watcher.class, "watch listener failed; the watch continues", thrown);
-      }
+      Recovery.guard(Runnable::run, next.delivery(), LISTENER_FAILED);
       resumeIfPaused();
     }
   }
@@ -426,11 +417,7 @@ public final class Watcher implements AutoCloseable {
     synchronized (streams) {
       if (paused && !terminated) {
         paused = false;
-        try {
-          streams.assign(this);
-        } catch (Throwable thrown) {
-          streams.recover(thrown);
-        }
+        Recovery.guard(WatchStreamPool::assign, streams, this, streams.restart);
       }
     }
   }

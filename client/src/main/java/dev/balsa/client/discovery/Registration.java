@@ -93,11 +93,11 @@ public final class Registration implements AutoCloseable {
         }
         current = this;
       }
-      try {
-        then(client.leases().grant(ttl), this::put);
-      } catch (Throwable thrown) {
-        Recovery.run(onFailure, thrown);
-      }
+      Recovery.guard(Attempt::grant, this, onFailure);
+    }
+
+    private void grant() {
+      then(client.leases().grant(ttl), this::put);
     }
 
     private <T> void then(Reply<T> step, Consumer<T> next) {

@@ -31,13 +31,15 @@ public final class ServiceWatch implements AutoCloseable {
   }
 
   private void report(Consumer<ServiceEndpoint> method, ServiceEndpoint endpoint) {
-    try {
-      if (!closed) {
-        method.accept(endpoint);
-      }
-    } catch (Throwable thrown) {
-      Recovery.log(
-          ServiceWatch.class, "a listener failed on the endpoint " + endpoint.name(), thrown);
+    if (!closed) {
+      Recovery.guard(
+          method,
+          endpoint,
+          thrown ->
+              Recovery.log(
+                  ServiceWatch.class,
+                  "a listener failed on the endpoint " + endpoint.name(),
+                  thrown));
     }
   }
 

@@ -15,10 +15,37 @@ import java.util.function.Consumer;
  */
 public final class Recovery {
 
-  private static final long PAUSE_NANOS = 20_000_000;
+  /** The pause before the client repeats a step of its own that has thrown. */
+  public static final long PAUSE_NANOS = 20_000_000;
+
   private static final int MAX_OTHER_FAILURES = 3;
 
   private Recovery() {}
+
+  /**
+   * Runs a step, and a handler if it throws. Never throws.
+   *
+   * @param step must capture nothing, such as {@code Type::method}, because a new lambda needs
+   *     memory
+   */
+  public static <T> void guard(Consumer<T> step, T subject, Consumer<Throwable> onThrow) {
+    guard(Consumer::accept, step, subject, onThrow);
+  }
+
+  /** The same for a step with an argument. */
+  public static <T, A> void guard(
+      BiConsumer<T, A> step, T subject, A argument, Consumer<Throwable> onThrow) {
+    try {
+      step.accept(subject, argument);
+    } catch (Throwable thrown) { // other JVM languages throw checked exceptions, too
+      run(onThrow, thrown);
+    }
+  }
+
+  /** Returns a handler that only logs. */
+  public static Consumer<Throwable> logging(Class<?> source, String message) {
+    return thrown -> log(source, message, thrown);
+  }
 
   /** Runs a handler, and blocks for as long as it runs out of memory. Never throws. */
   public static <T> void run(Consumer<T> handler, T argument) {

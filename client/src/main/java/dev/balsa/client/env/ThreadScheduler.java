@@ -29,11 +29,7 @@ final class ThreadScheduler implements ClientEnvironment.Scheduler {
   }
 
   private void work(Runnable worker) {
-    try {
-      worker.run();
-    } catch (Throwable thrown) {
-      Recovery.run(replaceThread, thrown);
-    }
+    Recovery.guard(Runnable::run, worker, replaceThread);
   }
 
   private void replaceThread(Throwable cause) {
