@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -69,7 +70,11 @@ final class GatewayScript {
       while (next < lines.size() && lines.get(next).startsWith("  ")) {
         next++;
       }
-      script.step(lines.get(i), lines.subList(i + 1, next));
+      try {
+        script.step(lines.get(i), lines.subList(i + 1, next));
+      } catch (IOException | CompletionException e) {
+        throw new IOException(subject.name() + " failed the step " + lines.get(i), e);
+      }
       i = next;
     }
     return script.exchanges;
@@ -118,6 +123,15 @@ final class GatewayScript {
     }
   }
 
+  /**
+   * Debian's etcd answers a membership change before its Raft node has recorded it as applied.
+   * Until then, the node drops the next change, which is never answered. A linearizable read waits
+   * for it.
+   */
+  private void awaitLastMembershipChange() throws IOException, InterruptedException {
+    http.send(request("POST", "/v3/kv/range", "{\"key\":\"YQ==\"}"), BodyHandlers.discarding());
+  }
+
   private String value(java.util.regex.MatchResult variable) {
     return Matcher.quoteReplacement(variables.get(variable.group(1)));
   }
@@ -152,6 +166,9 @@ final class GatewayScript {
       String method, String path, String text, int linesToRead, List<String> afterFirstLine)
       throws IOException, InterruptedException {
     String body = text.replace("\\n", "\n").replace("\\t", "\t");
+    if (path.startsWith("/v3/cluster/member/")) {
+      awaitLastMembershipChange();
+    }
     int place = exchanges.size();
     HttpResponse<InputStream> response =
         http.send(request(method, path, body), BodyHandlers.ofInputStream());

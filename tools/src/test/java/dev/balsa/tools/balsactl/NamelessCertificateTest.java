@@ -22,6 +22,7 @@ import java.security.Signature;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,14 +51,23 @@ class NamelessCertificateTest {
             .start()) {
       Ctl ctl = new Ctl(server.endpoints().get(0));
       for (String trust : List.of("--cacert=" + certificate, "--insecure-skip-tls-verify")) {
-        Output put = ctl.balsactl("", trust, "--command-timeout=60s", "put", "k", "v");
+        Output put = run(ctl, trust, "put", "k", "v");
         assertEquals("OK\n", put.out(), put.err());
-        Output tree = ctl.balsactl("", trust, "--command-timeout=60s", "tree");
+        Output tree = run(ctl, trust, "tree");
         assertEquals("k\n", tree.out(), tree.err());
       }
-      Output refused = ctl.balsactl("", "--cacert=" + other, "--command-timeout=60s", "tree");
+      Output refused = run(ctl, "--cacert=" + other, "tree");
       assertTrue(refused.err().contains("x509: "), refused::toString);
     }
+  }
+
+  /**
+   * The first handshake loads a TLS library, which takes a busy machine longer than the defaults.
+   */
+  private static Output run(Ctl ctl, String... arguments) {
+    Map<String, String> timeouts =
+        Map.of("ETCDCTL_DIAL_TIMEOUT", "60s", "ETCDCTL_COMMAND_TIMEOUT", "60s");
+    return ctl.balsactl(timeouts, "", arguments);
   }
 
   private static byte[] selfSigned(KeyPair pair) throws GeneralSecurityException {
