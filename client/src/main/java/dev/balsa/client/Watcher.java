@@ -62,6 +62,9 @@ public final class Watcher implements AutoCloseable {
   private long epoch;
   private final List<Event> held = new ArrayList<>();
 
+  /** Their size; undefined while there are none. */
+  private long heldBytes;
+
   /** Set under both monitors, while signals are waiting; cleared under the monitor of streams. */
   private volatile boolean paused;
 
@@ -251,7 +254,9 @@ public final class Watcher implements AutoCloseable {
       deliver(response.getEventsList());
       return;
     }
+    heldBytes = held.isEmpty() ? 0 : heldBytes;
     held.addAll(response.getEventsList());
+    heldBytes += weight(response.getEventsList());
     int complete = held.size();
     if (response.getFragment()) {
       long last = held.get(complete - 1).getKv().getModRevision();
@@ -262,8 +267,24 @@ public final class Watcher implements AutoCloseable {
     if (complete > 0) {
       List<Event> whole = List.copyOf(held.subList(0, complete));
       held.subList(0, complete).clear();
+      heldBytes -= weight(whole);
       deliver(whole);
     }
+    if (!held.isEmpty() && heldBytes > Runtime.getRuntime().maxMemory() / 2) {
+      long revision = held.get(0).getKv().getModRevision();
+      held.clear();
+      leaveStream();
+      end(
+          new InvalidRequestException(
+              "the events of revision "
+                  + revision
+                  + " take more than half of this JVM's heap: watch without previous values, or change fewer keys in one request",
+              null));
+    }
+  }
+
+  private static long weight(List<Event> events) {
+    return events.stream().mapToLong(Watcher::weight).sum();
   }
 
   /** Delivers the events that have not been delivered before. */

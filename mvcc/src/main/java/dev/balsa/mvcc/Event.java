@@ -11,6 +11,8 @@ public final class Event {
     DELETE
   }
 
+  private static final int OVERHEAD_BYTES = 160;
+
   private final Type type;
   private final KeyValue kv;
   private final Revision previous;
@@ -57,6 +59,14 @@ public final class Event {
   /** The revision of the replaced version; null for a creation, or if it was not looked up. */
   public Revision previous() {
     return previous;
+  }
+
+  /**
+   * An estimate of the heap that it takes on its way to a watcher: its objects, its bytes as stored
+   * and as an event, and about as many for the previous value.
+   */
+  public long heapBytes() {
+    return 3L * kv.wire().length + OVERHEAD_BYTES;
   }
 
   /** Whether this change created the key. */

@@ -32,6 +32,7 @@ final class HistoryReader {
   private final long to;
   private final int maxRevisions;
   private final int maxBytes;
+  private final long maxRevisionBytes;
 
   HistoryReader(
       IndexSnapshot index,
@@ -40,7 +41,9 @@ final class HistoryReader {
       long from,
       long to,
       int maxRevisions,
-      int maxBytes) {
+      int maxBytes,
+      long maxRevisionBytes) {
+    this.maxRevisionBytes = maxRevisionBytes;
     this.index = index;
     this.backend = values.backend();
     this.values = values;
@@ -118,6 +121,9 @@ final class HistoryReader {
         return page.until(change.main());
       }
       page.add(event(change));
+      if (page.dropsLargeRevision()) {
+        return page.until(change.main());
+      }
     }
     return page.until(to + 1);
   }
@@ -150,14 +156,22 @@ final class HistoryReader {
           visited.at(main, value.length);
           KeyValue kv = KeyValue.parse(value);
           if (kv.isKeyIn(range)) {
-            page.add(
-                RevisionKey.isTombstone(key)
-                    ? Event.delete(kv.key(), main, null)
-                    : Event.put(kv, null));
+            page.add(eventOf(key, kv));
+          }
+          if (page.dropsLargeRevision()) {
+            next[0] = main;
+            return false;
           }
           return true;
         });
     return page.until(next[0]);
+  }
+
+  /** The event of a stored version. */
+  static Event eventOf(byte[] revisionKey, KeyValue kv) {
+    return RevisionKey.isTombstone(revisionKey)
+        ? Event.delete(kv.key(), RevisionKey.main(revisionKey), null)
+        : Event.put(kv, null);
   }
 
   /** The amount scanned so far, whether matching or not; a scan never stops inside a revision. */
@@ -184,6 +198,20 @@ final class HistoryReader {
     private int revisions;
     private long bytes;
 
+    /** Where the last revision begins in the events, and the heap that it takes. */
+    private int revisionStart;
+
+    private long revisionBytes;
+
+    /** Removes the last revision if it has become too large. A single event never is. */
+    boolean dropsLargeRevision() {
+      boolean large = revisionBytes > maxRevisionBytes && events.size() - revisionStart > 1;
+      if (large) {
+        events.subList(revisionStart, events.size()).clear();
+      }
+      return large;
+    }
+
     /** Whether a change of this main revision belongs to the next page. */
     boolean isFullBefore(long main) {
       return main != lastMain && revisions > 0 && (revisions >= maxRevisions || bytes >= maxBytes);
@@ -193,7 +221,10 @@ final class HistoryReader {
       if (event.revision() != lastMain) {
         lastMain = event.revision();
         revisions++;
+        revisionStart = events.size();
+        revisionBytes = 0;
       }
+      revisionBytes += event.heapBytes();
       bytes += event.kv().wire().length;
       events.add(event);
     }

@@ -337,13 +337,37 @@ public final class View {
    */
   public HistoryPage history(
       KeyRange range, long fromRevision, long toRevision, int maxRevisions, int maxBytes) {
+    return history(range, fromRevision, toRevision, maxRevisions, maxBytes, Long.MAX_VALUE);
+  }
+
+  /**
+   * The same, but the page ends before a revision with several events whose {@link Event#heapBytes}
+   * exceed a limit, even if it is the first. A {@link RevisionReader} can read that one.
+   *
+   * @throws MvccException COMPACTED if part of the history may be gone
+   */
+  public HistoryPage history(
+      KeyRange range,
+      long fromRevision,
+      long toRevision,
+      int maxRevisions,
+      int maxBytes,
+      long maxRevisionBytes) {
     long to = Math.min(toRevision, revision());
     if (fromRevision > to) {
       return new HistoryPage(List.of(), fromRevision);
     }
     checkHistoryFrom(fromRevision);
     HistoryReader history =
-        new HistoryReader(reader.index(), values, range, fromRevision, to, maxRevisions, maxBytes);
+        new HistoryReader(
+            reader.index(),
+            values,
+            range,
+            fromRevision,
+            to,
+            maxRevisions,
+            maxBytes,
+            maxRevisionBytes);
     try {
       HistoryPage page = history.read();
       // Versions removed during the read were removed after a newer compaction was published.
@@ -353,7 +377,8 @@ public final class View {
       checkHistoryFrom(fromRevision);
       throw missing.asCorruption();
     } catch (MvccException e) {
-      return afterClosing(e).history(range, fromRevision, to, maxRevisions, maxBytes);
+      return afterClosing(e)
+          .history(range, fromRevision, to, maxRevisions, maxBytes, maxRevisionBytes);
     }
   }
 

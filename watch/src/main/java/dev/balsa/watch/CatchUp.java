@@ -21,6 +21,7 @@ final class CatchUp {
   /** The last batch, which is shared by watchers of the same group that fell behind together. */
   private Shared shared;
 
+  /** The events from one revision up to another; without a batch, one large revision. */
   private record Shared(
       WatcherGroup group, byte wants, long from, long to, long current, EventBatch batch) {}
 
@@ -44,14 +45,14 @@ final class CatchUp {
    * it is synced, or at the end of its stream's list of lagging watchers, or canceled because the
    * history that it needs has been compacted.
    */
-  void advance(Watcher watcher, long current, WorkBudget budget) {
+  void advance(Watcher watcher, long current, long maxRevisionBytes, WorkBudget budget) {
     if (isCompacted(watcher)) {
       cancel(watcher);
       return;
     }
     Shared part;
     try {
-      part = next(watcher, current, budget);
+      part = next(watcher, current, maxRevisionBytes, budget);
     } catch (MvccException e) {
       if (e.kind() == MvccException.Kind.COMPACTED && isCompacted(watcher)) {
         cancel(watcher);
@@ -65,6 +66,10 @@ final class CatchUp {
       registry.caughtUp(watcher);
     } else {
       registry.moveToEnd(watcher);
+    }
+    if (part.batch == null) {
+      watcher.stream.sendLarge(watcher, current, part.from);
+      return;
     }
     budget.charge(1 + part.batch.size(), part.batch.wireBytes());
     if (!part.batch.isEmpty()) {
@@ -81,7 +86,7 @@ final class CatchUp {
     watcher.stream.outbox.sendNow(WatchMessage.compacted(watcher.id, history.compactRevision()));
   }
 
-  private Shared next(Watcher watcher, long current, WorkBudget budget) {
+  private Shared next(Watcher watcher, long current, long maxRevisionBytes, WorkBudget budget) {
     long from = watcher.nextRevision;
     if (shared != null
         && shared.group == watcher.group
@@ -97,19 +102,26 @@ final class CatchUp {
         (factor - 1) * revisions / 4, (factor - 1) * READ_BYTES_PER_SENT * config.messageBytes());
     long at = from;
     do {
-      RevisionRange revisionRange = revisionRange(watcher.group, at, current, budget);
+      RevisionRange revisionRange =
+          at >= recent.first()
+              ? recent.at(at)
+              : stored.at(
+                  watcher.group,
+                  at,
+                  Math.min(current, recent.first() - 1),
+                  maxRevisionBytes,
+                  budget);
       budget.charge(1, 0);
+      if (!revisionRange.covers(at)) {
+        break;
+      }
       at = revisionRange.collect(watcher.group.range(), at, builder);
     } while (at <= current && !builder.isFull() && budget.isLeft());
-    shared = new Shared(watcher.group, watcher.wants, from, at, current, builder.build());
+    EventBatch batch = builder.build();
+    shared =
+        at == from
+            ? new Shared(watcher.group, watcher.wants, from, from + 1, current, null)
+            : new Shared(watcher.group, watcher.wants, from, at, current, batch);
     return shared;
-  }
-
-  private RevisionRange revisionRange(
-      WatcherGroup group, long from, long current, WorkBudget budget) {
-    if (from >= recent.first()) {
-      return recent.at(from);
-    }
-    return stored.at(group, from, Math.min(current, recent.first() - 1), budget);
   }
 }

@@ -17,10 +17,7 @@ final class Change {
   final long revision;
   final Event[] events;
 
-  /**
-   * Estimated heap size: the bytes as stored, those as an event, and about as many for the previous
-   * value.
-   */
+  /** The sum of {@link Event#heapBytes}. */
   final long heapBytes;
 
   /** Per event: null if not read yet, NOTHING if there is none, otherwise the previous KeyValue. */
@@ -37,7 +34,7 @@ final class Change {
     this.events = events;
     long bytes = 0;
     for (Event event : events) {
-      bytes += 3L * event.kv().wire().length + EVENT_OVERHEAD_BYTES;
+      bytes += event.heapBytes();
     }
     this.heapBytes = bytes;
   }

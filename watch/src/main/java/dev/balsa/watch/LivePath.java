@@ -20,6 +20,7 @@ final class LivePath {
 
   private final List<Match> matches = new ArrayList<>();
   private Change change;
+  private long maxBytes;
   private int position;
 
   LivePath(WatcherRegistry registry, Resync resync, WatchHistory history) {
@@ -32,8 +33,9 @@ final class LivePath {
    * Sends a change to every synced watcher that matches it, or marks the watcher as lagging if its
    * stream cannot take more.
    */
-  void publish(Change published) {
+  void publish(Change published, long maxRevisionBytes) {
     change = published;
+    maxBytes = maxRevisionBytes;
     if (change.events.length == 1) {
       registry.index.forEachContaining(change.events[0].kv().key(), deliverWhole);
     } else {
@@ -57,7 +59,7 @@ final class LivePath {
       group.match = new Match(group);
       matches.add(group.match);
     }
-    group.match.add(position);
+    group.match.add(position, change.events[position].heapBytes(), maxBytes);
   }
 
   private void deliverWhole(WatcherGroup group) {
@@ -70,8 +72,8 @@ final class LivePath {
     Watcher following;
     for (Watcher watcher = group.first; watcher != null; watcher = following) {
       following = watcher.after;
-      EventBatch batch = batch(watcher.wants, match);
-      if (batch.isEmpty()) {
+      EventBatch batch = match != null && match.isLarge() ? null : batch(watcher.wants, match);
+      if (batch != null && batch.isEmpty()) {
         continue;
       }
       if (resync.hasMissedRevisions(watcher)) {
@@ -82,7 +84,11 @@ final class LivePath {
         registry.fallBehind(watcher, change.revision);
         continue;
       }
-      watcher.stream.sendEvents(watcher, change.revision, batch);
+      if (batch == null) {
+        watcher.stream.sendLarge(watcher, change.revision, change.revision);
+      } else {
+        watcher.stream.sendEvents(watcher, change.revision, batch);
+      }
     }
   }
 

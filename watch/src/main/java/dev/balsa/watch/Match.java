@@ -8,12 +8,20 @@ final class Match {
   final WatcherGroup group;
   private int[] positions = new int[4];
   private int size;
+  private long heapBytes;
+  private boolean large;
 
   Match(WatcherGroup group) {
     this.group = group;
   }
 
-  void add(int position) {
+  /** Adds an event, unless the events are too large for a batch already. */
+  void add(int position, long eventBytes, long maxBytes) {
+    heapBytes += eventBytes;
+    large |= size > 0 && heapBytes > maxBytes;
+    if (large) {
+      return;
+    }
     if (size == positions.length) {
       positions = Arrays.copyOf(positions, size * 2);
     }
@@ -26,5 +34,13 @@ final class Match {
 
   int position(int i) {
     return positions[i];
+  }
+
+  /**
+   * Whether the events have to be sent as a {@link LargeRevision}; their positions are unknown
+   * then.
+   */
+  boolean isLarge() {
+    return large;
   }
 }

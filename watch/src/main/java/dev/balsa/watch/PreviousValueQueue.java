@@ -26,6 +26,7 @@ final class PreviousValueQueue implements WatchSink {
   private final List<WatchMessage> complete = new ArrayList<>();
 
   private long completeBytes;
+  private long countedBytes;
 
   /** The latest request; the result of an earlier one is obsolete. */
   private Request request;
@@ -49,7 +50,23 @@ final class PreviousValueQueue implements WatchSink {
   @Override
   public boolean isReady() {
     // Reads go on while the transport is busy. Previous values usually double the size.
-    return 2 * pendingBytes < reader.windowBytes();
+    return 2 * pendingBytes < reader.windowBytes() && hasRoom();
+  }
+
+  /** Many stalled streams with one message each would add up, too. */
+  private boolean hasRoom() {
+    return !reader.isFull() || transport.isReady();
+  }
+
+  /** The bytes of its messages that the reader has not counted yet; negative if it has too many. */
+  long uncountedBytes() {
+    long change = pendingBytes + completeBytes - countedBytes;
+    countedBytes += change;
+    return change;
+  }
+
+  private boolean startsLarge() {
+    return !pending.isEmpty() && pending.element().isLarge();
   }
 
   private boolean canSendDirectly() {
@@ -92,7 +109,10 @@ final class PreviousValueQueue implements WatchSink {
 
   /** Whether there is something to read, and room for the result. */
   boolean wantsRead() {
-    return !pending.isEmpty() && completeBytes < reader.windowBytes();
+    return !pending.isEmpty()
+        && !startsLarge()
+        && completeBytes < reader.windowBytes()
+        && hasRoom();
   }
 
   Request nextRequest() {
@@ -106,21 +126,36 @@ final class PreviousValueQueue implements WatchSink {
       return;
     }
     request = null;
+    PendingMessage last = null;
     for (int i = 0; i < result.taken(); i++) {
-      pendingBytes -= PendingMessage.bytes(pending.remove().message());
+      last = pending.remove();
+      pendingBytes -= PendingMessage.bytes(last.message());
     }
-    if (result.rest() != null) {
-      pending.addFirst(result.rest());
-      pendingBytes += PendingMessage.bytes(result.rest().message());
+    for (int i = result.rest().size() - 1; i >= 0; i--) {
+      PendingMessage rest = result.rest().get(i);
+      pending.addFirst(rest);
+      pendingBytes += PendingMessage.bytes(rest.message());
+      if (rest.isLarge()) {
+        stream.uncount(
+            (int)
+                last.message().events().stream()
+                    .filter(event -> event.revision() == rest.largeRevision())
+                    .count());
+      }
     }
     result.complete().forEach(this::addComplete);
-    Watcher compacted = result.compacted();
-    if (compacted != null && ended.add(compacted.id)) {
-      complete.add(WatchMessage.compacted(compacted.id, reader.compactRevision()));
-      stream.cancel(compacted);
+    if (result.compacted() != null) {
+      endAsCompacted(result.compacted());
     }
     deliver();
     stream.onReady();
+  }
+
+  private void endAsCompacted(Watcher watcher) {
+    if (ended.add(watcher.id)) {
+      complete.add(WatchMessage.compacted(watcher.id, reader.compactRevision()));
+      stream.cancel(watcher);
+    }
   }
 
   private void addComplete(WatchMessage message) {
@@ -140,13 +175,29 @@ final class PreviousValueQueue implements WatchSink {
    * limit the stream to a few of them for each batch of writes.
    */
   void deliver() {
-    if (!complete.isEmpty() && transport.isReady()) {
+    while ((!complete.isEmpty() || startsLarge()) && transport.isReady()) {
       complete.forEach(transport::send);
-      transport.flush();
       complete.clear();
       completeBytes = 0;
+      if (startsLarge()) {
+        sendLarge(pending.remove());
+      }
+      transport.flush();
     }
     reader.schedule(this);
+  }
+
+  /** Opens the revision only now, so that a stalled client keeps nothing from being removed. */
+  private void sendLarge(PendingMessage message) {
+    pendingBytes -= PendingMessage.bytes(message.message());
+    if (!ended.contains(message.watcher().id)) {
+      LargeRevision revision = reader.open(message);
+      if (revision == null) {
+        endAsCompacted(message.watcher());
+      } else {
+        transport.sendLarge(revision);
+      }
+    }
   }
 
   /**
@@ -169,6 +220,8 @@ final class PreviousValueQueue implements WatchSink {
   void clear() {
     pending.clear();
     complete.clear();
+    pendingBytes = 0;
+    completeBytes = 0;
     request = null;
     reader.schedule(this);
   }

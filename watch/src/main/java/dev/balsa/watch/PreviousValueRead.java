@@ -21,10 +21,11 @@ final class PreviousValueRead {
    * The outcome of a request.
    *
    * @param taken how many of its messages are dealt with
-   * @param rest what remains of the last of them; null if nothing
+   * @param rest what remains of the last of them
    * @param compacted the watcher of the last of them, if a value that it needs is gone; or null
    */
-  record Result(List<WatchMessage> complete, int taken, PendingMessage rest, Watcher compacted) {}
+  record Result(
+      List<WatchMessage> complete, int taken, List<PendingMessage> rest, Watcher compacted) {}
 
   private record Part(EventBatch batch, int from, long compactRevision) {}
 
@@ -32,6 +33,9 @@ final class PreviousValueRead {
   private final WatchConfig config;
   private final IdentityHashMap<Event, KeyValue> values = new IdentityHashMap<>();
   private final Map<Part, EventBatch> parts = new HashMap<>();
+
+  /** What has been read for all streams. Beyond a limit, the others wait for the next round. */
+  private long readBytes;
 
   PreviousValueRead(WatchHistory history, WatchConfig config) {
     this.history = history;
@@ -43,6 +47,9 @@ final class PreviousValueRead {
     long bytes = 0;
     int taken = 0;
     for (PendingMessage pending : request.messages) {
+      if (pending.isLarge() || readBytes > config.recentBytes()) {
+        break;
+      }
       taken++;
       if (pending.watcher() == null) {
         complete.add(pending.message());
@@ -52,12 +59,15 @@ final class PreviousValueRead {
       EventBatch batch = pending.message().batch();
       for (int from = 0; from < batch.size(); ) {
         if (bytes >= request.maxBytes) {
-          return new Result(complete, taken, from == 0 ? pending : pending.from(from), null);
+          return new Result(
+              complete, taken, List.of(from == 0 ? pending : pending.from(from)), null);
         }
         EventBatch part =
             parts.computeIfAbsent(new Part(batch, from, pending.compactRevision()), this::read);
         if (part == null) {
-          return new Result(complete, taken, null, pending.watcher());
+          return new Result(complete, taken, List.of(), pending.watcher());
+        } else if (part.isEmpty()) {
+          return new Result(complete, taken, pending.largeFrom(from), null);
         }
         WatchMessage message = pending.with(part);
         if (pending.watcher().fragment) {
@@ -69,20 +79,29 @@ final class PreviousValueRead {
         from += part.size();
       }
     }
-    return new Result(complete, taken, null, null);
+    return new Result(complete, taken, List.of(), null);
   }
 
-  /** Whole revisions, up to the size of a message; null if a compaction has removed a value. */
+  /**
+   * Whole revisions, up to the size of a message or to a large revision; null if a compaction has
+   * removed a value.
+   */
   private EventBatch read(Part part) {
     List<Event> events = part.batch.events().subList(part.from, part.batch.size());
     List<KeyValue> prevKvs = new ArrayList<>();
     long bytes = 0;
     long revision = 0;
+    int revisionStart = 0;
+    long bytesBefore = 0;
     for (Event event : events) {
       if (event.revision() != revision && bytes >= config.messageBytes()) {
         break;
       }
-      revision = event.revision();
+      if (event.revision() != revision) {
+        revision = event.revision();
+        revisionStart = prevKvs.size();
+        bytesBefore = bytes;
+      }
       KeyValue previous = null;
       if (!event.isCreate() && revision > part.compactRevision) {
         previous = values.computeIfAbsent(event, history::previousUnlessRemoved);
@@ -92,7 +111,13 @@ final class PreviousValueRead {
       }
       prevKvs.add(previous);
       bytes += EventWire.fieldBytes(event, previous);
+      if (bytes - bytesBefore > config.maxRevisionBytes() && prevKvs.size() - revisionStart > 1) {
+        events.subList(revisionStart, prevKvs.size()).forEach(values::remove);
+        prevKvs.subList(revisionStart, prevKvs.size()).clear();
+        break;
+      }
     }
+    readBytes += bytes;
     EventBatch batch =
         new EventBatch(
             events.subList(0, prevKvs.size()).toArray(new Event[0]),

@@ -6,6 +6,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /**
@@ -27,6 +30,11 @@ final class PreviousValueReader {
 
   /** Those of them that wait for a round, and not for their client. */
   private final Set<PreviousValueQueue> waiting = new LinkedHashSet<>();
+
+  /** The messages of all queues. */
+  private long queuedBytes;
+
+  private final LongAdder largeEvents = new LongAdder();
 
   /** Null if none is under way. */
   private Round round;
@@ -51,8 +59,41 @@ final class PreviousValueReader {
     return history.compactRevision();
   }
 
+  /** Whether only streams whose clients are reading may queue more. */
+  boolean isFull() {
+    return queuedBytes > 2L * config.recentBytes();
+  }
+
+  /** Opens the large revision that a message stands for; null if it has been removed. */
+  LargeRevision open(PendingMessage pending) {
+    long revision = pending.largeRevision();
+    Watcher watcher = pending.watcher();
+    boolean previous =
+        EventFilter.isDeferred(watcher.wants) && revision > pending.compactRevision();
+    WatchHistory.Parts parts = history.open(revision, previous);
+    if (parts == null && revision >= history.compactRevision()) {
+      previous = false;
+      parts = history.open(revision, false);
+    }
+    return parts == null
+        ? null
+        : new LargeRevision(
+            parts,
+            pending.message().revision(),
+            watcher,
+            previous,
+            config.fragmentBytes(),
+            largeEvents::add);
+  }
+
+  /** The events that have been sent from large revisions. */
+  long largeEvents() {
+    return largeEvents.sum();
+  }
+
   /** Notes that a queue has changed. */
   void schedule(PreviousValueQueue queue) {
+    queuedBytes += queue.uncountedBytes();
     if (queue.isEmpty()) {
       occupied.remove(queue);
     } else {
@@ -73,15 +114,16 @@ final class PreviousValueReader {
   int collect(long toleratedLag) {
     if (round == null) {
       return 0;
-    } else if (round.failure instanceof RuntimeException failure) {
-      throw failure;
-    } else if (round.failure instanceof Error failure) {
-      throw failure;
-    } else if (round.results == null) {
+    } else if (!round.isDone()) {
       return assist(toleratedLag);
     }
+    List<Result> results = round.results();
     for (int i = 0; i < round.queues.size(); i++) {
-      round.queues.get(i).accept(round.requests.get(i), round.results.get(i));
+      PreviousValueQueue queue = round.queues.get(i);
+      if (results.get(i).taken() > 0 && waiting.remove(queue)) {
+        waiting.add(queue); // those that were left out go first
+      }
+      queue.accept(round.requests.get(i), results.get(i));
     }
     round = null;
     return 1;
@@ -122,8 +164,7 @@ final class PreviousValueReader {
     final List<PreviousValueQueue> queues;
     final List<Request> requests;
     final long compactRevision;
-    volatile List<Result> results;
-    volatile Throwable failure;
+    private final FutureTask<List<Result>> read = new FutureTask<>(this::read);
 
     Round(List<PreviousValueQueue> queues) {
       this.queues = queues;
@@ -139,12 +180,30 @@ final class PreviousValueReader {
 
     @Override
     public void run() {
-      try {
-        results = requests.stream().map(new PreviousValueRead(history, config)::complete).toList();
-      } catch (RuntimeException | Error e) {
-        failure = e;
-      }
+      read.run();
       wake.run();
+    }
+
+    private List<Result> read() {
+      return requests.stream().map(new PreviousValueRead(history, config)::complete).toList();
+    }
+
+    boolean isDone() {
+      return read.isDone();
+    }
+
+    /** Returns the results of a finished round, or throws its failure. */
+    List<Result> results() {
+      try {
+        return read.get();
+      } catch (ExecutionException | InterruptedException e) {
+        if (e.getCause() instanceof Error error) {
+          throw error;
+        }
+        throw e.getCause() instanceof RuntimeException failure
+            ? failure
+            : new IllegalStateException(e);
+      }
     }
   }
 }

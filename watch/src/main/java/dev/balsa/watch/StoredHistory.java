@@ -52,13 +52,15 @@ final class StoredHistory {
 
   /**
    * Returns a range that covers {@code from}, ends at {@code last} or before, and contains at least
-   * the events of {@code group}.
+   * the events of {@code group}. It is empty if those of {@code from} exceed {@code
+   * maxRevisionBytes}.
    *
    * @param budget charged for what is read from the store
    */
-  RevisionRange at(WatcherGroup group, long from, long last, WorkBudget budget) {
+  RevisionRange at(
+      WatcherGroup group, long from, long last, long maxRevisionBytes, WorkBudget budget) {
     if (group.isSingle()) {
-      return read(group.range(), from, last, config.catchUpRevisions(), budget);
+      return read(group.range(), from, last, config.catchUpRevisions(), maxRevisionBytes, budget);
     }
     for (int i = pages.size() - 1; i >= 0; i--) {
       if (pages.get(i).covers(from)) {
@@ -68,14 +70,24 @@ final class StoredHistory {
     }
     if (!group.busy && last - from > (long) FAR_BEHIND_PAGES * config.catchUpRevisions()) {
       int revisions = Math.max(1, config.catchUpRevisions() / OWN_PAGE_DIVISOR);
-      RevisionRange own = read(group.range(), from, last, revisions, budget);
+      RevisionRange own = read(group.range(), from, last, revisions, maxRevisionBytes, budget);
       group.busy = own.to() <= last && own.to() - from <= 2L * config.catchUpRevisions();
       return own;
     }
     // Every revision has events, so this many fill the page. With an explicit end, the store does
     // not scan beyond it.
     long end = Math.min(last, from + config.catchUpRevisions() - 1);
-    RevisionRange page = read(ALL_KEYS, from, end, config.catchUpRevisions(), budget);
+    RevisionRange page =
+        read(ALL_KEYS, from, end, config.catchUpRevisions(), maxRevisionBytes, budget);
+    if (!page.covers(from)) {
+      return read(
+          group.range(),
+          from,
+          from,
+          1,
+          maxRevisionBytes,
+          budget); // it may have few keys of this range
+    }
     pages.add(page);
     if (pages.size() > PAGES) {
       pages.remove(0);
@@ -84,11 +96,14 @@ final class StoredHistory {
   }
 
   private RevisionRange read(
-      KeyRange range, long from, long last, int maxRevisions, WorkBudget budget) {
-    HistoryPage page = history.read(range, from, last, maxRevisions, config.catchUpBytes());
-    if (page.nextRevision() <= from) {
-      throw new IllegalStateException("reading the history made no progress at revision " + from);
-    }
+      KeyRange range,
+      long from,
+      long last,
+      int maxRevisions,
+      long maxRevisionBytes,
+      WorkBudget budget) {
+    HistoryPage page =
+        history.read(range, from, last, maxRevisions, config.catchUpBytes(), maxRevisionBytes);
     RevisionRange revisionRange = new RevisionRange(from);
     List<Event> events = page.events();
     int start = 0;
@@ -100,7 +115,9 @@ final class StoredHistory {
       }
     }
     revisionRange.reachTo(page.nextRevision());
-    budget.charge(READ_COST + events.size(), revisionRange.heapBytes());
+    budget.charge(
+        READ_COST + events.size(),
+        revisionRange.covers(from) ? revisionRange.heapBytes() : maxRevisionBytes);
     return revisionRange;
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 final class StreamOutbox {
 
   /** Maximum size of the header, watch id and flags of a response. */
-  private static final int HEAD_BYTES = 64;
+  static final int HEAD_BYTES = 64;
 
   private WatchSink sink;
 

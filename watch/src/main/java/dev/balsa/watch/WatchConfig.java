@@ -69,6 +69,11 @@ public record WatchConfig(
         DEFAULT.recentBytes);
   }
 
+  /** From this size on, the events of one revision are not kept in memory. */
+  long maxRevisionBytes() {
+    return recentBytes / 4;
+  }
+
   private static void atLeast(int bound, int value, String name) {
     if (value < bound) {
       throw new IllegalArgumentException(name + " is " + value + ", must be at least " + bound);

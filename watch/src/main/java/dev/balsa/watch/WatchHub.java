@@ -84,7 +84,8 @@ public final class WatchHub {
   /**
    * Has previous values read by another thread, so that writes do not wait for the disk. A sink
    * that is ready may then get several messages at once, up to about a quarter of {@link
-   * WatchConfig#recentBytes}. If a read fails, {@link #doWork} throws its exception.
+   * WatchConfig#recentBytes}. A revision that is larger than that goes to {@link
+   * WatchSink#sendLarge}. If a read fails, {@link #doWork} throws its exception.
    *
    * @param background runs a task on another thread, or returns false if it cannot
    * @param wake run by that thread when {@link #doWork} has to be called
@@ -141,8 +142,12 @@ public final class WatchHub {
     }
     Change change = new Change(eventsRevision, events.toArray(new Event[0]));
     registry.syncWaiting(eventsRevision);
-    recent.add(change);
-    live.publish(change);
+    if (change.events.length > 1 && change.heapBytes > maxRevisionBytes()) {
+      recent.clear(eventsRevision);
+    } else {
+      recent.add(change);
+    }
+    live.publish(change, maxRevisionBytes());
     missedBytes = registry.lagging() == 0 ? 0 : missedBytes + change.heapBytes;
   }
 
@@ -228,7 +233,7 @@ public final class WatchHub {
     }
     budget.charge(stream.sendProgress(revision, PROGRESS_STEP), 0);
     if (!stream.lagging.isEmpty() && stream.outbox.isOpen()) {
-      catchUp.advance(stream.lagging.first, revision, budget);
+      catchUp.advance(stream.lagging.first, revision, maxRevisionBytes(), budget);
     }
   }
 
@@ -263,7 +268,11 @@ public final class WatchHub {
       pending += stream.previousValues == null ? 0 : stream.previousValues.events();
     }
     return new WatchStats(
-        streams.size(), registry.watchers(), registry.lagging(), pending, eventsSent);
+        streams.size(),
+        registry.watchers(),
+        registry.lagging(),
+        pending,
+        eventsSent + (reader == null ? 0 : reader.largeEvents()));
   }
 
   /**
@@ -294,6 +303,11 @@ public final class WatchHub {
     return registry.index.heapBytes()
         + registry.watchers() * WATCHER_BYTES
         + (long) watchingStreams * STREAM_BYTES;
+  }
+
+  /** A watcher gets more of one revision as a {@link LargeRevision}. */
+  private long maxRevisionBytes() {
+    return reader == null ? Long.MAX_VALUE : config.maxRevisionBytes();
   }
 
   PreviousValueReader reader() {

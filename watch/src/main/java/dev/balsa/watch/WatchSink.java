@@ -34,6 +34,25 @@ public interface WatchSink {
     send(WatchMessage.events(revision, watchId, false, batch));
   }
 
+  /**
+   * Sends the messages of a large revision in its place among the others, and closes it. Only
+   * called with {@link WatchHub#readInBackground}. A sink should read it on another thread, as fast
+   * as its client takes it, and not be ready meanwhile; by default, it is read here.
+   */
+  default void sendLarge(LargeRevision revision) {
+    try (revision) {
+      do {
+        long bytes = LargeRevision.UNMEASURED;
+        while (bytes == LargeRevision.UNMEASURED) {
+          bytes = revision.measure(Long.MAX_VALUE);
+        }
+        if (bytes > 0) {
+          send(revision.message(revision.read(Long.MAX_VALUE)));
+        }
+      } while (revision.isFragment());
+    }
+  }
+
   /** Returns the client that reads the stream, for operators. */
   default String client() {
     return "";

@@ -28,7 +28,10 @@ public final class WatchStream {
 
   final CatchUpPace pace = new CatchUpPace();
 
-  /** Null until a watcher needs previous values that are read in the background. */
+  /**
+   * Null until a watcher needs previous values that are read in the background, or gets a large
+   * revision.
+   */
   PreviousValueQueue previousValues;
 
   /** Whether the stream is in the hub's queue. */
@@ -217,8 +220,8 @@ public final class WatchStream {
       }
       id = nextId++;
     }
-    if (request.prevKv() && previousValues == null && hub.reader() != null) {
-      previousValues = outbox.wrapSink(sink -> new PreviousValueQueue(this, sink, hub.reader()));
+    if (request.prevKv() && hub.reader() != null) {
+      needQueue();
     }
     WatcherGroup group = hub.join(keyOf(request), endOf(request));
     Watcher watcher = new Watcher(this, group, id, request);
@@ -333,5 +336,27 @@ public final class WatchStream {
     } else {
       outbox.sendEventsNow(revision, watcher.id, batch);
     }
+  }
+
+  /**
+   * Sends a watcher its events of a revision that is too large for a batch. The outbox must be
+   * open.
+   */
+  void sendLarge(Watcher watcher, long headerRevision, long revision) {
+    needQueue();
+    WatchMessage head = WatchMessage.events(headerRevision, watcher.id, false, EventBatch.EMPTY);
+    previousValues.add(new PendingMessage(head, watcher, hub.reader().compactRevision(), revision));
+    hub.enqueue(this);
+  }
+
+  private void needQueue() {
+    if (previousValues == null) {
+      previousValues = outbox.wrapSink(sink -> new PreviousValueQueue(this, sink, hub.reader()));
+    }
+  }
+
+  /** Events that were counted as sent will be counted again, in a {@link LargeRevision}. */
+  void uncount(int events) {
+    hub.countSent(-events);
   }
 }

@@ -8,6 +8,7 @@ import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.Revision;
+import dev.balsa.mvcc.RevisionReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -94,7 +95,8 @@ final class NaiveHistory implements WatchHistory, StreamCheck.Truth {
   }
 
   @Override
-  public HistoryPage read(KeyRange range, long from, long to, int maxRevisions, int maxBytes) {
+  public HistoryPage read(
+      KeyRange range, long from, long to, int maxRevisions, int maxBytes, long maxRevisionBytes) {
     reads++;
     if (from < compactRevision) {
       throw new MvccException(MvccException.Kind.COMPACTED, "compacted");
@@ -106,6 +108,10 @@ final class NaiveHistory implements WatchHistory, StreamCheck.Truth {
     while (next <= to) {
       List<Event> events = all(range, next, next);
       if (!events.isEmpty() && revisions > 0 && (revisions >= maxRevisions || bytes >= maxBytes)) {
+        break;
+      }
+      if (events.size() > 1
+          && events.stream().mapToLong(Event::heapBytes).sum() > maxRevisionBytes) {
         break;
       }
       for (Event event : events) {
@@ -121,5 +127,30 @@ final class NaiveHistory implements WatchHistory, StreamCheck.Truth {
   @Override
   public KeyValue previousUnlessRemoved(Event event) {
     return event.revision() - 1 < compactRevision ? null : before(event);
+  }
+
+  @Override
+  public Parts open(long revision, boolean withPrevious) {
+    if (revision - (withPrevious ? 1 : 0) < compactRevision) {
+      return null;
+    }
+    return new Parts() {
+      @Override
+      public RevisionReader.Part events(KeyRange range, long from) {
+        List<Event> all = changes.get((int) revision);
+        Event event = all.get((int) from);
+        return new RevisionReader.Part(
+            event.kv().isKeyIn(range) ? List.of(event) : List.of(),
+            from + 1 == all.size() ? RevisionReader.END : from + 1);
+      }
+
+      @Override
+      public KeyValue previous(Event event) {
+        return before(event);
+      }
+
+      @Override
+      public void close() {}
+    };
   }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.watch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -175,6 +176,55 @@ class PreviousValuesTest {
       }
     }
     assertTrue(events() >= 28 * 6_000, events() + " events");
+  }
+
+  @Test
+  void aLargeRevisionStaysReadableWhileItsClientIsSlowAndTheStoreIsCompacted() {
+    List<LargeRevision> large = new ArrayList<>();
+    stream.close();
+    hub.open(
+            new WatchSink() {
+              @Override
+              public boolean isReady() {
+                return large.isEmpty();
+              }
+
+              @Override
+              public void send(WatchMessage message) {}
+
+              @Override
+              public void sendLarge(LargeRevision revision) {
+                large.add(revision);
+              }
+            })
+        .create(ALL);
+    Write[] deletes = new Write[100];
+    for (int i = 0; i < deletes.length; i++) {
+      source.write(new Write("k" + i, "v".repeat(50_000)));
+      source.publishAll();
+      settle();
+      deletes[i] = new Write("k" + i, null);
+    }
+    source.write(deletes);
+    put(1, 1);
+    source.compact(hub.revision());
+    settle();
+    assertFalse(hub.readsCompactedVersions());
+    source.compactStep(10_000);
+
+    try (LargeRevision revision = large.get(0)) {
+      long bytes = LargeRevision.UNMEASURED;
+      while (bytes == LargeRevision.UNMEASURED) {
+        bytes = revision.measure(Long.MAX_VALUE);
+      }
+      for (Write delete : deletes) {
+        EventBatch piece = revision.read(1);
+        assertEquals(delete.key(), new String(piece.events().get(0).kv().key(), UTF_8));
+        assertEquals(50_000, piece.prevKvs().get(0).valueLength());
+        bytes -= piece.wireBytes();
+      }
+      assertEquals(0, bytes);
+    }
   }
 
   @Test

@@ -101,7 +101,7 @@ final class RandomScenario {
             Arbitraries.of(1, 3, 16, 50),
             Arbitraries.of(1, 400, 1 << 20),
             Arbitraries.of(0, 4, 40, 1000),
-            Arbitraries.of(2_000, 1 << 20))
+            Arbitraries.of(100, 2_000, 1 << 20))
         .as(
             (replies, fragment, revisions, bytes, recent, recentBytes) ->
                 new WatchConfig(

@@ -11,6 +11,7 @@ import dev.balsa.server.platform.logging.Log;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 
 /**
  * Sends one {@link PiecewiseMessage}: measures it, and then reads a piece whenever the client has
@@ -94,7 +95,8 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
     try {
       ending = advance();
     } catch (RuntimeException e) {
-      Status status = StatusMapper.of(e);
+      Status status =
+          e instanceof StatusRuntimeException known ? known.getStatus() : StatusMapper.of(e);
       ending = () -> target.fail(status);
     } finally {
       if (ending != null) {
@@ -138,6 +140,8 @@ final class PiecewiseSender implements PiecewiseResponses.Holder {
     size = message.measure(Math.min(Integer.MAX_VALUE, sink == null ? heap / 2 : Long.MAX_VALUE));
     if (size == PiecewiseMessage.UNMEASURED) {
       return null;
+    } else if (size == 0) {
+      return target::finish;
     } else if (size > Integer.MAX_VALUE) {
       return () -> target.fail(StatusMapper.tooLargeToSend(size));
     } else if (sink == null) {

@@ -1,11 +1,14 @@
 package dev.balsa.server.api.services;
 
 import dev.balsa.server.api.calls.ApiContext;
+import dev.balsa.server.api.calls.ReadinessWait;
 import dev.balsa.server.api.calls.StreamCall;
+import dev.balsa.server.api.wire.LargeWatchResponse;
 import dev.balsa.server.api.wire.MessageBatch;
 import dev.balsa.server.api.wire.WatchResponseMessage;
 import dev.balsa.server.platform.metrics.MvccMetrics;
 import dev.balsa.watch.EventBatch;
+import dev.balsa.watch.LargeRevision;
 import dev.balsa.watch.WatchMessage;
 import dev.balsa.watch.WatchSink;
 import java.util.ArrayDeque;
@@ -39,7 +42,19 @@ final class WatchResponseStream implements WatchSink {
 
   private long headerRevision;
 
-  WatchResponseStream(StreamCall call, ApiContext context, SpareBatches spareBatches) {
+  private final Runnable onReady;
+  private final ReadinessWait betweenFragments;
+
+  /** Whether a large revision is being sent, also between two of its fragments. */
+  private volatile boolean sendsLarge;
+
+  /**
+   * @param onReady runs on any thread when a large revision has been sent
+   */
+  WatchResponseStream(
+      StreamCall call, ApiContext context, SpareBatches spareBatches, Runnable onReady) {
+    this.onReady = onReady;
+    this.betweenFragments = new ReadinessWait(context.piecewise(), call);
     this.call = call;
     this.context = context;
     this.spareBatches = spareBatches;
@@ -57,7 +72,7 @@ final class WatchResponseStream implements WatchSink {
    */
   @Override
   public boolean isReady() {
-    return gathered != null || call.isReady();
+    return gathered != null || (!sendsLarge && call.isReady());
   }
 
   /**
@@ -102,6 +117,34 @@ final class WatchResponseStream implements WatchSink {
     }
     gathered.add(response);
     tally.add(message);
+  }
+
+  @Override
+  public void sendLarge(LargeRevision revision) {
+    flush();
+    sendsLarge = true;
+    sendNext(header(revision.headerRevision()), revision);
+  }
+
+  /** Any thread. */
+  private void sendNext(byte[] header, LargeRevision revision) {
+    call.send(
+        context.piecewise(),
+        new LargeWatchResponse(header, revision),
+        () -> {
+          if (revision.isFragment() && !call.isEnded()) {
+            betweenFragments.then(() -> sendNext(header, revision));
+          } else {
+            revision.close();
+            sendsLarge = false;
+            onReady.run();
+          }
+        });
+  }
+
+  /** The transport may be ready again, or the call has ended. Any thread. */
+  void transportChanged() {
+    betweenFragments.check();
   }
 
   private void sendAlone(WatchResponseMessage response, WatchMessage message) {

@@ -17,6 +17,7 @@ import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code etcdserverpb.Watch}: the gRPC side of a stream of watchers.
@@ -50,6 +51,7 @@ final class WatchService {
   private ServerCall.Listener<byte[]> open(StreamCall call) {
     Listener listener = new Listener(call);
     call.onEnd(listener.session::close);
+    call.onEnd(listener.responses::transportChanged);
     call.sendHeaders();
     call.request(1);
     return listener;
@@ -80,22 +82,22 @@ final class WatchService {
   private final class Listener extends ServerCall.Listener<byte[]> {
     private final StreamCall call;
     private final CallIdentity identity;
+    private final WatchResponseStream responses;
     private final WatchSession session;
 
     /**
      * Whether the client's next request is read only when the transport accepts responses again.
      */
-    private boolean readLater;
+    private final AtomicBoolean readLater = new AtomicBoolean();
 
     Listener(StreamCall call) {
       this.call = call;
       this.identity = new CallIdentity(context.authority(), call.credentials());
+      this.responses = new WatchResponseStream(call, context, spareBatches, this::onReady);
       this.session =
           context
               .watches()
-              .openWatch(
-                  new WatchResponseStream(call, context, spareBatches),
-                  () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+              .openWatch(responses, () -> call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS));
     }
 
     @Override
@@ -110,8 +112,14 @@ final class WatchService {
       } catch (IOException e) {
         call.end(StatusMapper.malformed(e));
       }
-      readLater = !call.isReady();
-      if (!readLater) {
+      readLater.set(true);
+      if (call.isReady()) {
+        readNext();
+      }
+    }
+
+    private void readNext() {
+      if (readLater.getAndSet(false)) {
         call.request(1);
       }
     }
@@ -147,11 +155,9 @@ final class WatchService {
 
     @Override
     public void onReady() {
+      responses.transportChanged();
       session.drained();
-      if (readLater) {
-        readLater = false;
-        call.request(1);
-      }
+      readNext();
     }
 
     @Override

@@ -21,7 +21,7 @@ public non-sealed interface PiecewiseMessage extends Response, AutoCloseable {
    * Measures a few megabytes more.
    *
    * @param maxBytes measuring may stop beyond this size, because the message is refused then
-   * @return the size of the message, or {@link #UNMEASURED}
+   * @return the size of the message, or {@link #UNMEASURED}; 0 if a stream has nothing to send
    */
   long measure(long maxBytes);
 

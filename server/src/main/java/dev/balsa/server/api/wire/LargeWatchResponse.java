@@ -1,0 +1,67 @@
+package dev.balsa.server.api.wire;
+
+import dev.balsa.mvcc.MvccException;
+import dev.balsa.watch.EventBatch;
+import dev.balsa.watch.LargeRevision;
+import io.grpc.Status;
+import java.util.function.Supplier;
+
+/** The next {@code WatchResponse} of a {@link LargeRevision}, which its owner closes. */
+public final class LargeWatchResponse implements PiecewiseMessage {
+  private final byte[] headerField;
+  private final LargeRevision revision;
+
+  /** The fields before the events; null until they are measured, and once they are sent. */
+  private WireMessage head;
+
+  /**
+   * @param headerField as {@link ResponseHeaderBytes#field} makes it
+   */
+  public LargeWatchResponse(byte[] headerField, LargeRevision revision) {
+    this.headerField = headerField;
+    this.revision = revision;
+  }
+
+  /** Returns 0 if the watcher filters all events out. */
+  @Override
+  public long measure(long maxBytes) {
+    long bytes = resumable(() -> revision.measure(maxBytes));
+    if (bytes == LargeRevision.UNMEASURED) {
+      return UNMEASURED;
+    }
+    head = new WatchResponseMessage(headerField, revision.message(EventBatch.EMPTY));
+    return bytes == 0 ? 0 : head.size() + bytes;
+  }
+
+  @Override
+  public WireMessage next() {
+    WireMessage first = head;
+    head = null;
+    return first != null
+        ? first
+        : new WireMessage.Encoded(null, resumable(() -> revision.read(PIECE_BYTES)).wire());
+  }
+
+  /**
+   * Clients resume all watchers of a stream that is unavailable, and end only the compacted one.
+   */
+  private static <T> T resumable(Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (MvccException e) {
+      throw e.kind() == MvccException.Kind.COMPACTED
+          ? Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException()
+          : e;
+    }
+  }
+
+  @Override
+  public long entries() {
+    return 2 * revision.unreadEvents();
+  }
+
+  @Override
+  public void close() {
+    // The next fragment needs the revision, too.
+  }
+}
