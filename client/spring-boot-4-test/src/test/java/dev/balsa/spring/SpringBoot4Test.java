@@ -18,6 +18,9 @@ class SpringBoot4Test extends SampleTest {
   class LiveConfiguration extends LiveConfigurationTest {}
 
   @Nested
+  class InvalidConfiguration extends InvalidConfigurationTest {}
+
+  @Nested
   class EmbeddedMember extends EmbeddedMemberTest {}
 
   @Nested

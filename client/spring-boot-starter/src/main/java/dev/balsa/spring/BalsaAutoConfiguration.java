@@ -99,9 +99,12 @@ public class BalsaAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "balsaHealthIndicator")
     org.springframework.boot.actuate.health.HealthIndicator balsaHealthIndicator(
-        ObjectProvider<BalsaClient> client, Map<String, BalsaClient> clients) {
+        ObjectProvider<BalsaClient> client,
+        Map<String, BalsaClient> clients,
+        ObjectProvider<ImportStatus> imports) {
       return () -> {
-        ClusterCheck check = ClusterCheck.of(client.getIfUnique(), clients);
+        ClusterCheck check =
+            ClusterCheck.of(client.getIfUnique(), clients).with(imports.getIfUnique());
         var health =
             check.failure() == null
                 ? org.springframework.boot.actuate.health.Health.up()
@@ -122,9 +125,12 @@ public class BalsaAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "balsaHealthIndicator")
     org.springframework.boot.health.contributor.HealthIndicator balsaHealthIndicator(
-        ObjectProvider<BalsaClient> client, Map<String, BalsaClient> clients) {
+        ObjectProvider<BalsaClient> client,
+        Map<String, BalsaClient> clients,
+        ObjectProvider<ImportStatus> imports) {
       return () -> {
-        ClusterCheck check = ClusterCheck.of(client.getIfUnique(), clients);
+        ClusterCheck check =
+            ClusterCheck.of(client.getIfUnique(), clients).with(imports.getIfUnique());
         var health =
             check.failure() == null
                 ? org.springframework.boot.health.contributor.Health.up()

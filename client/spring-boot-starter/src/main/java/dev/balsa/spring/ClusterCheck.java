@@ -5,6 +5,7 @@ import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
 import dev.balsa.client.NotAllowedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -36,6 +37,33 @@ record ClusterCheck(Map<String, Object> details, Exception failure) {
       failure = failure == null ? check.failure() : failure;
     }
     return new ClusterCheck(details, failure);
+  }
+
+  /**
+   * Adds the state of the configuration. An instance that has only defaults is down. A rejected
+   * value changes no status, because all instances would fail their probes together; and it is not
+   * shown, because it may be a secret.
+   *
+   * @param imports null without the auto-configuration for imports
+   */
+  ClusterCheck with(ImportStatus imports) {
+    if (imports == null) {
+      return this;
+    }
+    Map<String, Object> all = new TreeMap<>(details);
+    Map.of("rejectedProperties", imports.rejected(), "pendingRestart", imports.pendingRestart())
+        .forEach(
+            (detail, names) -> {
+              if (!names.isEmpty()) {
+                all.put(detail, names);
+              }
+            });
+    List<String> unread = imports.unread();
+    return new ClusterCheck(
+        all,
+        failure != null || unread.isEmpty()
+            ? failure
+            : new IllegalStateException("the configuration has not been read yet: " + unread));
   }
 
   private static ClusterCheck of(BalsaClient client) {

@@ -3,9 +3,12 @@ package dev.balsa.spring;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,6 +84,22 @@ final class LocalInstances implements AutoCloseable {
             .startAsync();
     stops.add(peer::close);
     return peer;
+  }
+
+  /** Returns what an action prints on standard output and standard error. */
+  static String printedBy(Runnable action) {
+    PrintStream out = System.out;
+    PrintStream err = System.err;
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(written, true, StandardCharsets.UTF_8));
+    System.setErr(System.out);
+    try {
+      action.run();
+    } finally {
+      System.setOut(out);
+      System.setErr(err);
+    }
+    return written.toString(StandardCharsets.UTF_8);
   }
 
   /** Waits until a text that changes contains these words, and returns it. */

@@ -16,10 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +30,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.StandardEnvironment;
@@ -129,6 +133,57 @@ public class MemberStartTest {
       assertEquals("CORRECT", availability.getLivenessState().name());
       instances.startPeer(1);
       LocalInstances.await("BROKEN", () -> availability.getLivenessState().name());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aHealthyStartWithAnImportLogsFewLinesThroughLogbackWithTheirOwnTime() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 1)) {
+      AtomicReference<Instant> read = new AtomicReference<>();
+      SpringApplication application = new SpringApplication(Registering.class);
+      application.addInitializers(context -> read.set(Instant.now()));
+      String printed =
+          LocalInstances.printedBy(
+              () ->
+                  instances.run(
+                      application,
+                      "--spring.config.import=balsa:config/",
+                      "--balsa.embedded.flags.listen-client-urls=unix://" + directory.resolve("s"),
+                      "--logging.level.dev.balsa.embedded=info"));
+      List<String> lines = printed.lines().toList();
+      assertTrue(lines.size() >= 2 && lines.size() <= 8, printed);
+      assertTrue(lines.stream().allMatch(line -> line.contains(" --- [")), printed);
+      // Without their own time, they would all have that of the initializers, which come later.
+      Instant first = OffsetDateTime.parse(lines.get(0).split(" ", 2)[0]).toInstant();
+      assertTrue(first.isBefore(read.get()), printed);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void withAnOptionalImportTheReadyEventComesAfterTheConfiguration() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 2)) {
+      EmbeddedBalsa peer = instances.startPeer(1);
+      try (var app = instances.run()) {
+        app.getBean(BalsaClient.class).kv().put("config/limit", "7").await();
+      }
+      peer.close();
+      var app =
+          instances.run(
+              ASYNC,
+              "--spring.config.import=optional:balsa:config/",
+              "--balsa.request-timeout=200ms");
+      CompletableFuture<String> seen = new CompletableFuture<>();
+      app.addApplicationListener(
+          ApplicationListener.forPayload(
+              event -> {
+                if (event instanceof BalsaReady) {
+                  seen.complete(app.getEnvironment().getProperty("limit", "the default"));
+                }
+              }));
+      instances.startPeer(1);
+      assertEquals("7", seen.get(1, TimeUnit.MINUTES));
     }
   }
 

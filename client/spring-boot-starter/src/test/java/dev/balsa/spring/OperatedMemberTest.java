@@ -20,6 +20,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -154,6 +155,23 @@ public class OperatedMemberTest {
       assertMatches(".*\netcd_server_has_leader 0.*", scrape(app));
       assertMatches("503 .*state=STOPPED.*", status(app));
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void commandsThatEveryMachineCanReachCauseAWarning() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 1)) {
+      String warning = "can change the cluster's voters";
+      assertTrue(logOfAStart(instances, WRITABLE).contains(warning));
+      assertFalse(logOfAStart(instances, WRITABLE, "--server.address=127.0.0.1").contains(warning));
+      assertFalse(logOfAStart(instances).contains(warning));
+    }
+  }
+
+  private String logOfAStart(LocalInstances instances, String... more) {
+    List<String> arguments = new ArrayList<>(List.of(EXPOSED, "--logging.level.root=warn"));
+    arguments.addAll(List.of(more));
+    return LocalInstances.printedBy(() -> instances.run(arguments.toArray(String[]::new)).close());
   }
 
   @Test

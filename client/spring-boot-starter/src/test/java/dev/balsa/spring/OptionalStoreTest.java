@@ -1,18 +1,31 @@
 package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.Faults;
 import dev.balsa.spring.config.ConfigurationChanged;
 import dev.balsa.spring.config.StoreConfigAutoConfiguration;
 import dev.balsa.testkit.BalsaTest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors.CheckedForwardingClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -39,7 +52,11 @@ class OptionalStoreTest {
   }
 
   private static ConfigurableApplicationContext run(EmbeddedBalsa balsa, String location) {
-    BalsaConnectionDetails connection = balsa::clientBuilder;
+    return run(balsa::clientBuilder, location);
+  }
+
+  private static ConfigurableApplicationContext run(
+      BalsaConnectionDetails connection, String location) {
     return new SpringApplicationBuilder(App.class)
         .web(WebApplicationType.NONE)
         .properties(Map.of(BalsaConnectionDetails.EARLY_PROPERTY, connection))
@@ -60,6 +77,58 @@ class OptionalStoreTest {
       balsa.member(0).start();
       assertEquals(Set.of("limit"), app.getBean(App.class).changes.poll(60, TimeUnit.SECONDS));
       assertEquals("7", app.getEnvironment().getProperty("limit"));
+    }
+  }
+
+  @Test
+  void anInstanceThatHasOnlyDefaultsIsDownThoughTheClusterAnswers(EmbeddedBalsa balsa)
+      throws Exception {
+    balsa.client().kv().put("config/limit", "7").await();
+    Refusals refusals = new Refusals();
+    try (var app =
+        run(() -> balsa.clientBuilder().interceptors(refusals), "optional:balsa:config/")) {
+      ImportStatus imports = app.getBean(ImportStatus.class);
+      ClusterCheck cluster = ClusterCheck.of(balsa.client(), Map.of());
+      assertEquals(
+          "the configuration has not been read yet: [balsa:config/]",
+          cluster.with(imports).failure().getMessage());
+      refusals.active = false;
+      imports.read().get(60, TimeUnit.SECONDS);
+      assertEquals(Set.of("limit"), app.getBean(App.class).changes.poll());
+      assertNull(cluster.with(imports).failure());
+    }
+  }
+
+  /** A backoff that doubles from 100 ms would need 17 minutes for these attempts. */
+  @Test
+  @Tag("extended")
+  void theAttemptsToReadDoNotBecomeRarer(EmbeddedBalsa balsa) throws Exception {
+    Refusals refusals = new Refusals();
+    try (var app =
+        run(() -> balsa.clientBuilder().interceptors(refusals), "optional:balsa:config/")) {
+      assertTrue(refusals.refused.tryAcquire(30, 2, TimeUnit.MINUTES));
+      assertTrue(app.isActive());
+    }
+  }
+
+  /** Fails reads while it is active. */
+  private static final class Refusals implements ClientInterceptor {
+    final Semaphore refused = new Semaphore(0);
+    volatile boolean active = true;
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      return new CheckedForwardingClientCall<>(next.newCall(method, options)) {
+        @Override
+        protected void checkedStart(Listener<A> listener, Metadata headers) throws StatusException {
+          if (active && method.getFullMethodName().endsWith("/Range")) {
+            refused.release();
+            throw Status.INVALID_ARGUMENT.asException();
+          }
+          delegate().start(listener, headers);
+        }
+      };
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
@@ -50,6 +51,14 @@ public class TestSupportTest {
   @ContextConfiguration(classes = Empty.class)
   static class RequiredImport extends ApplicationCase {}
 
+  @JsonTest(properties = "balsa.namespace=shop/")
+  @ContextConfiguration(classes = Empty.class)
+  @WithBalsa
+  static class SliceWithServer extends ApplicationCase {
+    @Autowired BalsaClient client;
+    @Autowired EmbeddedBalsa balsa;
+  }
+
   @SpringBootTest(classes = LocalInstances.Application.class)
   @WithBalsa(members = 3)
   static class Failover extends ApplicationCase {
@@ -76,6 +85,17 @@ public class TestSupportTest {
       assertEquals(Map.of(), test.app.getBeansOfType(EmbeddedBalsa.class));
       spring.afterTestClass();
     }
+  }
+
+  @Test
+  void aSliceWithAServerHasAClient() throws Exception {
+    SliceWithServer test = new SliceWithServer();
+    TestContextManager spring = new TestContextManager(SliceWithServer.class);
+    spring.prepareTestInstance(test);
+    test.client.kv().put("a", "1").await();
+    assertEquals("1", test.balsa.client().kv().get("shop/a").await().orElseThrow().valueText());
+    spring.afterTestClass();
+    assertTrue(test.client.isClosed());
   }
 
   @Test

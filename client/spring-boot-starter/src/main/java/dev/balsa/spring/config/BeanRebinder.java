@@ -1,9 +1,15 @@
 package dev.balsa.spring.config;
 
 import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
@@ -11,7 +17,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.beans.factory.support.SimpleInstantiationStrategy;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindException;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
+import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -24,17 +32,48 @@ import org.springframework.util.ReflectionUtils;
  *
  * <p>A second instance of the bean is bound and validated first, and only valid changes are copied
  * from it. So a property returns to its default when its key is removed, and an invalid value never
- * reaches the bean.
+ * reaches the bean. Thread-safe.
  */
-record BeanRebinder(
-    ConfigurableApplicationContext context,
-    ConfigurationPropertiesBindingPostProcessor binder,
-    LenientBinding lenient) {
+final class BeanRebinder {
 
   private static final System.Logger LOG = System.getLogger(BeanRebinder.class.getName());
 
+  private final ConfigurableApplicationContext context;
+  private final ConfigurationPropertiesBindingPostProcessor binder;
+  private final LenientBinding lenient;
+
+  // By the name of the bean.
+  private final Map<String, List<String>> rejections = new ConcurrentHashMap<>();
+  private final Map<String, List<String>> pending = new ConcurrentHashMap<>();
+
+  /** The changes so far to each bean that is bound through its constructor. Guarded by this. */
+  private final Map<String, Set<ConfigurationPropertyName>> changes = new HashMap<>();
+
+  /** Why {@code @Value} injections would fail, by their text. */
+  private volatile Map<String, String> failingValues = Map.of();
+
+  BeanRebinder(
+      ConfigurableApplicationContext context,
+      ConfigurationPropertiesBindingPostProcessor binder,
+      LenientBinding lenient) {
+    this.context = context;
+    this.binder = binder;
+    this.lenient = lenient;
+  }
+
+  /** The properties whose current values cannot be bound. */
+  Stream<String> rejected() {
+    return Stream.concat(
+        rejections.values().stream().flatMap(List::stream), failingValues.keySet().stream());
+  }
+
+  /** The changed properties that have no setter. */
+  Stream<String> pendingRestart() {
+    return pending.values().stream().flatMap(List::stream);
+  }
+
   /** Never throws, so that one failing bean does not prevent the update of the others. */
-  void rebind(Set<String> changed) {
+  synchronized void rebind(Set<String> changed) {
     Set<ConfigurationPropertyName> names =
         changed.stream()
             .map(name -> ConfigurationPropertyName.adapt(name, '.'))
@@ -48,25 +87,33 @@ record BeanRebinder(
                 LOG.log(System.Logger.Level.ERROR, name + " cannot be rebound to " + changed, e);
               }
             });
+    checkValues();
+  }
+
+  private void checkValues() {
+    Map<String, String> before = failingValues;
+    failingValues = new ValueCheck(context.getBeanFactory()).failures();
+    failingValues.forEach(
+        (value, reason) -> {
+          if (!reason.equals(before.get(value))) {
+            LOG.log(
+                System.Logger.Level.ERROR,
+                "the next start will fail on @Value " + value + ": " + reason);
+          }
+        });
   }
 
   private void rebind(
       String name, ConfigurationPropertiesBean bean, Set<ConfigurationPropertyName> names) {
     ConfigurationPropertyName root = ConfigurationPropertyName.of(bean.getAnnotation().prefix());
-    if (names.stream().noneMatch(root::isAncestorOf) || isImmutable(bean)) {
+    if (names.stream().noneMatch(root::isAncestorOf)) {
       return;
     }
-    Object live = bean.getInstance();
-    Object second = secondInstance(name, live);
-    Object bound = second == null ? live : second;
     RejectedProperties rejected =
-        lenient.during(
-            () -> {
-              Object unused = binder.postProcessBeforeInitialization(bound, name);
-            });
-    if (second != null) {
-      new ChangedProperties(names, rejected).copy(second, live, root);
-    }
+        bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
+            ? rebindByConstructor(name, bean.getInstance(), root, names)
+            : rebindBySetters(name, bean.getInstance(), root, names);
+    rejections.put(name, rejected.names(root));
     rejected
         .reasons()
         .forEach(
@@ -76,8 +123,63 @@ record BeanRebinder(
                     "failed to rebind bean " + name + "; keeping its previous value of " + reason));
   }
 
-  private static boolean isImmutable(ConfigurationPropertiesBean bean) {
-    return bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT;
+  private RejectedProperties rebindBySetters(
+      String name,
+      Object live,
+      ConfigurationPropertyName root,
+      Set<ConfigurationPropertyName> names) {
+    Object second = secondInstance(name, live);
+    Object bound = second == null ? live : second;
+    RejectedProperties rejected = new RejectedProperties();
+    Object unused =
+        lenient.during(rejected, () -> binder.postProcessBeforeInitialization(bound, name));
+    if (second != null) {
+      new ChangedProperties(names, rejected).copy(second, live, root);
+    }
+    return rejected;
+  }
+
+  /**
+   * A record is only checked. A Kotlin data class may also have setters, which get the changes when
+   * all values are valid: the constructor takes all of them or none.
+   */
+  private RejectedProperties rebindByConstructor(
+      String name,
+      Object live,
+      ConfigurationPropertyName root,
+      Set<ConfigurationPropertyName> names) {
+    Set<ConfigurationPropertyName> all = changes.computeIfAbsent(name, any -> new HashSet<>());
+    names.stream().filter(root::isAncestorOf).forEach(all::add);
+    RejectedProperties rejected = new RejectedProperties();
+    Object second;
+    try {
+      Class<?> type = ClassUtils.getUserClass(live);
+      second =
+          lenient.during(
+              rejected, () -> ConstructorBound.from(context.getBeanFactory(), name, type));
+    } catch (ConfigurationPropertiesBindException e) { // the constructor rejects the defaults, too
+      if (rejected.reasons().isEmpty()) {
+        rejected.add(root, null, e.getMostSpecificCause());
+      }
+      return rejected;
+    }
+    if (rejected.reasons().isEmpty()) {
+      List<ConfigurationPropertyName> constant =
+          new ChangedProperties(all, rejected).copyWritable(second, live, root);
+      List<String> later =
+          second.equals(live) ? List.of() : constant.stream().map(Object::toString).toList();
+      pending.put(name, later);
+      if (!later.isEmpty()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "bean "
+                + name
+                + " has no setter for "
+                + later
+                + "; it takes the change at the next start");
+      }
+    }
+    return rejected;
   }
 
   /**

@@ -1,8 +1,10 @@
 package dev.balsa.spring.config;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
@@ -15,22 +17,39 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 record ChangedProperties(Set<ConfigurationPropertyName> names, RejectedProperties rejected) {
 
   void copy(Object from, Object to, ConfigurationPropertyName root) {
-    BeanProperty.of(to)
-        .forEach(
-            property -> {
-              ConfigurationPropertyName name = property.under(root);
-              if (isChanged(name) || isChanged(asVariable(name))) {
-                try {
-                  copy(from, to, name, property);
-                } catch (RuntimeException e) { // a setter that checks its argument
-                  rejected.add(name, null, e);
-                }
-              }
-            });
+    BeanProperty.of(to).forEach(property -> copyIfChanged(from, to, root, property));
   }
 
-  private boolean isChanged(ConfigurationPropertyName name) {
-    return names.stream().anyMatch(each -> each.equals(name) || name.isAncestorOf(each));
+  /**
+   * Copies only the properties with a setter, because the others of a bean that is bound through
+   * its constructor are meant to be constant. Returns the changed properties that have none.
+   */
+  List<ConfigurationPropertyName> copyWritable(
+      Object from, Object to, ConfigurationPropertyName root) {
+    List<BeanProperty> writable = BeanProperty.of(to).filter(BeanProperty::isWritable).toList();
+    writable.forEach(property -> copyIfChanged(from, to, root, property));
+    return names.stream()
+        .filter(root::isAncestorOf)
+        .filter(name -> writable.stream().noneMatch(each -> covers(each.under(root), name)))
+        .toList();
+  }
+
+  private void copyIfChanged(
+      Object from, Object to, ConfigurationPropertyName root, BeanProperty property) {
+    ConfigurationPropertyName name = property.under(root);
+    if (names.stream().anyMatch(each -> covers(name, each))) {
+      try {
+        copy(from, to, name, property);
+      } catch (RuntimeException e) { // a setter that checks its argument
+        rejected.add(name, null, e);
+      }
+    }
+  }
+
+  private static boolean covers(
+      ConfigurationPropertyName property, ConfigurationPropertyName changed) {
+    return Stream.of(property, asVariable(property))
+        .anyMatch(name -> name.equals(changed) || name.isAncestorOf(changed));
   }
 
   /** Environment variables have an underscore where the property has a dot or a dash. */

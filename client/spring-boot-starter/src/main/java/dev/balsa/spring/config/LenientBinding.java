@@ -1,5 +1,6 @@
 package dev.balsa.spring.config;
 
+import java.util.function.Supplier;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
@@ -26,16 +27,14 @@ final class LenientBinding implements ConfigurationPropertiesBindHandlerAdvisor 
   @SuppressWarnings("ThreadLocalUsage")
   private final ThreadLocal<RejectedProperties> current = new ThreadLocal<>();
 
-  /** Binds leniently, and returns the rejected properties. */
-  RejectedProperties during(Runnable binding) {
-    RejectedProperties rejected = new RejectedProperties();
+  /** Binds leniently, and collects the rejected properties. */
+  <T> T during(RejectedProperties rejected, Supplier<T> binding) {
     current.set(rejected);
     try {
-      binding.run();
+      return binding.get();
     } finally {
       current.remove();
     }
-    return rejected;
   }
 
   @Override

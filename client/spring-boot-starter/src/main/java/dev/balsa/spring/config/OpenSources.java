@@ -49,6 +49,10 @@ final class OpenSources {
     sources.add(source);
   }
 
+  List<StorePropertySource> all() {
+    return List.copyOf(sources);
+  }
+
   void close() {
     sources.forEach(StorePropertySource::close);
     sources.clear();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -45,8 +46,21 @@ record Properties(
 
   private static final System.Logger LOG = System.getLogger(Properties.class.getName());
 
-  /** Content of a key, parsed when the key was last modified. */
-  record StoredFile(KeyValue source, List<Document> documents) {}
+  /**
+   * Content of a key, parsed when the key was last modified.
+   *
+   * @param malformed whether the documents are those of an earlier value
+   */
+  record StoredFile(KeyValue source, List<Document> documents, boolean malformed) {}
+
+  /** Thrown at the start of an application if a key contains a malformed file. */
+  static final class MalformedFileException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    MalformedFileException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
 
   /**
    * A document of a file. Later documents override earlier ones.
@@ -124,6 +138,13 @@ record Properties(
     return content;
   }
 
+  /** The keys of files that could not be parsed. */
+  Stream<String> malformedKeys() {
+    return files.values().stream()
+        .filter(StoredFile::malformed)
+        .map(file -> file.source().keyText());
+  }
+
   /** The names of properties that were added, changed or removed in a later version. */
   Set<String> differences(Properties later) {
     Set<String> found = new HashSet<>(values.keySet());
@@ -145,7 +166,7 @@ record Properties(
       return before;
     }
     try {
-      return new StoredFile(kv, parse(loader, kv));
+      return new StoredFile(kv, parse(loader, kv), false);
     } catch (IOException | RuntimeException e) {
       String reason =
           "cannot parse the value of key "
@@ -153,10 +174,10 @@ record Properties(
               + " as a configuration file: "
               + e.getMessage();
       if (strict) {
-        throw new IllegalArgumentException(reason, e);
+        throw new MalformedFileException(reason, e);
       }
       LOG.log(System.Logger.Level.ERROR, "keeping the previous properties: " + reason);
-      return new StoredFile(kv, before == null ? List.of() : before.documents());
+      return new StoredFile(kv, before == null ? List.of() : before.documents(), true);
     }
   }
 

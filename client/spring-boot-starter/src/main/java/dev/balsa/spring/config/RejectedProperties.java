@@ -24,9 +24,16 @@ final class RejectedProperties {
     }
   }
 
-  /** Adds a reason that does not concern a single property. */
+  /** Adds a reason that does not keep any property from changing. */
   void add(String reason) {
     reasons.add(reason);
+  }
+
+  /** The rejected properties, or the bean's prefix if no reason concerns a single one. */
+  List<String> names(ConfigurationPropertyName root) {
+    return names.isEmpty() && !reasons.isEmpty()
+        ? List.of(root.toString())
+        : names.stream().map(ConfigurationPropertyName::toString).toList();
   }
 
   /** Whether this property, one below it, or one above it was rejected. */

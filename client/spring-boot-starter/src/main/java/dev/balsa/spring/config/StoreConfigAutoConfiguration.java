@@ -1,12 +1,20 @@
 package dev.balsa.spring.config;
 
+import dev.balsa.spring.ImportStatus;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.PropertySource;
 
 /** Applies changes of the imported configuration to the running application. */
@@ -27,20 +35,62 @@ public class StoreConfigAutoConfiguration {
     return new Follower(context, new BeanRebinder(context, binder, lenient));
   }
 
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class Metered {
+
+    @Bean
+    MeterBinder balsaConfigurationMetrics(Follower follower) {
+      return registry ->
+          Gauge.builder("balsa.config.rejected", follower, imports -> imports.rejected().size())
+              .description("Stored properties whose values would fail the next start.")
+              .register(registry);
+    }
+  }
+
   /** Rebinds beans after changes, and publishes the event. */
   record Follower(ConfigurableApplicationContext context, BeanRebinder beans)
-      implements SmartInitializingSingleton, DisposableBean {
+      implements ImportStatus, SmartInitializingSingleton, DisposableBean {
 
     private static final System.Logger LOG = System.getLogger(Follower.class.getName());
 
     @Override
     public void afterSingletonsInstantiated() {
       OpenSources.in(context.getEnvironment()).ifPresent(open -> open.started(this::changed));
-      for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
-        if (source instanceof StorePropertySource store) {
-          store.follow(this::changed);
-        }
-      }
+      sources().forEach(store -> store.follow(this::changed));
+    }
+
+    private Stream<StorePropertySource> sources() {
+      return context.getEnvironment().getPropertySources().stream()
+          .filter(StorePropertySource.class::isInstance)
+          .map(StorePropertySource.class::cast);
+    }
+
+    @Override
+    public List<String> unread() {
+      return sources()
+          .filter(store -> !store.read().isDone())
+          .map(PropertySource::getName)
+          .toList();
+    }
+
+    @Override
+    public CompletableFuture<?> read() {
+      return CompletableFuture.allOf(
+          sources().map(StorePropertySource::read).toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Override
+    public List<String> rejected() {
+      return Stream.concat(beans.rejected(), sources().flatMap(StorePropertySource::malformedKeys))
+          .distinct()
+          .sorted()
+          .toList();
+    }
+
+    @Override
+    public List<String> pendingRestart() {
+      return beans.pendingRestart().distinct().sorted().toList();
     }
 
     private void changed(Set<String> stored) {
@@ -69,11 +119,7 @@ public class StoreConfigAutoConfiguration {
 
     @Override
     public void destroy() {
-      for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
-        if (source instanceof StorePropertySource store) {
-          store.close();
-        }
-      }
+      sources().forEach(StorePropertySource::close);
     }
   }
 }

@@ -5,7 +5,6 @@ import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.recipes.KeyRangeCache;
-import dev.balsa.spring.ClientFactory;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,9 +28,7 @@ final class StoreLoader implements ConfigDataLoader<StoreResource> {
   }
 
   private static StorePropertySource read(StoreResource resource) {
-    BalsaClient client =
-        ClientFactory.settings(resource.connection.client(), resource.cluster, resource.bundles)
-            .build();
+    BalsaClient client = resource.connect();
     KeyRangeCache cache = KeyRangeCache.follow(client, KeyRange.prefix(resource.prefix));
     try {
       // A request reports why it fails, while the cache would keep retrying.

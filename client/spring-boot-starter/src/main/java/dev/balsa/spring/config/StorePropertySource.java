@@ -1,13 +1,17 @@
 package dev.balsa.spring.config;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Get;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.recipes.KeyRangeCache;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -17,10 +21,15 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
     implements OriginLookup<String>, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(StorePropertySource.class.getName());
-  private static final long INITIAL_BACKOFF_MILLIS = 100;
-  private static final long MAX_BACKOFF_MILLIS = 60_000;
+  private static final long RETRY_MILLIS = 500;
 
+  private final StoreResource resource;
   private final String prefix;
+
+  /** The revision that the application's start has seen; 0 for none. */
+  private final long firstRevision;
+
+  private final CompletableFuture<Void> read = new CompletableFuture<>();
   private volatile Properties current;
 
   /** Held while the listener is called, so that it receives changes in order. */
@@ -34,7 +43,9 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
   /** Null until the store has been read. */
   private KeyRangeCache cache;
 
-  private long backoffMillis = INITIAL_BACKOFF_MILLIS;
+  /** Why the store cannot be read; null while it can. */
+  private Throwable outage;
+
   private boolean closed;
 
   /** After a restore, the same revision may have other content. Guarded by telling. */
@@ -47,9 +58,13 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    */
   StorePropertySource(StoreResource resource, BalsaClient client, KeyRangeCache cache) {
     super(resource.toString(), client);
-    resource.open.add(this);
+    this.resource = resource;
     this.prefix = resource.prefix;
-    this.current = Properties.load(prefix, cache.revision(), cache.snapshot(), resource.profiles);
+    this.firstRevision = cache.revision();
+    this.current = Properties.load(prefix, 0, new TreeMap<>(), resource.profiles);
+    this.cache = cache;
+    resource.open.add(this); // so that it is closed if the next line throws
+    this.current = Properties.load(prefix, firstRevision, cache.snapshot(), resource.profiles);
     this.lastNotified = current;
     follow(cache);
     resource.profiles.whenKnown(this::select);
@@ -62,8 +77,10 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    */
   StorePropertySource(StoreResource resource, BalsaClient client, Throwable failure) {
     super(resource.toString(), client);
-    resource.open.add(this);
+    this.resource = resource;
     this.prefix = resource.prefix;
+    this.firstRevision = 0;
+    resource.open.add(this);
     this.current = Properties.load(prefix, 0, new TreeMap<>(), resource.profiles);
     this.lastNotified = current;
     resource.profiles.whenKnown(this::select);
@@ -95,7 +112,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
         return;
       }
       cache = next;
-      backoffMillis = INITIAL_BACKOFF_MILLIS;
+      outage = null;
     }
     next.ended()
         .whenComplete(
@@ -106,6 +123,7 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
             });
     next.listen((key, before, after) -> refresh(next));
     refresh(next); // needed for a range that has become empty, for which the listener is not called
+    read.complete(null);
   }
 
   /**
@@ -113,43 +131,52 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
    * application runs.
    */
   private void rewatch(Throwable failure) {
-    long backoff;
+    boolean news;
     synchronized (this) {
       if (closed) {
         return;
       }
-      backoff = backoffMillis;
-      backoffMillis = Math.min(2 * backoff, MAX_BACKOFF_MILLIS);
+      news = outage == null && read.isDone();
+      outage = failure;
     }
-    LOG.log(
-        System.Logger.Level.WARNING,
-        "failed to reload the configuration from "
-            + name
-            + "; keeping the current values and retrying in "
-            + backoff
-            + " ms: "
-            + failure);
-    CompletableFuture.delayedExecutor(backoff, TimeUnit.MILLISECONDS).execute(this::reload);
+    if (news) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "failed to reload the configuration from "
+              + name
+              + "; keeping the current values and retrying: "
+              + failure);
+    }
+    // No backoff: the application has outdated values for as long as this waits.
+    CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(this::reload);
   }
 
+  /** Begins with a request, because each cache that cannot load would log that. */
   private void reload() {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-    }
-    KeyRangeCache next = KeyRangeCache.follow(source, KeyRange.prefix(prefix));
     var unused =
-        next.ready()
+        source
+            .kv()
+            .get(Get.key(prefix).countOnly())
+            .thenCompose(answered -> loadCache())
             .whenComplete(
-                (loaded, failure) -> {
+                (next, failure) -> {
                   if (failure == null) {
                     follow(next);
                   } else {
-                    next.close();
-                    rewatch(failure);
+                    rewatch(Objects.requireNonNullElse(failure.getCause(), failure));
                   }
                 });
+  }
+
+  private CompletionStage<KeyRangeCache> loadCache() {
+    KeyRangeCache next = KeyRangeCache.follow(source, KeyRange.prefix(prefix));
+    return next.ready()
+        .whenComplete(
+            (loaded, failure) -> {
+              if (failure != null) {
+                next.close();
+              }
+            });
   }
 
   private void refresh(KeyRangeCache from) {
@@ -186,6 +213,30 @@ final class StorePropertySource extends EnumerablePropertySource<BalsaClient>
       listener = changed;
       notifyListener();
     }
+    synchronized (this) {
+      if (outage != null && !read.isDone()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "using defaults until " + name + " can be read: " + outage);
+      }
+    }
+  }
+
+  StoreResource resource() {
+    return resource;
+  }
+
+  long firstRevision() {
+    return firstRevision;
+  }
+
+  /** Completes when the store has been read for the first time, and the listener has been told. */
+  CompletableFuture<Void> read() {
+    return read;
+  }
+
+  Stream<String> malformedKeys() {
+    return current.malformedKeys();
   }
 
   /** Whether this source is open and has the keys with this prefix. */

@@ -1,7 +1,9 @@
 package dev.balsa.spring.config;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.spring.BalsaConnectionDetails;
 import dev.balsa.spring.BalsaProperties;
+import dev.balsa.spring.ClientFactory;
 import java.util.Objects;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
@@ -36,6 +38,11 @@ final class StoreResource extends ConfigDataResource {
     this.bundles = bundles;
     this.profiles = profiles;
     this.open = open;
+  }
+
+  /** Returns a new client, which the caller closes. */
+  BalsaClient connect() {
+    return ClientFactory.settings(connection.client(), cluster, bundles).build();
   }
 
   @Override

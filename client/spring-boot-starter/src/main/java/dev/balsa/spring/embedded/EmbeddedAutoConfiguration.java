@@ -12,6 +12,7 @@ import java.util.List;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -109,7 +110,9 @@ public class EmbeddedAutoConfiguration {
         EmbeddedBalsa balsa,
         BalsaProperties properties,
         ObjectProvider<SslBundles> bundles,
+        ObjectProvider<EndpointAccessResolver> access,
         Environment environment) {
+      access.ifUnique(resolver -> OpenCommands.warn(resolver, Binder.get(environment)));
       BalsaClient.Builder client =
           ClientFactory.settings(balsa.clientBuilder(), properties, bundles.getIfAvailable());
       return new ClusterEndpoint(

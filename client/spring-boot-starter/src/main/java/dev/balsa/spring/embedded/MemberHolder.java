@@ -2,9 +2,16 @@ package dev.balsa.spring.embedded;
 
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.spring.BalsaConnectionDetails;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -48,6 +55,54 @@ public final class MemberHolder implements AutoCloseable {
     return Optional.of(() -> (required ? member.ready().join() : member).clientBuilder());
   }
 
+  /** Returns the holder of an application whose member has started for an import. */
+  public static Optional<MemberHolder> ofImports(ConfigurableEnvironment environment) {
+    return DefaultProperties.get(environment, PROPERTY, MemberHolder.class)
+        .filter(MemberHolder::servesImports);
+  }
+
+  private synchronized boolean servesImports() {
+    return !closed && balsa != null && earlyLog.isPresent() && !EmbeddedProperties.isTrainingRun();
+  }
+
+  /**
+   * Logs an error, and lets the member run without its application until something has happened,
+   * the start timeout has passed, or this thread is interrupted.
+   */
+  public void runUntil(CompletableFuture<?> event, String error) {
+    Duration limit;
+    synchronized (this) {
+      earlyLog.orElseThrow().printWarnings();
+      earlyLog.orElseThrow().log(System.Logger.Level.ERROR, error);
+      limit =
+          Objects.requireNonNullElse(startedWith.startTimeout(), ChronoUnit.FOREVER.getDuration());
+    }
+    // Spring Boot's own hook skips a context that has failed.
+    Thread stopper = new Thread(this::close, "balsa-shutdown");
+    CountDownLatch happened = new CountDownLatch(1);
+    var unused = event.whenComplete((result, failure) -> happened.countDown());
+    try {
+      Runtime.getRuntime().addShutdownHook(stopper);
+      try {
+        boolean inTime = happened.await(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+        earlyLog
+            .orElseThrow()
+            .log(
+                System.Logger.Level.INFO,
+                inTime
+                    ? "the configuration has changed; stopping the member"
+                    : "the start timeout has passed; stopping the member");
+      } finally {
+        Runtime.getRuntime().removeShutdownHook(stopper);
+      }
+    } catch (InterruptedException e) {
+      close();
+      Thread.currentThread().interrupt();
+    } catch (IllegalStateException shuttingDown) {
+      close();
+    }
+  }
+
   /** Whether the application has a member, which this test of one of its slices must not start. */
   public static boolean isLeftOut(Binder binder) {
     return binder.bind(SLICE_PROPERTY, Boolean.class).orElse(false)
@@ -80,7 +135,7 @@ public final class MemberHolder implements AutoCloseable {
     if (balsa == null) {
       requireServer();
       if (forImport && !loggingReady) {
-        earlyLog = Optional.of(new EarlyLog());
+        earlyLog = Optional.of(EarlyLog.start());
       }
       balsa = start(binder, forImport);
       startedWith = properties;
@@ -110,9 +165,14 @@ public final class MemberHolder implements AutoCloseable {
         earlyLog);
   }
 
-  /** Completes when the member has started; at once if the application has none. */
-  synchronized CompletableFuture<?> ready() {
-    return balsa == null ? CompletableFuture.completedFuture(null) : balsa.ready();
+  /**
+   * Completes when the member has started and then something else has happened; at once if the
+   * application has no member.
+   */
+  synchronized CompletableFuture<?> ready(Supplier<CompletableFuture<?>> next) {
+    return balsa == null
+        ? CompletableFuture.completedFuture(null)
+        : balsa.ready().thenCompose(started -> next.get());
   }
 
   synchronized boolean isClosed() {
@@ -125,5 +185,6 @@ public final class MemberHolder implements AutoCloseable {
     if (balsa != null) {
       balsa.close();
     }
+    earlyLog.ifPresent(EarlyLog::printWarnings);
   }
 }

@@ -43,14 +43,28 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
         && !beans.containsSingleton(BEAN)) {
       beans.registerSingleton(BEAN, new HolderBean(holder));
       if (!borrowed) {
-        beans.registerDisposableBean(BEAN, holder::close); // the first is destroyed last
+        closeAfterAllBeans(prepared.getApplicationContext(), beans, holder);
       }
     } else if (event instanceof ApplicationReadyEvent ready
         && owns(ready.getApplicationContext())) {
-      new ReadyPublisher(ready.getApplicationContext()).publishAfter(holder.ready());
+      new ReadyPublisher(ready.getApplicationContext()).publishAfter(holder);
     } else if (event instanceof ApplicationFailedEvent && holder != null && !borrowed) {
       holder.close();
     }
+  }
+
+  /** A failed refresh also destroys the beans; the member then runs until the failure's event. */
+  private static void closeAfterAllBeans(
+      ConfigurableApplicationContext context,
+      DefaultSingletonBeanRegistry beans,
+      MemberHolder member) {
+    beans.registerDisposableBean( // the first is destroyed last
+        BEAN,
+        () -> {
+          if (context.isClosed()) {
+            member.close();
+          }
+        });
   }
 
   /** The events of child applications also reach this listener. */
@@ -60,10 +74,13 @@ final class MemberLifetime implements ApplicationListener<SpringApplicationEvent
         && new HolderBean(holder).equals(context.getBeanFactory().getSingleton(BEAN));
   }
 
-  /** Before Spring Boot's listener that reads the configuration. */
+  /**
+   * Before Spring Boot's listener that reads the configuration, and after the one that may need the
+   * member when the start has failed.
+   */
   @Override
   public int getOrder() {
-    return HIGHEST_PRECEDENCE;
+    return HIGHEST_PRECEDENCE + 1;
   }
 
   /**

@@ -1,7 +1,9 @@
 package dev.balsa.spring.embedded;
 
 import dev.balsa.spring.BalsaReady;
+import dev.balsa.spring.ImportStatus;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -14,7 +16,16 @@ record ReadyPublisher(ConfigurableApplicationContext context) {
 
   private static final System.Logger LOG = System.getLogger(ReadyPublisher.class.getName());
 
-  void publishAfter(CompletableFuture<?> memberStart) {
+  /** An optional import may never become readable, for example without a permission. */
+  private static final long IMPORT_TIMEOUT_SECONDS = 10;
+
+  void publishAfter(MemberHolder member) {
+    ImportStatus imports = context.getBeanProvider(ImportStatus.class).getIfUnique();
+    CompletableFuture<?> read =
+        imports == null ? CompletableFuture.completedFuture(null) : imports.read();
+    CompletableFuture<?> memberStart =
+        member.ready(
+            () -> read.copy().completeOnTimeout(null, IMPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     if (memberStart.isDone() && !memberStart.isCompletedExceptionally()) {
       context.publishEvent(new BalsaReady());
       return;
@@ -22,7 +33,7 @@ record ReadyPublisher(ConfigurableApplicationContext context) {
     // Created here, so that listeners have the application's context class loader.
     Thread publisher = new Thread(() -> publishLate(memberStart), "balsa-ready");
     publisher.setDaemon(true);
-    var unused = memberStart.whenComplete((member, failure) -> publisher.start());
+    var unused = memberStart.whenComplete((started, failure) -> publisher.start());
   }
 
   private void publishLate(CompletableFuture<?> memberStart) {

@@ -1,11 +1,18 @@
 package dev.balsa.spring.test;
 
+import dev.balsa.client.BalsaClient;
 import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.embedded.Faults;
 import dev.balsa.spring.BalsaConnectionDetails;
+import dev.balsa.spring.BalsaProperties;
+import dev.balsa.spring.ClientFactory;
 import java.util.List;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -50,6 +57,35 @@ final class BalsaContextCustomizerFactory implements ContextCustomizerFactory {
       RootBeanDefinition faults = new RootBeanDefinition(Faults.class, balsa::faults);
       faults.setLazyInit(true);
       beans.registerBeanDefinition(FaultRepairListener.BEAN, faults);
+      beans.registerBeanDefinition(
+          "embeddedBalsaClientRegistrar",
+          new RootBeanDefinition(ClientRegistrar.class, () -> new ClientRegistrar(context, balsa)));
+    }
+  }
+
+  /**
+   * Gives a slice such as {@code @WebMvcTest}, which has no auto-configuration, a client. As a bean
+   * without an order, it runs after the configuration classes have been read.
+   */
+  private record ClientRegistrar(ConfigurableApplicationContext context, EmbeddedBalsa balsa)
+      implements BeanDefinitionRegistryPostProcessor {
+
+    @Override
+    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+      if (context.getBeanFactory().getBeanNamesForType(BalsaClient.class, true, false).length
+          == 0) {
+        RootBeanDefinition client = new RootBeanDefinition(BalsaClient.class, this::connect);
+        client.setLazyInit(true);
+        registry.registerBeanDefinition("balsaClient", client);
+      }
+    }
+
+    private BalsaClient connect() {
+      return ClientFactory.settings(
+              balsa.clientBuilder(),
+              Binder.get(context.getEnvironment()).bindOrCreate("balsa", BalsaProperties.class),
+              context.getBeanProvider(SslBundles.class).getIfAvailable())
+          .build();
     }
   }
 }

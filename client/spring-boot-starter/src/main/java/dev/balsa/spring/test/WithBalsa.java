@@ -21,7 +21,7 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>A test can also inject the {@code EmbeddedBalsa} and its {@code Faults}, which are then
- * repaired after each test.
+ * repaired after each test. A slice such as {@code @WebMvcTest} gets the client, too.
  */
 @Documented
 @Inherited

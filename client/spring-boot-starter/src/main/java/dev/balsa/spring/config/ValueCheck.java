@@ -1,0 +1,67 @@
+package dev.balsa.spring.config;
+
+import java.lang.reflect.Executable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Finds the {@code @Value} injections that would fail with the current properties. They keep their
+ * initial values, so nothing else would show an invalid one before the next start.
+ */
+record ValueCheck(ConfigurableListableBeanFactory factory) {
+
+  /** Returns the reason for each failure, by the text of the annotation. */
+  Map<String, String> failures() {
+    Map<String, String> failures = new TreeMap<>();
+    for (String bean : factory.getBeanDefinitionNames()) {
+      for (DependencyDescriptor point : injectionPoints(bean)) {
+        Value value = point.getAnnotation(Value.class);
+        if (value != null && !value.value().contains("#{")) { // expressions may have side effects
+          try {
+            Object unused = factory.resolveDependency(point, bean);
+          } catch (BeansException | IllegalArgumentException e) {
+            failures.put(value.value(), NestedExceptionUtils.getMostSpecificCause(e).toString());
+          }
+        }
+      }
+    }
+    return failures;
+  }
+
+  private List<DependencyDescriptor> injectionPoints(String bean) {
+    List<DependencyDescriptor> points = new ArrayList<>();
+    Object instance = factory.getSingleton(bean);
+    if (instance == null) {
+      return points;
+    }
+    if (factory.getMergedBeanDefinition(bean) instanceof RootBeanDefinition definition
+        && definition.getResolvedFactoryMethod() != null) {
+      addParameters(definition.getResolvedFactoryMethod(), points);
+    }
+    Class<?> type = ClassUtils.getUserClass(instance);
+    ReflectionUtils.doWithFields(
+        type,
+        field -> points.add(new DependencyDescriptor(field, true)),
+        field -> field.isAnnotationPresent(Value.class));
+    Arrays.stream(type.getDeclaredConstructors()).forEach(each -> addParameters(each, points));
+    return points;
+  }
+
+  private static void addParameters(Executable method, List<DependencyDescriptor> points) {
+    for (int i = 0; i < method.getParameterCount(); i++) {
+      points.add(new DependencyDescriptor(MethodParameter.forExecutable(method, i), true));
+    }
+  }
+}
