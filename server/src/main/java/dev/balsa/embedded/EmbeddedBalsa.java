@@ -56,7 +56,8 @@ import java.util.function.Consumer;
  * <p>Members that have a directory, join or observe load RocksDB. Its native library and its few
  * background threads stay until the JVM ends, once for each class loader that loads it. If you
  * redeploy an application in a running JVM, put {@code rocksdbjni} on the container's shared class
- * path.
+ * path. If the JVM's own class path has {@code grpc-netty-shaded}, do not give applications a
+ * second copy: unloading it breaks the native methods of the first.
  */
 public final class EmbeddedBalsa implements AutoCloseable {
 

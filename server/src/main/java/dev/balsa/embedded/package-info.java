@@ -30,6 +30,10 @@
  *
  * <p>A simulated crash stops the log and the store at the same moment, while no work is in
  * progress. The next start finds what had been synced by then.
+ *
+ * <p>Gets of up to 16 current keys that are {@code serializable()} or have a {@code maxStaleness}
+ * run on the calling thread, and may read the disk. The console and the JSON gateway of a member
+ * that joins are off unless you set the flag {@code balsa-console}.
  */
 @NullMarked
 package dev.balsa.embedded;

@@ -26,7 +26,10 @@ import org.springframework.util.StringUtils;
 
 /**
  * Auto-configuration of the client, leader election, health and observability. Beans that the
- * application defines take precedence.
+ * application defines take precedence; the health indicator covers its primary client, or else all
+ * of them. At shutdown, clients close after all beans that they do not need themselves, so a task
+ * keeps its locks while its scheduler waits for it. If the bundle of {@code balsa.ssl.bundle} has
+ * {@code reload-on-update}, new connections use the new files.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(BalsaProperties.class)

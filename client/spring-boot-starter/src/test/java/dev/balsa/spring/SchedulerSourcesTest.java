@@ -53,7 +53,7 @@ class SchedulerSourcesTest {
             "EmbeddedBalsa balsa; BalsaClient client; System.Logger log; String name; String id;"
                 + " Duration ttl; LeaderWork.Work work; KeyRange range; Txn txn;"
                 + " java.util.function.Function<Stm.Tx, String> function;");
-    examples.addColumn(PAGE, "If you know Curator, Hazelcast or Redisson", 3);
+    examples.addColumn(PAGE, "If you know Curator, Hazelcast, Redisson or Quartz", 3);
     assertEquals(8, examples.size());
     assertEquals("", examples.mistakes());
 

@@ -100,6 +100,7 @@ final class ApplicationSite implements AutoCloseable {
             key.endsWith(".port") ? port(machine, "127.0.0.1:" + value) : machine.translate(value));
     // All machines share one address here.
     own.put("server.address", "127.0.0.1");
+    own.put("management.server.address", "127.0.0.1");
     own.put("server.port", port(machine, "127.0.0.1:8080"));
     own.put("balsa.embedded.port", port(machine, "10.0.0." + number + ":2380"));
     Path etc = Files.createDirectories(machine.root().resolve("etc/orders"));
@@ -140,6 +141,11 @@ final class ApplicationSite implements AutoCloseable {
       running.remove(machine).destroyForcibly().onExit().join();
       Scratch.delete(site.machine(machine).root().resolve("var/lib/orders"));
     }
+  }
+
+  /** Waits until the log of an instance's latest start contains these words. */
+  void awaitLog(int machine, String words) throws Exception {
+    eventually(machine, "grep -q '" + words + "' log");
   }
 
   private String logs() throws IOException {

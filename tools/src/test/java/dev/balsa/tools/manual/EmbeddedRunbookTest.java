@@ -77,6 +77,32 @@ class EmbeddedRunbookTest {
   }
 
   @Test
+  void theScrapedPortTakesNoCommandAndTheClusterSurvivesARollingRestartAndATypo() throws Exception {
+    String post = "curl -s -o /dev/null -w '%{http_code}' -X POST 127.0.0.1:8081/actuator/balsa/";
+    assertEquals("404", site.eventually(1, post + "voters/1"));
+    for (int machine = 1; machine <= 3; machine++) {
+      site.set(machine, "spring.config.import", "balsa:config/");
+      site.set(machine, "server.tomcat.threads.max", "${orders.limit:200}");
+    }
+    site.follow("Rolling restart");
+    assertOrder(2, 2);
+
+    site.eventually(
+        1, "balsactl --endpoints unix:///var/lib/orders/balsa.sock put config/orders/limit 5O0");
+    site.eventually(
+        3,
+        "curl -sf 127.0.0.1:8081/actuator/health | grep 'rejectedProperties.*server.tomcat.threads.max'");
+    for (int machine = 1; machine <= 3; machine++) {
+      site.restart(machine);
+    }
+    for (int machine = 1; machine <= 3; machine++) {
+      site.awaitLog(machine, "cannot start with its configuration");
+    }
+    site.follow("Correct a stored value");
+    assertOrder(3, 3);
+  }
+
+  @Test
   void theClusterOutgrowsItsQuotaAndScalesUpAndDown() throws Exception {
     site.set(1, "balsa.embedded.flags.quota-backend-bytes", "1");
     site.restart(1);

@@ -15,7 +15,8 @@ final class LoopbackAddresses {
   private static final Pattern ADDRESS =
       Pattern.compile("\\b(localhost|\\d+\\.\\d+\\.\\d+\\.\\d+)(:\\d+)?");
   private static final Pattern OTHER_HOST =
-      Pattern.compile("(://|--endpoints[ =]|--from-server[ =])(?!https?://|127\\.0\\.0\\.1:)");
+      Pattern.compile(
+          "((?<!unix)://|--endpoints[ =]|--from-server[ =])(?!https?://|unix:///var/|127\\.0\\.0\\.1:)");
 
   private final Map<String, Integer> ports = new HashMap<>();
 

@@ -27,7 +27,8 @@ final class Machine implements AutoCloseable {
 
   private static final Path BALSA = Page.ROOT.resolve("server/bin/balsa");
   private static final Path PACKAGED_SETTINGS = Page.ROOT.resolve("tools/deploy/balsa.yaml");
-  private static final Pattern PATH = Pattern.compile("(?<![\\w/])/(var|etc|backups)\\b");
+  private static final Pattern PATH =
+      Pattern.compile("(?:(?<=unix://)|(?<![\\w/]))/(var|etc|backups)\\b");
 
   private final int number;
   private final Path root;

@@ -4,12 +4,23 @@
  * orders.limit}.
  *
  * <p>Each {@code /} in a key becomes a {@code .} in the property name. A key that ends with {@code
- * .yaml}, {@code .yml} or {@code .properties} contains many properties. {@code optional:balsa:…}
- * lets the application start without them when the cluster does not answer. The connection settings
- * under {@code balsa} must be in configuration that is read earlier.
+ * .yaml}, {@code .yml} or {@code .properties} contains many properties, and {@code
+ * spring.config.activate.on-profile} selects its documents. {@code optional:balsa:…} lets the
+ * application start without them when the cluster does not answer, and get them later; with {@code
+ * spring.config.on-not-found: ignore} instead, it gets them only after a restart.
+ *
+ * <p>The import has its own client, created before any bean. So the settings under {@code balsa}
+ * must be in configuration that is read earlier, and a {@code balsa.ssl.bundle} must be defined by
+ * properties. A refresh of Spring Cloud keeps that client and the member.
  *
  * <p>Later changes are visible in the {@code Environment}, and in beans with
- * {@code @ConfigurationProperties} and setters, which are bound again. The application event {@link
- * dev.balsa.spring.config.ConfigurationChanged} reports them.
+ * {@code @ConfigurationProperties} and setters, which are bound again. If a key is deleted, its
+ * property returns to the default. The application event {@link
+ * dev.balsa.spring.config.ConfigurationChanged} names the changed properties, including those that
+ * refer to them by a placeholder. The health detail {@code pendingRestart} names those without a
+ * setter.
+ *
+ * <p>If the start fails on a stored value or a missing property, an embedded member runs on until a
+ * key of the import changes, or {@code balsa.embedded.start-timeout} has passed.
  */
 package dev.balsa.spring.config;

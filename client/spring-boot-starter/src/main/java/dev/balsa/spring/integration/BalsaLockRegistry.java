@@ -7,7 +7,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /**
  * A {@link LockRegistry} of {@link FencedLock}s. It keeps nothing for locks that are not held, so
- * any number of keys can be used. Thread-safe.
+ * any number of keys can be used. The starter's bean has the key prefix {@code locks/} and a time
+ * to live of 10 s; define your own for others. Thread-safe.
  */
 public final class BalsaLockRegistry implements LockRegistry {
 

@@ -22,6 +22,11 @@ import java.lang.annotation.Target;
  *
  * <p>A test can also inject the {@code EmbeddedBalsa} and its {@code Faults}, which are then
  * repaired after each test. A slice such as {@code @WebMvcTest} gets the client, too.
+ *
+ * <p>Without this annotation, a test starts the member of {@code balsa.embedded}, with a start
+ * timeout of 30 s unless you set one. Slices never join a cluster; their {@code balsa:} imports are
+ * then empty. {@code @BalsaTest} starts servers for the test only, and the application then refuses
+ * to connect to the default endpoint, where your own etcd may be running.
  */
 @Documented
 @Inherited
