@@ -39,9 +39,11 @@ groups:
         annotations:
           summary: "The leader changes often."
           description: "{{ $labels.job }} saw {{ $value }} changes of leader in 15 minutes: look for slow disks, pauses of the machine, or a bad network."
+      # Streams do not count, because each restart ends them with Unavailable. The window is shorter than the time for which the
+      # condition must hold, so that one failed call of a rare method cannot raise the alert.
       - alert: BalsaHighNumberOfFailedRequests
         expr: |-
-          100 * sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*", grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[5m])) / sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*"}[5m])) > 1
+          100 * sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*", grpc_type="unary", grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[3m])) / sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*", grpc_type="unary"}[3m])) > 1
         for: 10m
         labels:
           severity: warning
@@ -50,7 +52,7 @@ groups:
           description: "{{ $value }}% of the {{ $labels.grpc_method }} calls fail at {{ $labels.instance }}."
       - alert: BalsaHighNumberOfFailedRequests
         expr: |-
-          100 * sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*", grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[5m])) / sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*"}[5m])) > 5
+          100 * sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*", grpc_type="unary", grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[3m])) / sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*(etcd|balsa).*", grpc_type="unary"}[3m])) > 5
         for: 5m
         labels:
           severity: critical
