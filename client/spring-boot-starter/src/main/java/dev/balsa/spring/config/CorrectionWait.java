@@ -60,10 +60,12 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
 
   private String message(Throwable reason) {
     Throwable deepest = NestedExceptionUtils.getMostSpecificCause(reason);
-    return "the application cannot start with its configuration: %s%s. Its member keeps running, so that you can correct a key below %s with balsactl; the start then ends, and the next one reads the new value"
+    List<String> holders = holdersOfTheUnconverted(reason);
+    return "the application cannot start with its configuration: %s%s%s. Its member keeps running, so that you can correct a key below %s with balsactl; the start then ends, and the next one reads the new value"
         .formatted(
             reason.getMessage(),
             reason.getCause() == null ? "" : ": " + deepest.getMessage(),
+            holders.isEmpty() ? "" : " (see " + String.join(", ", holders) + ")",
             sources.stream()
                 .map(each -> each.resource().prefix)
                 .collect(Collectors.joining(" or ")));
@@ -77,12 +79,9 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
           || bind.getCause() instanceof BindValidationException
           || property.getOrigin() instanceof Properties.StoreKey
           || String.valueOf(property.getValue()).contains("${");
-    } else if (failure instanceof TypeMismatchException mismatch) {
-      return containsStoredValue(mismatch.getValue());
-    } else if (failure instanceof ConversionFailedException conversion) {
-      return containsStoredValue(conversion.getValue());
     }
-    return failure instanceof PlaceholderResolutionException
+    return !holdersOfTheUnconverted(failure).isEmpty()
+        || failure instanceof PlaceholderResolutionException
         || failure instanceof Properties.MalformedFileException
         || (failure instanceof IllegalStateException && changesTheMember());
   }
@@ -94,9 +93,25 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
         .anyMatch(name -> name.startsWith("balsa.embedded."));
   }
 
-  private boolean containsStoredValue(Object text) {
-    return sources.stream()
-        .flatMap(source -> Arrays.stream(source.getPropertyNames()).map(source::getProperty))
-        .anyMatch(value -> String.valueOf(text).contains(value.toString()));
+  /**
+   * A failed conversion, as for {@code @Value}, has only the text, which may be made of several.
+   */
+  private List<String> holdersOfTheUnconverted(Throwable failure) {
+    Object text =
+        failure instanceof TypeMismatchException mismatch
+            ? mismatch.getValue()
+            : failure instanceof ConversionFailedException conversion
+                ? conversion.getValue()
+                : null;
+    return text == null
+        ? List.of()
+        : sources.stream()
+            .flatMap(
+                source ->
+                    Arrays.stream(source.getPropertyNames())
+                        .filter(
+                            name ->
+                                text.toString().contains(String.valueOf(source.getProperty(name)))))
+            .toList();
   }
 }
