@@ -578,7 +578,19 @@
               <doclint>${javadoc.checks}</doclint>
               <failOnError>${javadoc.strict}</failOnError>
               <failOnWarnings>${javadoc.strict}</failOnWarnings>
-              <excludePackageNames>dev.balsa.api:dev.balsa.server.state.command</excludePackageNames>
+              <!-- Generated code, and the packages that are not part of the public API. -->
+              <excludePackageNames>
+                dev.balsa.api:dev.balsa.raft.quorum:dev.balsa.mvcc.bolt:
+                dev.balsa.client.env:dev.balsa.client.pem:dev.balsa.client.tls:dev.balsa.client.x509:
+                dev.balsa.server.api:dev.balsa.server.api.*:
+                dev.balsa.server.cluster:dev.balsa.server.cluster.*:
+                dev.balsa.server.etcdcompat:dev.balsa.server.etcdcompat.*:
+                dev.balsa.server.member:dev.balsa.server.member.*:
+                dev.balsa.server.platform:dev.balsa.server.platform.*:
+                dev.balsa.server.state:dev.balsa.server.state.*:
+                dev.balsa.server.storage:dev.balsa.server.storage.*:
+                dev.balsa.server.bootstrap:dev.balsa.server.training
+              </excludePackageNames>
               <quiet>true</quiet>
             </configuration>
           </execution>

@@ -1,6 +1,5 @@
-# replicaCount, image, auth.rbac, auth.client, auth.peer, persistence, service, pdb, extraEnvVars and the scheduling values are named as in
-# Bitnami's chart for etcd.
-# Names follow the charts for etcd where the meaning is the same.
+# replicaCount, image, auth.rbac, auth.client, auth.peer, persistence, service, pdb, extraEnvVars and the scheduling values are named as
+# in Bitnami's chart for etcd.
 
 # The number of members. Changing it restarts no pod.
 replicaCount: 3
