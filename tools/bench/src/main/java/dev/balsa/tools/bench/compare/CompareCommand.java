@@ -43,7 +43,15 @@ public final class CompareCommand implements Callable<Integer> {
 
   /** Rows that start their own servers. */
   private static final List<String> READINGS =
-      List.of("first-seconds", "low-load", "cold", "kubernetes", "neighbour", "million", "tail");
+      List.of(
+          "first-seconds",
+          "low-load",
+          "cold",
+          "kubernetes",
+          "neighbour",
+          "million",
+          "tail",
+          "large-lists");
 
   @Spec private CommandSpec spec;
 
@@ -93,7 +101,8 @@ public final class CompareCommand implements Callable<Integer> {
       description =
           "Only these: put-1 put-100 put-1024 get get-serializable txn mixed list list-page watch"
               + " watch-age lease-grant lease-keepalive, first-seconds, low-load, cold, kubernetes,"
-              + " neighbour, million, tail; of several members also follower-put-1"
+              + " neighbour, million, tail, large-lists (needs etcdctl); of several members also"
+              + " follower-put-1"
               + " follower-put-1024 follower-get.")
   private List<String> only = List.of();
 
@@ -106,6 +115,12 @@ public final class CompareCommand implements Callable<Integer> {
           "Adds an observer to each server, which gets all requests of the kubernetes row"
               + " (default: Balsa).")
   private String observer = "";
+
+  @Option(
+      names = "--megabytes",
+      paramLabel = "N",
+      description = "Size of the values for large-lists (default: ${DEFAULT-VALUE}).")
+  private long megabytes = 500;
 
   @Mixin private DataPlace disk;
 
@@ -224,6 +239,7 @@ public final class CompareCommand implements Callable<Integer> {
       case "kubernetes" ->
           Kubernetes.measure(Kubernetes.LARGE, command, observer, data, seconds(), before);
       case "neighbour" -> NoisyNeighbour.measure(command, data, seconds(), before);
+      case "large-lists" -> LargeLists.measure(command, members, data, megabytes, before);
       case "tail" -> TailLatency.measure(command, members, data, seconds(), warmup());
       default -> new ManyKeys(1_000_000, 256, false).measure(command, data);
     };
