@@ -2,6 +2,7 @@ package dev.balsa.client;
 
 import dev.balsa.api.NoEffectTrailer;
 import dev.balsa.client.env.Recovery;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -123,34 +124,65 @@ final class QueueEntry {
   private final class Join {
     private final Reply<GetResult> joined = new Reply<>();
     private final Consumer<Throwable> onThrow = this::aborted;
-    private final Get queue = Get.prefix(prefix).limit(MAX_KEYS_READ);
+    private final Get queue = Get.prefix(prefix).keysOnly().limit(MAX_KEYS_READ);
     private int conflicts;
 
     private void begin(boolean onlyIfFree) {
+      Compare unleased = Compare.lease(KeyRange.prefix(prefix)).equalTo(0);
       if (!onlyIfFree) {
         put(null);
       } else if (policy.isExclusive()) {
-        put(Compare.lease(KeyRange.prefix(prefix)).equalTo(0));
+        put(unleased);
       } else { // no condition can count holders
-        Recovery.whenDone(queues.kv.get(queue), this::read, onThrow);
+        Recovery.whenDone(
+            queues.kv.commit(Txn.when(unleased).then(queue).orElse(queue)), this::read, onThrow);
       }
     }
 
-    private void read(GetResult found, Throwable failure) {
+    private void read(TxnResult result, Throwable failure) {
       if (failure == null) {
-        putIfFree(found, found.revision());
+        complete(
+            result,
+            0,
+            result.succeeded() || result.get(0).more() || QueueKeys.showsLeases(result.get(0)),
+            this::putIfFree);
       } else {
         joined.completeExceptionally(failure);
       }
     }
 
-    private void putIfFree(GetResult found, long revision) {
+    /** Continues with the queue that a transaction has read, when it has what the policy needs. */
+    private void complete(
+        TxnResult result, int index, boolean hasLeases, Consumer<GetResult> next) {
+      GetResult found = result.get(index);
+      List<KeyRange> missing =
+          QueueKeys.incomplete(found.kvs(), prefix, hasLeases, policy.reader());
+      if (missing.isEmpty()
+          || (found.count() == 1 && createRevision > 0)) { // or alone in the queue
+        next.accept(new GetResult(result.header(), found.kvs(), found.more(), found.count()));
+        return;
+      }
+      Recovery.whenDone(
+          QueueKeys.completed(queues.kv, found.kvs(), missing, result.revision()),
+          (kvs, failure) -> {
+            if (failure == null) {
+              next.accept(new GetResult(result.header(), kvs, found.more(), found.count()));
+            } else if (Reply.reason(failure) instanceof CompactedException) {
+              next.accept(new GetResult(result.header(), List.of(), true, found.count()));
+            } else {
+              joined.completeExceptionally(Reply.failureOf(failure));
+            }
+          },
+          onThrow);
+    }
+
+    private void putIfFree(GetResult found) {
       if (!policy.admits(Long.MAX_VALUE, QueueKeys.own(found.kvs(), prefix))) {
         joined.complete(null);
       } else if (found.more() || conflicts++ == MAX_CONFLICTS) {
         put(null);
       } else {
-        put(Compare.createRevision(KeyRange.prefix(prefix)).lessThan(revision + 1));
+        put(Compare.createRevision(KeyRange.prefix(prefix)).lessThan(found.revision() + 1));
       }
     }
 
@@ -160,7 +192,7 @@ final class QueueEntry {
     private void put(Compare free) {
       Txn create =
           Txn.when(Compare.createRevision(KeyRange.key(key)).equalTo(0))
-              .then(Put.of(key, value).withLease(lease), queue)
+              .then(Put.of(key, value).withLease(lease), queue, Get.key(key).keysOnly())
               .orElse(Get.key(key), queue);
       create = free == null ? create : create.and(free);
       Recovery.whenDone(
@@ -177,7 +209,6 @@ final class QueueEntry {
 
     private void answered(TxnResult result, Compare free) {
       KeyValue existing = result.succeeded() ? null : result.get(0).first().orElse(null);
-      GetResult found = result.get(1);
       if (lease.epoch() != queues.calls.restores().epoch()) {
         mayAppear = true;
         String text = "the cluster was restored from a backup or replaced";
@@ -185,12 +216,19 @@ final class QueueEntry {
             new LeaseLostException(text, new ClusterRestoredException(text, null)));
       } else if (result.succeeded() || (existing != null && mayAppear)) {
         createRevision = result.succeeded() ? result.revision() : existing.createRevision();
-        joined.complete(new GetResult(result.header(), found.kvs(), found.more(), found.count()));
+
+        boolean hasLeases =
+            result.succeeded()
+                ? QueueKeys.showsLeases(result.get(2))
+                : QueueKeys.showsLeases(result.get(1));
+        complete(result, 1, hasLeases, joined::complete);
       } else if (existing != null) { // another client uses the lease in this queue
         key = randomKey();
         put(free);
       } else {
-        putIfFree(found, result.revision());
+        // If the queue is long, the ticket decides after the put, with all of it.
+        GetResult found = result.get(1);
+        complete(result, 1, found.more() || QueueKeys.showsLeases(found), this::putIfFree);
       }
     }
 

@@ -3,17 +3,27 @@ package dev.balsa.client;
 import dev.balsa.client.Get.SortBy;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * Tells the keys of a queue from other keys with its prefix. A key of the queue {@code name} has a
  * lease, and is called {@code name/<lease id>}, perhaps followed by a hyphen and a suffix. So the
  * lock {@code orders} is concerned neither by the lock {@code orders/7} nor by an order {@code
- * orders/1}. Queues are read with their values, because a read of keys alone may omit the leases.
+ * orders/1}.
+ *
+ * <p>Such neighbours may be large, so queues are read without values. Values follow only for the
+ * keys that need them, and for possible keys of the queue if the server omits their leases, as etcd
+ * 3.7 does.
  */
 final class QueueKeys {
 
   private static final int PAGE_KEYS = 500;
+
+  private static final Pattern LEASE_NAME = Pattern.compile("-?[0-9a-f]{1,19}(-[^/]*)?");
 
   private QueueKeys() {}
 
@@ -36,6 +46,11 @@ final class QueueKeys {
             || isNamed(name, Long.toString(lease)));
   }
 
+  /** Whether a key belongs to the queue if it has the right lease. */
+  private static boolean mayBeOwn(KeyValue found, Bytes prefix) {
+    return LEASE_NAME.matcher(found.key().from(prefix.size()).utf8()).matches();
+  }
+
   private static boolean isNamed(String name, String id) {
     return name.startsWith(id) && (name.length() == id.length() || name.charAt(id.length()) == '-');
   }
@@ -48,40 +63,103 @@ final class QueueKeys {
                 found ->
                     found.kvs().stream().allMatch(each -> isOwn(each, prefix))
                         ? Reply.of(found)
-                        : all(kv, prefix));
-  }
-
-  /** Reads a queue, oldest key first. It reads in pages, because there may be many other keys. */
-  static Reply<GetResult> all(Kv kv, Bytes prefix) {
-    return rest(kv, prefix, KeyRange.prefix(prefix), null, new ArrayList<>());
+                        : all(kv, prefix, null, true));
   }
 
   /**
-   * @param first the header of the first page; null if that is the one to read
+   * Reads a queue, oldest key first. It reads in pages, because there may be many other keys.
+   *
+   * @param leased a key with a lease, which shows whether the server omits leases; null for none
+   * @param withValues whether the values are needed
    */
-  private static Reply<GetResult> rest(
-      Kv kv, Bytes prefix, KeyRange range, Header first, List<KeyValue> keys) {
-    Reply<GetResult> reading =
-        kv.get(Get.range(range).atRevision(first == null ? 0 : first.revision()).limit(PAGE_KEYS));
-    reading.markAwaited();
-    return (Reply<GetResult>)
-        reading
-            .thenCompose(
-                page -> {
-                  Header header = first == null ? page.header() : first;
-                  keys.addAll(own(page.kvs(), prefix));
-                  if (page.more()) {
-                    Bytes last = page.kvs().get(page.kvs().size() - 1).key();
-                    KeyRange next = KeyRange.between(last.plus("\0"), range.end());
-                    return rest(kv, prefix, next, header, keys);
-                  }
-                  keys.sort(Comparator.comparingLong(KeyValue::createRevision));
-                  return Reply.of(new GetResult(header, List.copyOf(keys), false, keys.size()));
-                })
-            .exceptionallyCompose(
-                failure ->
-                    first == null && Reply.reason(failure) instanceof CompactedException
-                        ? all(kv, prefix)
-                        : Reply.failed(failure));
+  static Reply<GetResult> all(Kv kv, Bytes prefix, Bytes leased, boolean withValues) {
+    return new Pages(kv, prefix, leased, withValues)
+        .rest(KeyRange.prefix(prefix), null, new ArrayList<>());
+  }
+
+  private record Pages(Kv kv, Bytes prefix, Bytes leased, boolean withValues) {
+    /**
+     * @param first the header of the first page; null if that is the one to read
+     */
+    Reply<GetResult> rest(KeyRange range, Header first, List<KeyValue> keys) {
+      Get page =
+          Get.range(range)
+              .atRevision(first == null ? 0 : first.revision())
+              .keysOnly()
+              .limit(PAGE_KEYS);
+      Reply<TxnResult> reading =
+          kv.commit(leased == null ? Txn.of(page) : Txn.of(page, Get.key(leased).keysOnly()));
+      reading.markAwaited();
+      return (Reply<GetResult>)
+          reading
+              .thenCompose(
+                  read -> withRest(range, read, first == null ? read.header() : first, keys))
+              .exceptionallyCompose(
+                  failure ->
+                      first == null && Reply.reason(failure) instanceof CompactedException
+                          ? all(kv, prefix, leased, withValues)
+                          : Reply.failed(failure));
+    }
+
+    private CompletableFuture<GetResult> withRest(
+        KeyRange range, TxnResult read, Header header, List<KeyValue> keys) {
+      GetResult page = read.get(0);
+      boolean hasLeases = showsLeases(page) || (leased != null && showsLeases(read.get(1)));
+      List<KeyRange> missing = incomplete(page.kvs(), prefix, hasLeases, withValues);
+      return completed(kv, page.kvs(), missing, header.revision())
+          .thenCompose(
+              kvs -> {
+                keys.addAll(own(kvs, prefix));
+                if (page.more()) {
+                  Bytes last = page.kvs().get(page.kvs().size() - 1).key();
+                  return rest(KeyRange.between(last.plus("\0"), range.end()), header, keys);
+                }
+                keys.sort(Comparator.comparingLong(KeyValue::createRevision));
+                return Reply.of(new GetResult(header, List.copyOf(keys), false, keys.size()));
+              });
+    }
+  }
+
+  /** Whether a read of keys alone proves that its server does not omit leases. */
+  static boolean showsLeases(GetResult read) {
+    return read.kvs().stream().anyMatch(each -> each.lease() != 0);
+  }
+
+  /** The ranges that have to be read with values: runs of keys that lack what the caller needs. */
+  static List<KeyRange> incomplete(
+      List<KeyValue> keys, Bytes prefix, boolean hasLeases, boolean withValues) {
+    List<KeyRange> runs = new ArrayList<>();
+    Bytes start = null;
+    for (KeyValue each : keys) {
+      if (hasLeases ? withValues && isOwn(each, prefix) : mayBeOwn(each, prefix)) {
+        if (start != null) {
+          runs.remove(runs.size() - 1);
+        }
+        start = start == null ? each.key() : start;
+        runs.add(KeyRange.between(start, each.key().plus("\0")));
+      } else {
+        start = null;
+      }
+    }
+    return runs;
+  }
+
+  /** Reads ranges with values, and puts them in the place of their keys. */
+  static CompletableFuture<List<KeyValue>> completed(
+      Kv kv, List<KeyValue> keys, List<KeyRange> ranges, long revision) {
+    Map<Bytes, KeyValue> all = new LinkedHashMap<>();
+    keys.forEach(each -> all.put(each.key(), each));
+    CompletableFuture<Void> done = Reply.of(null);
+    for (KeyRange range : ranges) {
+      done =
+          done.thenCompose(
+              before -> {
+                Reply<GetResult> reading = kv.get(Get.range(range).atRevision(revision));
+                reading.markAwaited();
+                return reading.thenAccept(
+                    read -> read.kvs().forEach(each -> all.put(each.key(), each)));
+              });
+    }
+    return done.thenApply(last -> List.copyOf(all.values()));
   }
 }

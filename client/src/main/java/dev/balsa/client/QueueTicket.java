@@ -213,7 +213,7 @@ final class QueueTicket implements QueueWatches.Monitored {
     if (!policy.admits(createRevision(), QueueKeys.own(queue.kvs(), prefix))) {
       await(queue);
     } else if (queue.more() && queue.count() > policy.permits()) {
-      decideAfter(QueueKeys.all(queues.kv, prefix));
+      decideAfter(QueueKeys.all(queues.kv, prefix, key(), policy.reader()));
     } else {
       turn.complete(this);
     }

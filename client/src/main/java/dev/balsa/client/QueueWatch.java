@@ -106,7 +106,7 @@ final class QueueWatch implements WatchListener {
 
   private void load() {
     Recovery.whenDone(
-        ClientRuntime.detached(() -> QueueKeys.all(kv, prefix)),
+        ClientRuntime.detached(() -> QueueKeys.all(kv, prefix, anyKey(), policy.reader())),
         (found, failure) -> {
           if (failure == null) {
             follow(found);
@@ -115,6 +115,11 @@ final class QueueWatch implements WatchListener {
           }
         },
         fail);
+  }
+
+  /** The key of a waiter; null if there is none. */
+  private synchronized Bytes anyKey() {
+    return waiters.isEmpty() ? null : waiters.firstEntry().getValue().key();
   }
 
   private void follow(GetResult found) {
