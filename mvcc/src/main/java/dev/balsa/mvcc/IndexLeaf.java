@@ -327,7 +327,21 @@ final class IndexLeaf extends IndexNode {
 
   /** The heap that this leaf takes, without its caches and its leases. */
   long heapBytes() {
-    long sum = OBJECT_BYTES + HeapSizes.array(bytes.length) + HeapSizes.array(firstKey.length);
+    return packedBytes() + longHistoryBytes();
+  }
+
+  private long packedBytes() {
+    return OBJECT_BYTES + HeapSizes.array(bytes.length) + HeapSizes.array(firstKey.length);
+  }
+
+  /** The part of {@link #heapBytes} for the keys that are deleted, if all keys are alike. */
+  long deletedBytes() {
+    return size == live ? 0 : packedBytes() * (size - live) / size;
+  }
+
+  /** The part of {@link #heapBytes} for the histories that are not packed. */
+  long longHistoryBytes() {
+    long sum = 0;
     if (longHistories != null) {
       sum += HeapSizes.references(longHistories.length);
       for (KeyHistory history : longHistories) {

@@ -16,6 +16,9 @@ import java.util.List;
  */
 final class KeyIndex {
 
+  /** The least that a further version takes in a leaf. */
+  private static final int PACKED_VERSION_BYTES = 3;
+
   /** The oldest entries of a key's history that a compaction removes. */
   record Cut(IndexEntry entry, int count) {}
 
@@ -33,6 +36,8 @@ final class KeyIndex {
   private long entries;
   private long liveSum;
   private long heapBytes;
+  private long deletedBytes;
+  private long longHistoryBytes;
   private long replacedBytes;
   private final Attachments attachments;
 
@@ -51,7 +56,7 @@ final class KeyIndex {
     this.entries = entries;
     this.liveSum = liveSum;
     this.attachments = attachments;
-    leaves.forEach(leaf -> heapBytes += ((IndexLeaf) leaf).heapBytes());
+    leaves.forEach(leaf -> count((IndexLeaf) leaf, 1));
   }
 
   private IndexNode rootOf(List<IndexNode> nodes) {
@@ -93,6 +98,11 @@ final class KeyIndex {
   /** The heap that the current tree takes, without its {@link #attachments}. */
   long heapBytes() {
     return heapBytes;
+  }
+
+  /** An estimate of the part of {@link #heapBytes} that deleted keys and old versions take. */
+  long historyBytes() {
+    return deletedBytes + Math.max(longHistoryBytes, PACKED_VERSION_BYTES * (entries - root.live));
   }
 
   /** The total size of the leaves that were replaced so far, which snapshots may still hold. */
@@ -137,8 +147,10 @@ final class KeyIndex {
   private void add(IndexLeaf leaf, byte[] key, KeyHistory history) {
     entries++;
     liveSum += history.liveHash();
+    long deletedBefore = leaf.deletedBytes();
     if (leaf.tryAdd(key, history)) {
       account(leaf, history.isLive() ? 1 : 0, history.isSettled() ? 0 : 1, history.main(0));
+      deletedBytes += leaf.deletedBytes() - deletedBefore;
       return;
     }
     IndexEntry added = new IndexEntry(key, history);
@@ -166,13 +178,17 @@ final class KeyIndex {
     int unsettledDelta = before.isSettled() ? 1 : 0;
     liveSum -= before.liveHash();
     KeyVersions held = leaf.hasLongHistory(entry.slot()) ? (KeyVersions) before : null;
-    heapBytes -= held == null ? 0 : held.heapBytes();
+    long heldBytes = held == null ? 0 : held.heapBytes();
     KeyHistory after = before.append(main, sub, tombstone);
-    heapBytes += held == null ? 0 : held.heapBytes();
+    long grownBytes = held == null ? 0 : held.heapBytes() - heldBytes;
+    heapBytes += grownBytes;
+    longHistoryBytes += grownBytes;
     liveSum += after.liveHash();
     entries++;
     if (leaf.tryAppend(entry.slot(), main, sub, tombstone)) {
+      deletedBytes -= leaf.deletedBytes();
       account(leaf, liveDelta, unsettledDelta, main);
+      deletedBytes += leaf.deletedBytes();
     } else {
       List<IndexEntry> all = leaf.entries(null, null);
       all.set(Collections.binarySearch(all, entry, IndexEntry.BY_KEY), entry.with(after));
@@ -244,12 +260,18 @@ final class KeyIndex {
       List<IndexLeaf> before = leavesOf(removed);
       List<IndexLeaf> after = leavesOf(added);
       for (IndexLeaf leaf : before) {
-        heapBytes -= leaf.heapBytes();
+        count(leaf, -1);
         replacedBytes += leaf.sizeBytes();
       }
-      after.forEach(leaf -> heapBytes += leaf.heapBytes());
+      after.forEach(leaf -> count(leaf, 1));
       attachments.replaced(before, after);
     }
+  }
+
+  private void count(IndexLeaf leaf, int sign) {
+    heapBytes += sign * leaf.heapBytes();
+    deletedBytes += sign * leaf.deletedBytes();
+    longHistoryBytes += sign * leaf.longHistoryBytes();
   }
 
   private static List<IndexLeaf> leavesOf(List<IndexNode> nodes) {

@@ -32,6 +32,10 @@ public final class LeaseTable {
     index = keys;
   }
 
+  KeyIndex index() {
+    return index;
+  }
+
   Attachments attachments() {
     return index.attachments();
   }

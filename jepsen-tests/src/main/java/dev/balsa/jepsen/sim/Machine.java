@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * A machine with a disk, a clock and a member, which may be running or not.
@@ -49,6 +50,9 @@ class Machine {
 
   /** Actions that became due while the process was paused, in order. */
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
+
+  /** Changes the settings at each start. */
+  UnaryOperator<MemberConfig> flags = config -> config;
 
   private NodeConfig node;
   private List<MemberInfo> firstMembers;
@@ -322,7 +326,7 @@ class Machine {
   void startMember(MemberConfig config) throws IOException {
     member =
         Member.start(
-            config,
+            flags.apply(config),
             environment,
             location,
             new Metrics(),

@@ -128,6 +128,9 @@ final class SeedRun {
       SimBackups.check(world);
     }
     halfAlive.awaitHealthy(timeoutNanos());
+    if (world.settings.has(SimFeature.SMALL_SHARES) && !world.settings.has(SimFeature.USERS)) {
+      new SmallShares(this, world, timeoutNanos()).play(); // its requests have no user
+    }
     if (world.settings.deployment.mistakes().contains(SimMistake.LAST_COPY)) {
       new LastCopy(this, world).play(timeoutNanos());
     }

@@ -8,6 +8,8 @@ enum SimFeature {
   ENCRYPTION,
   AUDIT,
   BACKUPS,
+  /** See {@link SmallShares}. */
+  SMALL_SHARES,
   /** The log was begun by etcd, so the members apply it by etcd's rules. */
   FROM_ETCD;
 

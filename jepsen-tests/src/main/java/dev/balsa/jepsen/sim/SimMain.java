@@ -81,7 +81,7 @@ public final class SimMain implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "all, none, or some of users, encryption, audit, backups, from-etcd; each seed selects its own if not set.")
+          "all, none, or some of users, encryption, audit, backups, small-shares, from-etcd; each seed selects its own if not set.")
   private List<String> features = new ArrayList<>();
 
   @Option(

@@ -1,6 +1,7 @@
 package dev.balsa.server.bootstrap;
 
 import dev.balsa.server.config.AuthToken;
+import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.ConfigException;
@@ -88,7 +89,7 @@ final class MemberConfigFactory {
                 config.quotaBytes() == Long.MAX_VALUE ? 0 : config.quotaBytes(),
                 config.get(MemberSettings.ZONE).strip())
             .withMaintenance(
-                config.autoCompaction(),
+                retention(config),
                 config.get(GuardSettings.CORRUPT_CHECK_TIME).toNanos(),
                 maintenance(config)),
         new MemberConfig.Membership(
@@ -125,6 +126,14 @@ final class MemberConfigFactory {
         config.get(ClusterSettings.OBSERVER_TIMEOUT).toNanos(),
         spaceCompaction(config),
         config.featureGates().isOn(FeatureGates.LEASE_CHECKPOINT));
+  }
+
+  /** A retention of 0 that an operator has set also binds the other voters. */
+  static AutoCompaction retention(BalsaConfig config) {
+    boolean keepsAll =
+        config.isGiven(HistorySettings.AUTO_COMPACTION_RETENTION)
+            && config.autoCompaction() instanceof AutoCompaction.Off;
+    return keepsAll ? new AutoCompaction.Revisions(Long.MAX_VALUE) : config.autoCompaction();
   }
 
   static SpaceCompaction spaceCompaction(BalsaConfig config) {

@@ -28,15 +28,15 @@ public record MaintenanceConfig(
     SpaceCompaction spaceCompaction,
     boolean leaseCheckpoints) {
 
-  /** When a member gives up history to make room for writes. */
+  /** When a voter lets the leader give up history to make room for writes. */
   public enum SpaceCompaction {
     /** The operator has said how much history to keep. */
     NEVER,
 
-    /** Only when writes are about to be refused for the heap, and the oldest history first. */
+    /** When writes are about to be refused for the heap. */
     LAST_RESORT,
 
-    /** Well before the quota or the share of the heap is reached. */
+    /** Also when the store nears its quota. */
     EARLY
   }
 

@@ -68,6 +68,7 @@ public final class Member implements AutoCloseable {
   private final KvStateMachine machine;
   private final HeapMeter heap;
   private final HeapGuard heapGuard;
+  private final QuotaGuard quota;
   private final RaftNode<CommandOutcome, View> node;
   private final PeerLink peers;
   private final SnapshotReceiver snapshotReceiver;
@@ -160,7 +161,11 @@ public final class Member implements AutoCloseable {
     this.start = start.withoutEntries();
     heap =
         new HeapMeter(
-            config.heap(), state.store(), state.leases()::heapBytes, state.watchers()::heapBytes);
+            config.heap(),
+            state.store(),
+            state.leases()::heapBytes,
+            state.watchers()::heapBytes,
+            environment.clock());
     heapGuard = new HeapGuard(heap, state.store()::view);
     machine =
         new KvStateMachine(
@@ -170,7 +175,7 @@ public final class Member implements AutoCloseable {
     cluster =
         new LocalClusterView(
             start.memberId(), start.clusterId(), config, state, node, new HealthBoard());
-    QuotaGuard quota =
+    quota =
         new QuotaGuard(
             state.store(), environment.clock(), start.memberId(), config.node().quotaBytes());
     writes =
@@ -277,6 +282,7 @@ public final class Member implements AutoCloseable {
             ready::isDone,
             heap,
             heapGuard,
+            quota,
             founding,
             publisher,
             profile,
@@ -316,6 +322,7 @@ public final class Member implements AutoCloseable {
           "the move from etcd is unfinished: times of changes are unknown, and observers count as"
               + " learners; when every member runs Balsa, run balsactl finish-move");
     }
+    heap.started();
     ready.complete(null);
   }
 

@@ -27,6 +27,7 @@ public record MemberParts(
     BooleanSupplier isReady,
     HeapMeter heap,
     HeapGuard heapGuard,
+    QuotaGuard quota,
     FoundingFormat founding,
     MemberAttributesPublisher attributes,
     ProfilePublisher profile,

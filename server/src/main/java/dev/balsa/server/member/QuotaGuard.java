@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * the guard adds what it has admitted since, and asks again only after some time or some bytes, or
  * before it refuses a request.
  */
-final class QuotaGuard {
+public final class QuotaGuard {
 
   private final Log log = Log.of(QuotaGuard.class).boundToThisThread();
 
@@ -36,7 +36,7 @@ final class QuotaGuard {
   private final Store store;
   private final Clock clock;
   private final long memberId;
-  private final long quotaBytes;
+  private volatile long quotaBytes;
   private final AtomicLong sizeBytes = new AtomicLong();
   private final AtomicLong addedBytes = new AtomicLong();
   private final AtomicLong readAtNanos;
@@ -52,6 +52,16 @@ final class QuotaGuard {
     this.quotaBytes = quotaBytes;
     this.readAtNanos = new AtomicLong(clock.nanoTime() - MAX_AGE_NANOS);
     this.warnedNanos = clock.nanoTime() - WARNING_INTERVAL_NANOS;
+  }
+
+  /** The quota in force; 0 for none. */
+  public long quotaBytes() {
+    return quotaBytes;
+  }
+
+  /** Replaces the quota, because a member without a vote goes by that of the voters. */
+  public void setQuota(long bytes) {
+    quotaBytes = bytes;
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.balsa.server.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.HistorySettings;
 import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
@@ -21,6 +22,14 @@ class MemberConfigFactoryTest {
     assertEquals(
         SpaceCompaction.EARLY,
         modeOf(retaining("72h").set(HistorySettings.EARLY_COMPACTION, true)));
+  }
+
+  @Test
+  void aRetentionOfZeroKeepsEverythingAlsoAgainstOtherVotersButNoneHasNoSay() {
+    assertEquals(
+        new AutoCompaction.Revisions(Long.MAX_VALUE),
+        MemberConfigFactory.retention(retaining("0").build()));
+    assertEquals(new AutoCompaction.Off(), MemberConfigFactory.retention(BalsaConfig.defaults()));
   }
 
   private static BalsaConfig.Builder retaining(String retention) {

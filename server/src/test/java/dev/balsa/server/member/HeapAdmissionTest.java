@@ -16,7 +16,6 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.api.RequestOp;
 import dev.balsa.api.TxnRequest;
 import dev.balsa.mvcc.View;
-import dev.balsa.raft.RaftStatus;
 import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
 import dev.balsa.server.member.membership.MemberChange;
@@ -117,27 +116,52 @@ class HeapAdmissionTest {
     assertNull(
         error(
             CommandKind.COMPACTION, CompactionRequest.newBuilder().setRevision(revision).build()));
+    machine.turnUntil(() -> machine.member.heap().totalBytes() < SHARE / 10, "the share is free");
     assertNull(error(CommandKind.LEASE_GRANT, grant(1, 86_400)), "a put with a TTL needs it");
     assertNull(error(CommandKind.PUT, longPut().toBuilder().setLease(1).build()));
-    machine.turnUntil(() -> machine.member.heap().totalBytes() < SHARE / 10, "the heap is free");
-    assertEquals(revision + 1, machine.store.view().compactRevision());
     assertNull(error(CommandKind.PUT, longPut()));
+    assertEquals(revision, machine.store.view().compactRevision());
     assertEquals("", notices());
   }
 
   @Test
-  void onlyAFewLeasesAreGrantedForTheWriteThatAdvancesTheRevision() throws Exception {
+  void kubernetesCanCompactAFullMemberThatHasARetention() throws Exception {
+    compactForSpace(SpaceCompaction.NEVER);
     start(SMALL);
     fill();
     fillWithShortKeys();
     assertNull(error(CommandKind.DELETE_RANGE, deleteAll()));
-    pass(20);
-    assertEquals(machine.store.view().revision(), machine.store.view().compactRevision());
-    int granted = 0;
-    while (granted < 1_000 && error(CommandKind.LEASE_GRANT, grant(granted + 1, 86_400)) == null) {
-      granted++;
+    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.PUT, longPut()));
+    assertTrue(notices().contains("balsactl compaction"), notices());
+    PutRequest mark = SimulatedMember.put("compact_rev_key", "7");
+    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.TXN, txn(mark, longPut())));
+    assertNull(error(CommandKind.TXN, txn(mark)));
+  }
+
+  @Test
+  void aWriteThatIsLargerThanTheMarginGetsRoomToo() throws Exception {
+    start(SMALL);
+    while (machine.member.heap().totalBytes() < SHARE * 0.75) {
+      putAndDelete();
     }
-    assertTrue(granted > 0 && machine.member.heap().totalBytes() <= SHARE, "leases: " + granted);
+    PutRequest large = SimulatedMember.put("k".repeat((int) SHARE / 10), "");
+    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.PUT, large));
+    pass(5);
+    assertNull(error(CommandKind.PUT, large));
+  }
+
+  @Test
+  void historyIsKeptIfCurrentKeysHaveTakenAllTheRoom() throws Exception {
+    start(SMALL);
+    putAndDelete();
+    machine.timeStandsStill = true;
+    while (machine.member.heap().totalBytes() < SHARE * 0.95) {
+      putUnchecked(longPut());
+    }
+    machine.timeStandsStill = false;
+    pass(5);
+    assertEquals(-1, machine.store.view().compactRevision());
+    assertTrue(notices().contains("it is not what fills member"), notices());
   }
 
   @Test
@@ -197,14 +221,23 @@ class HeapAdmissionTest {
   }
 
   @Test
-  void aMemberThatStartsFarBeyondItsShareKeepsTheHistory() throws Exception {
+  void aMemberThatStartsBeyondItsShareAcceptsWritesWhileItsHeapHasRoom() throws Exception {
     start(HeapShare.UNLIMITED);
     outgrow();
     machine.restartMachine();
-    start(SMALL);
-    pass(20);
+    start(new HeapShare(SHARE, 3 * SHARE));
+    assertTrue(notices().contains("accepts writes while the heap has room"), notices());
+    while (machine.member.heap().totalBytes() < 2.3 * SHARE) {
+      assertNull(error(CommandKind.PUT, longPut()));
+    }
+    pass(5);
     assertEquals(-1, machine.store.view().compactRevision());
-    assertEquals(EtcdError.HEAP_SHARE_EXCEEDED, error(CommandKind.PUT, longPut()));
+    for (int i = 0; i < 10; i++) {
+      fill();
+      pass(2);
+    }
+    assertTrue(machine.store.view().compactRevision() > 0, "the history goes last");
+    assertTrue(machine.member.heap().totalBytes() < 3 * SHARE);
   }
 
   @Test
@@ -228,6 +261,10 @@ class HeapAdmissionTest {
     }
     cluster.pass(12 * SECOND);
     assertEquals(-1, cluster.machine(0).store.view().compactRevision());
+    outcomes.clear();
+    cluster.put(1, longKey(), outcomes::add);
+    cluster.turnUntil(() -> !outcomes.isEmpty(), "the observer's answer");
+    assertFalse(outcomes.get(0) instanceof CommandOutcome.Failed, outcomes.toString());
   }
 
   @Test
@@ -258,7 +295,7 @@ class HeapAdmissionTest {
   @Test
   void aVoterThatTheDataHaveOutgrownAlreadyDoesNotStopTheOthers() throws Exception {
     SimulatedCluster cluster = new SimulatedCluster(SEED, 3);
-    cluster.machine(2).heap = new HeapShare(1_024, 16 * SHARE);
+    cluster.machine(2).heap = new HeapShare(1_024, 1_024 + 1_024, 16 * SHARE);
     cluster.start().agree();
     List<CommandOutcome> outcomes = new ArrayList<>();
     WriteApi writes = cluster.machine(0).member.api().writes();
@@ -266,7 +303,9 @@ class HeapAdmissionTest {
     cluster.pass(4 * SECOND);
     cluster.put(0, longKey(), outcomes::add);
     cluster.turnUntil(() -> outcomes.size() == 2, "both answers");
-    assertFalse(outcomes.get(1) instanceof CommandOutcome.Failed, outcomes.toString());
+    writes.propose(CommandKind.DELETE_RANGE, deleteAll().toByteArray(), outcomes::add);
+    cluster.turnUntil(() -> outcomes.size() == 3, "the deletion");
+    assertFalse(outcomes.stream().anyMatch(CommandOutcome.Failed.class::isInstance), "" + outcomes);
   }
 
   @Test
@@ -359,25 +398,6 @@ class HeapAdmissionTest {
     assertEquals(150, machine.store.view().keyCount());
   }
 
-  @Test
-  void aMemberThatLagsIsSentOnlyWhatASmallHeapCanHold() throws Exception {
-    SimulatedCluster cluster = SimulatedCluster.formed(SEED, 3);
-    MemberApi leader = cluster.replica(cluster.leader());
-    cluster.pause((cluster.leader() + 1) % 3);
-    byte[] put = SimulatedMember.put("k", "v".repeat(1_000_000)).toByteArray();
-    List<CommandOutcome> outcomes = new ArrayList<>();
-    for (int i = 0; i < 12; i++) {
-      leader.writes().propose(CommandKind.PUT, put, outcomes::add);
-    }
-    cluster.turnUntil(() -> outcomes.size() == 12, "all answers");
-    List<RaftStatus> status = new ArrayList<>();
-    ((LocalClusterView) leader.cluster()).node().awaitRaftStatus(any -> true, status::add);
-    cluster.turnUntil(() -> !status.isEmpty(), "the status");
-    long most =
-        status.get(0).peers().stream().mapToLong(RaftStatus.Peer::inflightBytes).max().orElse(0);
-    assertEquals(9e6, (double) most, 1e6);
-  }
-
   private void outgrow() throws Exception {
     machine.timeStandsStill = true;
     while (machine.member.heap().totalBytes() < 1.3 * SHARE) {
@@ -432,7 +452,7 @@ class HeapAdmissionTest {
     pass(1);
     StringBuilder texts = new StringBuilder();
     machine.member.api().membership().clusterStatus().getNoticesList().stream()
-        .filter(notice -> notice.getKind().equals("heap"))
+        .filter(notice -> List.of("heap", "compaction").contains(notice.getKind()))
         .forEach(notice -> texts.append(notice.getText()));
     return texts.toString();
   }

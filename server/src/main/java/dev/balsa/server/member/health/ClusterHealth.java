@@ -163,7 +163,8 @@ public final class ClusterHealth {
     String text =
         switch (alarm.type()) {
           case Alarm.NOSPACE ->
-              "the store of member %s has reached its quota, and writes that add data are refused";
+              "the store of member %s has reached its quota, and writes that add data are refused;"
+                  + " compact the history or raise the quota, then run balsactl alarm disarm";
           case Alarm.CORRUPT ->
               alarm.equals(DamagePolicy.TIE)
                   ? "the members' data differ without an independent majority, and writes are refused"

@@ -24,6 +24,8 @@ public final class HealthBoard {
   /** Null until it has been measured. */
   private HealthReport.Heap heap;
 
+  private HealthReport.Space space;
+
   /**
    * Records that a member is in a condition. The leader acts only on what it finds itself, and on
    * what a member says about itself.
@@ -59,16 +61,17 @@ public final class HealthBoard {
     notices.remove(kind);
   }
 
-  /** Sets what this member reports about its heap. */
-  public synchronized void setHeap(HealthReport.Heap now) {
-    heap = now;
+  /** Sets what this member reports about its heap and its history. */
+  public synchronized void setSpace(HealthReport.Heap newHeap, HealthReport.Space newSpace) {
+    heap = newHeap;
+    space = newSpace;
   }
 
   /** The notices, and the findings about the given members. */
   public synchronized HealthReport.Builder toReport(LongPredicate isMember) {
     HealthReport.Builder report = HealthReport.newBuilder().addAllNotices(notices.values());
     if (heap != null) {
-      report.setHeap(heap);
+      report.setHeap(heap).setSpace(space);
     }
     findings.forEach(
         (key, detail) -> {

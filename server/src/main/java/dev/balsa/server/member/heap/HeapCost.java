@@ -10,6 +10,7 @@ import dev.balsa.server.state.apply.OpDecoder;
 import dev.balsa.server.state.apply.RequestParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -26,8 +27,9 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
   /** The kinds of writes, in the order in which a filling member refuses them. */
   enum Priority {
     ORDINARY(28),
-    SHORT_LEASE(29),
-    LOCK(30);
+    LOCK(30),
+    /** Tombstones may have taken a full member beyond its share. */
+    COMPACTOR(40);
 
     private final int thirtySeconds;
 
@@ -40,7 +42,7 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
     }
   }
 
-  static final HeapCost NONE = new HeapCost(0, Priority.LOCK, 0, 0);
+  static final HeapCost NONE = new HeapCost(0, Priority.COMPACTOR, 0, 0);
 
   /**
    * A key's record and its place in a leaf and a lease. A long key may begin a leaf: two copies.
@@ -51,6 +53,9 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
 
   /** Sessions of locks are short, and short leases free the reserve by themselves. */
   private static final long SHORT_LEASE_SECONDS = 600;
+
+  /** Kubernetes' API servers agree on who compacts with a transaction that puts this key. */
+  private static final byte[] COMPACTOR_KEY = "compact_rev_key".getBytes(StandardCharsets.US_ASCII);
 
   /** A lease in hex, a hyphen and another number. */
   private static final int MAX_LOCK_SUFFIX = 33;
@@ -71,7 +76,7 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
         case LEASE_GRANT -> {
           boolean isShort =
               RequestParser.parse(LeaseGrantRequest.parser(), body).getTTL() <= SHORT_LEASE_SECONDS;
-          yield new HeapCost(LEASE_BYTES, isShort ? Priority.SHORT_LEASE : Priority.ORDINARY, 0, 0);
+          yield new HeapCost(LEASE_BYTES, isShort ? Priority.LOCK : Priority.ORDINARY, 0, 0);
         }
         case LEASE_REVOKE -> {
           long bytes =
@@ -119,7 +124,7 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
     if (op instanceof Op.Put put) {
       return new HeapCost(
           PUT_BYTES + 2L * put.key().length,
-          isOfLock(put, view) ? Priority.LOCK : Priority.ORDINARY,
+          priorityOf(put, view),
           0,
           put.lease() == 0 ? 0 : view.revocationHeapBytes(put.lease()));
     } else if (op instanceof Op.Txn txn) {
@@ -153,6 +158,13 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
 
   private HeapCost as(Priority other) {
     return new HeapCost(addedBytes, other, deletionBytes, revocationBytes);
+  }
+
+  private static Priority priorityOf(Op.Put put, View view) {
+    if (Arrays.equals(put.key(), COMPACTOR_KEY)) {
+      return Priority.COMPACTOR;
+    }
+    return isOfLock(put, view) ? Priority.LOCK : Priority.ORDINARY;
   }
 
   /**

@@ -12,12 +12,21 @@ import java.util.function.Supplier;
 /**
  * Admits the writes that fit into the heap of this member and of every voter that it hears from.
  * Learners and observers do not count, because they must not be able to stop a cluster. Nor does a
- * minority of voters that is far beyond its share already. Thread-safe.
+ * minority of voters that is beyond its share already. Thread-safe.
  */
 public final class HeapGuard {
 
-  /** Another voter's share, and what it had taken of it at its last report. */
-  public record Voter(HeapShare share, long usedBytes) {}
+  /**
+   * Another voter's share, and what it had taken of it at its last report.
+   *
+   * @param enlarged whether that share is larger than its configured one
+   * @param growing whether it makes room for writes by growing on
+   */
+  public record Voter(HeapShare share, long usedBytes, boolean enlarged, boolean growing) {
+    boolean fitsItsShare() {
+      return !enlarged && usedBytes <= share.bytes();
+    }
+  }
 
   /**
    * The decision on a request.
@@ -33,12 +42,6 @@ public final class HeapGuard {
   /** Other members admit writes at the same time; it is assumed that this many are as busy. */
   private static final int MAX_BUSY_MEMBERS = 4;
 
-  /** The largest write that is admitted only so that the revision advances. */
-  private static final long MAX_ADVANCING_BYTES = 64 << 10;
-
-  /** The leases for such a write may take this part of the share. */
-  private static final int ADVANCING_LEASE_PART = 64;
-
   private final HeapMeter meter;
   private final Supplier<View> view;
 
@@ -47,17 +50,8 @@ public final class HeapGuard {
 
   private final AtomicLong deletionBytes = new AtomicLong();
 
-  private volatile List<Voter> voters = List.of();
-
-  /** The voters whose shares limit the writes. */
+  /** The other voters whose shares limit the writes. */
   private volatile List<Voter> limiting = List.of();
-
-  private volatile long advancedRevision;
-
-  /** The leases that were asked for beyond the limit, and at which revision. Guarded by this. */
-  private long advancingLeaseBytes;
-
-  private long advancingLeaseRevision;
 
   public HeapGuard(HeapMeter meter, Supplier<View> view) {
     this.meter = meter;
@@ -70,25 +64,14 @@ public final class HeapGuard {
    * @param voterCount all voters of the cluster, also those that have not reported
    */
   public void setVoters(List<Voter> others, int voterCount) {
-    voters = List.copyOf(others);
-    List<Voter> fitting =
-        others.stream().filter(voter -> !voter.share.isOutgrownBy(voter.usedBytes)).toList();
-    limiting = 2 * (others.size() - fitting.size()) < voterCount ? fitting : voters;
-  }
-
-  /**
-   * The last revision that was both the current and the compacted one when a write came to the full
-   * cluster through this member; 0 if there was none.
-   */
-  public long advancedRevision() {
-    return advancedRevision;
+    List<Voter> fitting = others.stream().filter(Voter::fitsItsShare).toList();
+    limiting = 2 * (others.size() - fitting.size()) < voterCount ? fitting : List.copyOf(others);
   }
 
   /** Decides on a client's request, and reserves its cost if it is admitted. */
   public Admission admit(CommandKind kind, byte[] body) {
-    View now = view.get();
     long maxDeletionBytes = maxDeletionBytes();
-    HeapCost cost = HeapCost.of(kind, body, now, maxDeletionBytes);
+    HeapCost cost = HeapCost.of(kind, body, view.get(), maxDeletionBytes);
     if (cost.addedBytes() == 0 && cost.deletionBytes() == 0) {
       return Admission.FREE;
     } else if (cost.deletionBytes() > maxDeletionBytes) {
@@ -96,17 +79,13 @@ public final class HeapGuard {
     } else if (cost.revocationBytes() > maxRevocationBytes()) {
       return new Admission(EtcdError.LEASE_TOO_LARGE, null);
     }
-    long room = roomBytes(cost.priority());
-    boolean fits = cost.addedBytes() <= Math.max(0, room);
-    if (kind == CommandKind.LEASE_GRANT) {
-      fits = fits || (needsWrite(now) && takeAdvancingLease(now.revision(), cost.addedBytes()));
-    } else if (needsWrite(now) && cost.addedBytes() <= MAX_ADVANCING_BYTES && (!fits || isFull())) {
-      advancedRevision = now.revision();
-      fits = true;
+    long room = roomBytes(cost.priority(), meter.countedStoreBytes());
+    if (cost.addedBytes() <= Math.max(0, room)) {
+      return reserve(cost, room, maxDeletionBytes);
     }
-    return fits
-        ? reserve(cost, room, maxDeletionBytes)
-        : new Admission(EtcdError.HEAP_SHARE_EXCEEDED, null);
+    // The leader knows only the reports, which may show more room than there is here.
+    meter.refused(cost.addedBytes() + roomBytes(cost.priority(), 0) - room);
+    return new Admission(EtcdError.HEAP_SHARE_EXCEEDED, null);
   }
 
   /** A request that fits only if those under way turn out smaller than estimated should retry. */
@@ -118,7 +97,7 @@ public final class HeapGuard {
           addedBytes.addAndGet(-cost.addedBytes());
           deletionBytes.addAndGet(-cost.deletionBytes());
         };
-    int busy = Math.min(MAX_BUSY_MEMBERS, 1 + voters.size());
+    int busy = Math.min(MAX_BUSY_MEMBERS, 1 + limiting.size());
     if (fits(cost.addedBytes(), added * busy, room)
         && fits(cost.deletionBytes(), deleted, maxDeletionBytes)) {
       return new Admission(null, release);
@@ -132,43 +111,21 @@ public final class HeapGuard {
   }
 
   /**
-   * A compaction keeps the keys that were deleted at exactly its revision. If no write followed, a
-   * full member could never get rid of them.
+   * @param storeBytes the least that the others have taken: a report is a second old, but the other
+   *     member's store has grown as this one has
    */
-  private static boolean needsWrite(View now) {
-    return now.compactRevision() == now.revision() && now.versionCount() > now.keyCount();
-  }
-
-  /** That write may need a lease first. A grant does not advance the revision, hence the limit. */
-  private synchronized boolean takeAdvancingLease(long revision, long bytes) {
-    advancingLeaseBytes = bytes + (revision == advancingLeaseRevision ? advancingLeaseBytes : 0);
-    advancingLeaseRevision = revision;
-    return advancingLeaseBytes <= meter.share().bytes() / ADVANCING_LEASE_PART;
-  }
-
-  /** Whether the next ordinary writes will be refused, for the sake of this member or another. */
-  public boolean isFull() {
-    return roomBytes(Priority.ORDINARY) < MAX_ADVANCING_BYTES;
-  }
-
-  /** What this member may take before it refuses ordinary writes. */
-  public long writeLimitBytes() {
-    return Priority.ORDINARY.limitBytes(meter.share().bytes());
-  }
-
-  /** A report is a second old, but the other member's store has grown as this one has. */
-  private long roomBytes(Priority priority) {
-    long room = priority.limitBytes(meter.share().bytes()) - meter.totalBytes();
+  private long roomBytes(Priority priority, long storeBytes) {
+    long room = priority.limitBytes(meter.limits().bytes()) - meter.totalBytes();
     for (Voter voter : limiting) {
-      long used = Math.max(voter.usedBytes, meter.storeBytes());
-      room = Math.min(room, priority.limitBytes(voter.share.bytes()) - used);
+      long used = Math.max(voter.usedBytes, storeBytes);
+      room = voter.growing ? room : Math.min(room, priority.limitBytes(voter.share.bytes()) - used);
     }
     return room;
   }
 
   private long maxDeletionBytes() {
-    long least = spareBytes(meter.share(), meter.totalBytes());
-    for (Voter voter : voters) {
+    long least = spareBytes(meter.limits(), meter.totalBytes());
+    for (Voter voter : limiting) {
       least = Math.min(least, spareBytes(voter.share, voter.usedBytes));
     }
     return least;
@@ -176,9 +133,9 @@ public final class HeapGuard {
 
   /** A lease may expire when the shares are full. */
   private long maxRevocationBytes() {
-    long least = spareBytes(meter.share(), meter.share().bytes());
-    for (Voter voter : voters) {
-      least = Math.min(least, spareBytes(voter.share, voter.share.bytes()));
+    long least = spareBytes(meter.limits(), Long.MAX_VALUE);
+    for (Voter voter : limiting) {
+      least = Math.min(least, spareBytes(voter.share, Long.MAX_VALUE));
     }
     return least;
   }

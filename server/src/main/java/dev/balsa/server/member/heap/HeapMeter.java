@@ -1,8 +1,11 @@
 package dev.balsa.server.member.heap;
 
 import dev.balsa.mvcc.HeapUsage;
+import dev.balsa.mvcc.HistorySize;
 import dev.balsa.mvcc.Op;
 import dev.balsa.mvcc.Store;
+import dev.balsa.mvcc.View;
+import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.state.apply.Applier;
 import dev.balsa.server.storage.store.HeapHeadroom;
 import dev.balsa.server.storage.store.HeapShare;
@@ -19,7 +22,14 @@ public final class HeapMeter implements Applier.DeletionCheck {
   /** Small, because a step copies a leaf of the index for each key, and the heap is nearly full. */
   private static final int COMPACTION_STEP = 32;
 
+  /** Long enough for a refusal to reach the leader in a report. */
+  private static final long REFUSAL_NANOS = 10_000_000_000L;
+
+  private record Refusal(long bytes, long compactedRevision, long atNanos) {}
+
   private final HeapShare share;
+  private final ElasticShare limits;
+  private final Clock clock;
   private final HeapHeadroom headroom;
   private final Store store;
   private final LongSupplier expiryTables;
@@ -34,28 +44,87 @@ public final class HeapMeter implements Applier.DeletionCheck {
   private volatile long keyBytes;
   private volatile long leaseBytes;
   private volatile long watcherBytes;
+  private volatile long historyBytes;
+  private volatile long compactedRevision = Long.MIN_VALUE;
+  private volatile Refusal refusal = new Refusal(0, 0, 0);
+
+  /**
+   * What a compaction at the current revision has left: the keys deleted at exactly that revision.
+   * They do not count, because no compaction can remove them before another write.
+   */
+  private volatile long residueBytes;
 
   /**
    * @param expiryTables the bytes that the member keeps for leases outside the store
    * @param watchers the bytes of all watchers and their streams
    */
-  public HeapMeter(HeapShare share, Store store, LongSupplier expiryTables, LongSupplier watchers) {
+  public HeapMeter(
+      HeapShare share, Store store, LongSupplier expiryTables, LongSupplier watchers, Clock clock) {
     this.share = share;
     this.store = store;
     this.expiryTables = expiryTables;
     this.watchers = watchers;
+    this.clock = clock;
+    headroom = new HeapHeadroom(share, HeapShare.bytesOf(store.view().heapUsage()));
+    limits = new ElasticShare(share, headroom, clock.nanoTime());
     update();
-    this.headroom = new HeapHeadroom(share, storeBytes());
     minuteBytes = storeBytes();
     earlierBytes = minuteBytes;
   }
 
+  /**
+   * Says when the share may grow beyond its configured size.
+   *
+   * @param getsUncheckedWrites whether a voter runs a release without shares
+   */
+  public void setRole(boolean getsUncheckedWrites, boolean isLearner) {
+    limits.setRole(getsUncheckedWrites, isLearner);
+  }
+
+  /** Notes that the member has caught up, so that what it has now is what it has started with. */
+  public void started() {
+    limits.started();
+  }
+
+  /** Whether {@link #limits} follow the data, because the heap had room when it was last asked. */
+  public boolean isGrowing() {
+    return limits.isGrowing();
+  }
+
   /** Counts again. Apply thread. */
   public void update() {
-    HeapUsage usage = store.view().heapUsage();
-    keyBytes = usage.indexBytes();
-    leaseBytes = usage.leaseBytes() + usage.attachmentBytes() + expiryTables.getAsLong();
+    View view = store.view();
+    HeapUsage usage = view.heapUsage();
+    long leases = usage.leaseBytes() + usage.attachmentBytes() + expiryTables.getAsLong();
+    long history = HistorySize.heapBytes(store);
+    long compacted = view.compactRevision();
+    boolean removed = compacted <= store.finishedCompactRevision();
+    if (removed && compacted == view.revision()) {
+      residueBytes = history;
+    } else if (removed && compacted != compactedRevision) {
+      residueBytes = 0;
+    }
     watcherBytes = watchers.getAsLong();
+    long counted = usage.indexBytes() + leases - residueBytes;
+    limits.update(counted, counted + watcherBytes + refusedBytes(), clock.nanoTime());
+    keyBytes = usage.indexBytes();
+    leaseBytes = leases;
+    historyBytes = Math.max(0, history - residueBytes);
+    compactedRevision = removed ? compacted : compactedRevision; // last: it dates the others
+  }
+
+  /** Notes that a write which needs this much was refused. Any thread. */
+  void refused(long bytes) {
+    refusal = new Refusal(bytes, compactedRevision, clock.nanoTime());
+  }
+
+  /** What the last refused write needed, if that was recently and no compaction has followed. */
+  public long refusedBytes() {
+    Refusal last = refusal;
+    boolean counts =
+        last.compactedRevision == compactedRevision
+            && clock.nanoTime() - last.atNanos < REFUSAL_NANOS;
+    return counts ? last.bytes : 0;
   }
 
   /**
@@ -105,12 +174,28 @@ public final class HeapMeter implements Applier.DeletionCheck {
   /** Whether a watcher with keys of this length fits. Apply thread. */
   public boolean admitsWatcher(long keyLength) {
     update();
-    return watcherBytes + keyLength <= share.bytes() / 2
-        && totalBytes() + keyLength <= share.bytes();
+    long limit = limits().bytes();
+    return watcherBytes + keyLength <= limit / 2 && totalBytes() + keyLength <= limit;
   }
 
+  /** The configured share. */
   public HeapShare share() {
     return share;
+  }
+
+  /** The share that limits writes now; see {@link ElasticShare}. */
+  public HeapShare limits() {
+    return limits.current();
+  }
+
+  /** The last compaction whose versions are gone. Read it before the figures that it dates. */
+  public long compactedRevision() {
+    return compactedRevision;
+  }
+
+  /** An estimate of what a compaction can free. */
+  public long historyBytes() {
+    return historyBytes;
   }
 
   /** The keys and their versions. */
@@ -127,12 +212,17 @@ public final class HeapMeter implements Applier.DeletionCheck {
     return watcherBytes;
   }
 
-  /** What every member holds, in much the same space. */
-  long storeBytes() {
+  private long storeBytes() {
     return keyBytes + leaseBytes;
   }
 
+  /** What every member holds, in much the same space. */
+  long countedStoreBytes() {
+    return storeBytes() - residueBytes;
+  }
+
+  /** What counts towards the share. */
   public long totalBytes() {
-    return storeBytes() + watcherBytes;
+    return countedStoreBytes() + watcherBytes;
   }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.server.member.maintenance;
 
-import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.member.DamageMonitor;
 import dev.balsa.server.member.FoundingFormat;
 import dev.balsa.server.member.MaintenanceConfig;
@@ -13,12 +12,12 @@ import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.hashes.CompactHashCheck;
 import dev.balsa.server.member.hashes.CorruptionGuard;
 import dev.balsa.server.member.hashes.SelfHashCheck;
-import dev.balsa.server.member.space.AutoCompactor;
-import dev.balsa.server.member.space.CompactionRule;
-import dev.balsa.server.member.space.EarlyCompactor;
-import dev.balsa.server.member.space.HeapCompactor;
-import dev.balsa.server.member.space.HeapMonitor;
+import dev.balsa.server.member.space.CompactionTask;
+import dev.balsa.server.member.space.HeapAlarm;
 import dev.balsa.server.member.space.NoSpaceAlarmReset;
+import dev.balsa.server.member.space.QuotaMonitor;
+import dev.balsa.server.member.space.Retentions;
+import dev.balsa.server.member.space.SpaceMonitor;
 import dev.balsa.server.member.tasks.PeriodicTask;
 import dev.balsa.server.member.tasks.TaskRunner;
 import dev.balsa.server.member.upgrade.FormatMonitor;
@@ -26,7 +25,6 @@ import dev.balsa.server.member.upgrade.UpgradeFinisher;
 import dev.balsa.server.member.upgrade.VersionMonitor;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.tls.Validity;
-import dev.balsa.server.state.history.HistoryAge;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.store.StoreDirectory;
 import java.util.Map;
@@ -109,28 +107,21 @@ public final class MemberTasks {
   }
 
   private void space() {
-    var heap =
-        new HeapMonitor(
-            api.cluster(),
-            member.config().name(),
-            member.heap(),
-            member.heapGuard(),
-            () -> member.health().reports(Map.of()));
-    tasks.every(SECOND / 5, heap);
-    tasks.every(SECOND, new HeapCompactor(api, member.heap(), member.heapGuard(), settings));
-    if (!node.autoCompaction().equals(new AutoCompaction.Off())) {
-      HistoryAge past = new HistoryAge(api.reads().times(), clock);
-      var rule = CompactionRule.of(node.autoCompaction(), clock.nanoTime(), past::revisionAgo);
-      tasks.eachTick(new AutoCompactor(api.reads(), api.writes(), rule));
+    var retentions = new Retentions(api, node, clock);
+    var disk = new QuotaMonitor(api, member.environment(), member.quota()::quotaBytes);
+    if (settings.spaceCompaction() == SpaceCompaction.EARLY) {
+      api.writes().beforeAlarm(disk::makesRoomFor);
+      tasks.every(SECOND / 10, disk);
     }
-    long quota = node.quotaBytes();
-    if (quota > 0 && settings.spaceCompaction() == SpaceCompaction.EARLY) {
-      var early = new EarlyCompactor(api.reads(), api.writes(), api.maintenance(), clock, quota);
-      api.writes().beforeAlarm(early::makesRoomFor);
-      tasks.eachTick(early);
-    }
-    if (quota > 0 && settings.autoDisarm()) {
-      tasks.every(SECOND, new NoSpaceAlarmReset(api, peers::isConnected, quota));
+    tasks.every(SECOND / 5, new SpaceMonitor(member, retentions, disk));
+    tasks.eachTick(retentions);
+    tasks.every(
+        SECOND / 5, new CompactionTask(api, retentions, () -> member.health().reports(Map.of())));
+    tasks.every(
+        SECOND / 5, new HeapAlarm(api.cluster().health(), member.config().name(), member.heap()));
+    if (node.quotaBytes() > 0 && settings.autoDisarm()) {
+      tasks.every(
+          SECOND, new NoSpaceAlarmReset(api, peers::isConnected, member.quota()::quotaBytes));
     }
   }
 

@@ -4,11 +4,8 @@ import dev.balsa.server.config.AutoCompaction;
 import java.util.ArrayDeque;
 import java.util.function.LongUnaryOperator;
 
-/**
- * Decides up to which revision the history is compacted. {@link #sample} is called by the node
- * agent only; {@link #compacted} may be called from any thread.
- */
-public interface CompactionRule {
+/** Says up to which revision one retention releases the history. Node agent only. */
+interface CompactionRule {
 
   /**
    * Creates the configured rule, starting now.
@@ -26,16 +23,9 @@ public interface CompactionRule {
   /**
    * Called frequently with the time and the current revision.
    *
-   * @return the revision to compact at now; 0 if no compaction is due or needed
+   * @return the revision before which the history may go from now on; 0 if that has not changed
    */
   long sample(long nowNanos, long currentRevision);
-
-  /**
-   * Called when the history has been compacted at this revision, or already was.
-   *
-   * @param startedNanos the time of the {@link #sample} call that returned it
-   */
-  void compacted(long startedNanos, long revision);
 
   /**
    * Keeps revisions younger than the retention period. The current revision is recorded ten times
@@ -48,10 +38,10 @@ public interface CompactionRule {
    *   retention 5 m:  recorded every 30 seconds; first compaction after 5 minutes, then every 5 minutes
    * </pre>
    *
-   * <p>A failed compaction is retried with the next recorded revision. The rule is that of etcd's
-   * {@code --auto-compaction-mode=periodic}, but etcd's starts from the beginning after each
-   * restart. This one does not: until a recorded revision is old enough, it uses the times that the
-   * store keeps for revisions, so that members that restart every day also compact.
+   * <p>The rule is that of etcd's {@code --auto-compaction-mode=periodic}, but etcd's starts from
+   * the beginning after each restart. This one does not: until a recorded revision is old enough,
+   * it uses the times that the store keeps for revisions, so that members that restart every day
+   * also compact.
    */
   static final class ByAge implements CompactionRule {
 
@@ -72,10 +62,9 @@ public interface CompactionRule {
     /** The time from which on the first recorded revision is one retention period old. */
     private final long notedNanos;
 
-    /** Guarded by this. */
     private long dueNanos;
 
-    /** Guarded by this; 0 before the first compaction. */
+    /** 0 before the first compaction. */
     private long lastRevision;
 
     /**
@@ -108,17 +97,12 @@ public interface CompactionRule {
         notes.poll();
       }
       long old = nowNanos - notedNanos < 0 ? revisionAgo.applyAsLong(retentionNanos) : notes.peek();
-      return old > 0 && isDue(nowNanos, old) ? old : 0;
-    }
-
-    private synchronized boolean isDue(long nowNanos, long revision) {
-      return nowNanos - dueNanos >= 0 && revision != lastRevision;
-    }
-
-    @Override
-    public synchronized void compacted(long startedNanos, long revision) {
-      dueNanos = startedNanos + intervalNanos;
-      lastRevision = revision;
+      if (old <= 0 || nowNanos - dueNanos < 0 || old == lastRevision) {
+        return 0;
+      }
+      dueNanos = nowNanos + intervalNanos;
+      lastRevision = old;
+      return old;
     }
   }
 
@@ -132,9 +116,6 @@ public interface CompactionRule {
 
     private final long retention;
     private long nextLookNanos;
-
-    /** The last compacted revision; written when the result arrives. */
-    private volatile long lastRevision;
 
     /**
      * @param retention the number of revisions to keep
@@ -150,13 +131,7 @@ public interface CompactionRule {
         return 0;
       }
       nextLookNanos = nowNanos + INTERVAL_NANOS;
-      long target = currentRevision - retention;
-      return target > 0 && target != lastRevision ? target : 0;
-    }
-
-    @Override
-    public void compacted(long startedNanos, long revision) {
-      lastRevision = revision;
+      return Math.max(0, currentRevision - retention);
     }
   }
 }

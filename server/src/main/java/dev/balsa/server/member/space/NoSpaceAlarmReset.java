@@ -14,6 +14,7 @@ import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Disarms this member's NOSPACE alarm when a tenth of its quota is free again. The margin prevents
@@ -32,14 +33,14 @@ public final class NoSpaceAlarmReset implements PeriodicTask {
   private final WriteApi writes;
   private final MaintenanceApi maintenance;
   private final LongPredicate connected;
-  private final long quotaBytes;
+  private final LongSupplier quota;
 
-  public NoSpaceAlarmReset(MemberApi api, LongPredicate connected, long quotaBytes) {
+  public NoSpaceAlarmReset(MemberApi api, LongPredicate connected, LongSupplier quota) {
     this.cluster = api.cluster();
     this.writes = api.writes();
     this.maintenance = api.maintenance();
     this.connected = connected;
-    this.quotaBytes = quotaBytes;
+    this.quota = quota;
   }
 
   /** Returns how much of the quota must be free. */
@@ -59,6 +60,7 @@ public final class NoSpaceAlarmReset implements PeriodicTask {
                             && each.memberId() != 0
                             && !connected.test(each.memberId())))
             .findFirst();
+    long quotaBytes = quota.getAsLong() > 0 ? quota.getAsLong() : Long.MAX_VALUE;
     if (alarm.isEmpty() || maintenance.storeSizeBytes() > quotaBytes - marginBytes(quotaBytes)) {
       return;
     }

@@ -3,6 +3,7 @@ package dev.balsa.server.storage.store;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
@@ -68,6 +69,21 @@ public final class HeapHeadroom {
     hadRoom = true;
     checkedBytes = storeBytes;
     return true;
+  }
+
+  /**
+   * A larger share for a store of this size, if the member could go on after it has been filled.
+   * Its ceiling leaves deletions the room that is kept free.
+   */
+  public Optional<HeapShare> enlarged(long storeBytes, long shareBytes) {
+    boolean fits =
+        shareBytes <= share.ceilingBytes()
+            || (shareBytes <= share.heapBytes()
+                && isFree.test(shareBytes - storeBytes + freeBytes + FROM_PEERS_BYTES));
+    long ceiling = Math.max(share.ceilingBytes(), shareBytes + freeBytes);
+    return fits
+        ? Optional.of(new HeapShare(shareBytes, ceiling, share.heapBytes()))
+        : Optional.empty();
   }
 
   /** Whether so much more fits for a moment; the room that is kept free covers small amounts. */

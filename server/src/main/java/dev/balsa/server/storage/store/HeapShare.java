@@ -77,13 +77,13 @@ public record HeapShare(long bytes, long ceilingBytes, long heapBytes) {
     return new HeapShare(share, Math.max(ceiling, share + share / 4), heapBytes);
   }
 
-  /** Admitted writes do not lead here: the member was away, or got its share after the data. */
-  public boolean isOutgrownBy(long usedBytes) {
-    return usedBytes > bytes + bytes / 8;
+  /** What may be taken before ordinary writes are refused. */
+  public long writeLimitBytes() {
+    return bytes / 8 * 7;
   }
 
   /** What a store will take once a member runs on it. */
-  static long bytesOf(HeapUsage usage) {
+  public static long bytesOf(HeapUsage usage) {
     return usage.indexBytes() + usage.attachmentBytes() + LEASE_FACTOR * usage.leaseBytes();
   }
 

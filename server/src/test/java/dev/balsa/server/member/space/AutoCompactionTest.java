@@ -2,21 +2,8 @@ package dev.balsa.server.member.space;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.balsa.api.CompactionRequest;
-import dev.balsa.mvcc.Op;
-import dev.balsa.mvcc.Store;
-import dev.balsa.mvcc.StoreConfig;
-import dev.balsa.mvcc.View;
-import dev.balsa.mvcc.backend.MemoryBackend;
 import dev.balsa.server.config.AutoCompaction;
-import dev.balsa.server.member.CommandReply;
 import dev.balsa.server.member.NodeConfig;
-import dev.balsa.server.member.ReadApi;
-import dev.balsa.server.member.WriteApi;
-import dev.balsa.server.member.tasks.TaskRunner;
-import dev.balsa.server.platform.env.StandIn;
-import dev.balsa.server.platform.errors.EtcdError;
-import dev.balsa.server.state.apply.CommandOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +26,6 @@ class AutoCompactionTest {
       long revision = rule.sample(now, 1 + now / MINUTE);
       if (revision > 0) {
         asked.add(new Asked(now / MINUTE, revision));
-        rule.compacted(now, revision);
       }
     }
     return asked;
@@ -88,25 +74,12 @@ class AutoCompactionTest {
         if (revision > 0) {
           assertEquals(
               72 * 60, (start + now[0]) / MINUTE + 1 - revision, "never less than asked for");
-          rule.compacted(now[0], revision);
           compacted = revision;
         }
       }
       kept.add((start / MINUTE + 24 * 60 - compacted) / 60);
     }
     assertEquals(List.of(24L, 48L, 72L, 72L, 72L, 72L, 72L, 72L, 72L, 72L), kept);
-  }
-
-  @Test
-  void aCompactionThatFailedIsAskedForAgainWithTheNextNote() {
-    CompactionRule rule = byAge(Duration.ofHours(1));
-    List<Long> minutes = new ArrayList<>();
-    for (long now = 0; now <= 80 * MINUTE; now += MINUTE) {
-      if (rule.sample(now, 5 + now / MINUTE) > 0) {
-        minutes.add(now / MINUTE);
-      }
-    }
-    assertEquals(List.of(60L, 66L, 72L, 78L), minutes);
   }
 
   @Test
@@ -117,7 +90,6 @@ class AutoCompactionTest {
       long revision = rule.sample(now, 7);
       if (revision > 0) {
         asked++;
-        rule.compacted(now, revision);
       }
     }
     assertEquals(1, asked);
@@ -139,42 +111,5 @@ class AutoCompactionTest {
   void byDefaultNothingIsForgotten() {
     NodeConfig config = NodeConfig.of(100, 1_000, 50, 20, 1 << 20, 0);
     assertEquals(new AutoCompaction.Off(), config.autoCompaction());
-  }
-
-  @Test
-  void onlyALeaderCompactsAndANewOneContinuesWhereTheOldOneStopped() {
-    List<Long> asked = new ArrayList<>();
-    long[] revision = {0};
-    ReadApi reads = StandIn.of(ReadApi.class, (method, arguments) -> viewAt(revision[0]));
-    WriteApi writes =
-        StandIn.of(
-            WriteApi.class,
-            (method, arguments) -> {
-              assertEquals("propose", method);
-              asked.add(CompactionRequest.parseFrom((byte[]) arguments[1]).getRevision());
-              ((CommandReply) arguments[3]).done(new CommandOutcome.Failed(EtcdError.COMPACTED));
-              return null;
-            });
-    TaskRunner follower = new TaskRunner(0);
-    follower.eachTick(new AutoCompactor(reads, writes, byAge(Duration.ofHours(1))));
-    for (long minute = 0; minute <= 150; minute++) {
-      revision[0] = 1 + minute;
-      follower.tick(minute * MINUTE, minute > 130);
-    }
-    assertEquals(
-        List.of(73L),
-        asked,
-        "nothing for two hours; leading, what is an hour old at the next note");
-  }
-
-  /** A view of a store with the given number of revisions. */
-  private static View viewAt(long revision) {
-    Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT);
-    store.beginBatch();
-    for (long i = 1; i < revision; i++) {
-      store.apply(Op.Put.of(new byte[] {1}, new byte[0]));
-    }
-    store.commitBatch(1, 1);
-    return store.view();
   }
 }

@@ -2,13 +2,13 @@ package dev.balsa.server.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.balsa.server.member.space.HeapMonitor;
+import dev.balsa.server.member.space.HeapAlarm;
 import dev.balsa.server.platform.logging.LogTap;
 import dev.balsa.server.storage.store.HeapShare;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class HeapMonitorTest {
+class HeapAlarmTest {
 
   private static final long SEED = 42;
 
@@ -19,7 +19,7 @@ class HeapMonitorTest {
       throws Exception {
     SimulatedMember machine = new SimulatedMember(SEED);
     machine.heap = HeapShare.of(0, mebibytes << 20);
-    try (LogTap log = new LogTap(HeapMonitor.class.getName())) {
+    try (LogTap log = new LogTap(HeapAlarm.class.getName())) {
       machine.start();
       long found = log.lines.stream().filter(line -> line.contains("raise -Xmx to 64m")).count();
       assertEquals(warnings, found, log.lines::toString);

@@ -1,0 +1,149 @@
+package dev.balsa.server.member.space;
+
+import dev.balsa.server.config.AutoCompaction;
+import dev.balsa.server.member.ClusterView;
+import dev.balsa.server.member.MaintenanceConfig.SpaceCompaction;
+import dev.balsa.server.member.MemberApi;
+import dev.balsa.server.member.NodeConfig;
+import dev.balsa.server.member.ReadApi;
+import dev.balsa.server.member.space.CompactionPolicy.Consent;
+import dev.balsa.server.member.tasks.PeriodicTask;
+import dev.balsa.server.member.tasks.TaskRun;
+import dev.balsa.server.platform.env.Clock;
+import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.state.command.HealthProto.HealthReport;
+import dev.balsa.server.state.command.HealthProto.HealthReport.Retention;
+import dev.balsa.server.state.history.HistoryAge;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The settings for compaction of all members, and how far each has released the history. Every
+ * member follows them, so that a new leader continues where the old one stopped. Voters pass on
+ * what they know, so the retention of one that is away holds until all others are down at once.
+ * Node agent only.
+ */
+public final class Retentions implements PeriodicTask {
+
+  /** A voter that stays away for longer after a start must not let the history fill the store. */
+  private static final long PATIENCE_NANOS = 300_000_000_000L;
+
+  private static final class Progress {
+    private final CompactionRule rule;
+    private long released;
+
+    Progress(CompactionRule rule) {
+      this.rule = rule;
+    }
+  }
+
+  private final ClusterView cluster;
+  private final ReadApi reads;
+  private final NodeConfig config;
+  private final Clock clock;
+  private final HistoryAge past;
+  private final long startNanos;
+  private final Map<Long, Retention> known = new TreeMap<>();
+
+  /** Shared by members with the same retention, which would otherwise compact once each. */
+  private final Map<AutoCompaction, Progress> progress = new HashMap<>();
+
+  /** Starts now. */
+  public Retentions(MemberApi api, NodeConfig config, Clock clock) {
+    this.cluster = api.cluster();
+    this.reads = api.reads();
+    this.config = config;
+    this.clock = clock;
+    past = new HistoryAge(reads.times(), clock);
+    startNanos = clock.nanoTime();
+  }
+
+  /** Learns from the members' reports. A member of an earlier release has no say. */
+  void learn(List<MemberInfo> members, Map<Long, HealthReport> reports) {
+    reports.forEach(
+        (id, report) -> {
+          if (!report.hasSpace()) {
+            known.putIfAbsent(id, Retention.newBuilder().setMember(id).build());
+          }
+          for (Retention each : report.getSpace().getRetentionsList()) {
+            if (each.getMember() == id || !known.containsKey(each.getMember())) {
+              known.put(each.getMember(), each);
+            }
+          }
+        });
+    known.put(cluster.memberId(), own());
+    known.keySet().retainAll(members.stream().map(MemberInfo::id).toList());
+    List<AutoCompaction> settings = known.values().stream().map(Retentions::settingOf).toList();
+    progress.keySet().retainAll(settings);
+    for (AutoCompaction setting : settings) {
+      if (!(setting instanceof AutoCompaction.Off) && !progress.containsKey(setting)) {
+        var rule = CompactionRule.of(setting, clock.nanoTime(), past::revisionAgo);
+        progress.put(setting, new Progress(rule));
+      }
+    }
+  }
+
+  /** Members of etcd keep their history, so by default a member that moves from etcd does, too. */
+  private Retention own() {
+    SpaceCompaction mode = config.maintenance().spaceCompaction();
+    Retention.Builder own =
+        Retention.newBuilder()
+            .setMember(cluster.memberId())
+            .setStrict(
+                mode == SpaceCompaction.NEVER
+                    || (mode == SpaceCompaction.LAST_RESORT && cluster.etcdMode().isOn()));
+    if (config.autoCompaction() instanceof AutoCompaction.Periodic byAge) {
+      own.setNanos(byAge.retention().toNanos());
+    } else if (config.autoCompaction() instanceof AutoCompaction.Revisions byCount) {
+      own.setRevisions(byCount.retention());
+    }
+    return own.build();
+  }
+
+  private static AutoCompaction settingOf(Retention retention) {
+    if (retention.getNanos() > 0) {
+      return new AutoCompaction.Periodic(Duration.ofNanos(retention.getNanos()));
+    }
+    return retention.getRevisions() > 0
+        ? new AutoCompaction.Revisions(retention.getRevisions())
+        : new AutoCompaction.Off();
+  }
+
+  /** What this member reports. Observers may be many, so each reports only its own. */
+  List<Retention> toReport(List<MemberInfo> members) {
+    boolean votes = !cluster.status().learner();
+    return members.stream()
+        .filter(each -> each.id() == cluster.memberId() || (votes && !each.learner()))
+        .filter(each -> known.containsKey(each.id()))
+        .map(each -> known.get(each.id()))
+        .toList();
+  }
+
+  @Override
+  public void run(TaskRun run) {
+    for (Progress each : progress.values()) {
+      long revision = each.rule.sample(run.nowNanos(), reads.view().revision());
+      each.released = revision > 0 ? revision : each.released;
+    }
+  }
+
+  Consent consentOf(long memberId) {
+    Retention retention = known.get(memberId);
+    if (retention != null) {
+      return retention.getStrict() ? Consent.REFUSED : Consent.GIVEN;
+    }
+    boolean waits = clock.nanoTime() - startNanos < PATIENCE_NANOS && !cluster.etcdMode().isOn();
+    return waits ? Consent.AWAITED : Consent.GIVEN;
+  }
+
+  /** The revision before which a member's retention needs no history; empty if it has none. */
+  OptionalLong releasedBy(long memberId) {
+    Progress own =
+        progress.get(settingOf(known.getOrDefault(memberId, Retention.getDefaultInstance())));
+    return own == null ? OptionalLong.empty() : OptionalLong.of(own.released);
+  }
+}
