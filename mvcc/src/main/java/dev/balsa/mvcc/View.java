@@ -7,6 +7,7 @@ import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -272,6 +273,23 @@ public final class View {
     List<byte[]> keys = new ArrayList<>();
     newest.get().index().ascendAttached((key, leaseId) -> keys.add(key));
     return keys;
+  }
+
+  /**
+   * Passes the {@link #attachedKeys} to a function until it returns something other than null, and
+   * returns that; null if it never does.
+   */
+  public <T> T findInAttachedKeys(Function<byte[], T> search) {
+    AtomicReference<T> found = new AtomicReference<>();
+    newest
+        .get()
+        .index()
+        .ascendAttached(
+            (key, leaseId) -> {
+              found.set(search.apply(key));
+              return found.get() == null;
+            });
+    return found.get();
   }
 
   /**

@@ -13,6 +13,8 @@ record ChangeReader(BalsaCtl ctl, KeySelection selection) {
   /** The page size where the client filters, and most changes may not match. */
   private static final int FILTERED_PAGE = 500;
 
+  private static final String INCOMPLETE = "incomplete_revision";
+
   /**
    * Reads the newest changes between two revisions, in the server's format.
    *
@@ -29,10 +31,21 @@ record ChangeReader(BalsaCtl ctl, KeySelection selection) {
       int start = found.size();
       long position = before;
       do {
-        page = page(range, position, selection.patterns().isEmpty() ? limit : FILTERED_PAGE);
+        page =
+            page(
+                range,
+                position,
+                selection.patterns().isEmpty() ? limit - (found.size() - start) : FILTERED_PAGE);
         collect(page, after, found);
+        if (page.has(INCOMPLETE) && page.get(INCOMPLETE).getAsLong() > after) {
+          ctl.terminal()
+              .printError(
+                  "revision %s has more changes than the server lists at once; select fewer keys,"
+                          .formatted(page.get(INCOMPLETE).getAsString())
+                      + " or use balsactl diff");
+        }
         position = page.has("next") ? page.get("next").getAsLong() : 0;
-      } while (!isPlain && position > after + 1 && found.size() - start < Math.max(1, limit));
+      } while (position > after + 1 && found.size() - start < Math.max(1, limit));
       next = Math.max(next, position);
     }
     found.sort(Comparator.comparingLong(ChangeReader::revision).reversed());

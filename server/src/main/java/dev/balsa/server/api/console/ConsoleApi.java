@@ -28,7 +28,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -291,13 +290,16 @@ final class ConsoleApi {
     Supplier<JsonElement> answer =
         () -> {
           ChangeHistory.Part part =
-              new ChangeHistory(memberApi.reads().view(), range).read(before, limit);
+              new ChangeHistory(memberApi.reads().view(), range, preview).read(before, limit);
           JsonArray changes = new JsonArray();
-          part.changes().forEach(change -> changes.add(change(change, preview)));
+          part.changes().forEach(change -> changes.add(change(change)));
           JsonObject json = revisions();
           json.add("changes", changes);
           if (part.next() > 0) {
             json.addProperty("next", Long.toString(part.next()));
+          }
+          if (part.incomplete() > 0) {
+            json.addProperty("incomplete_revision", Long.toString(part.incomplete()));
           }
           return json;
         };
@@ -310,15 +312,14 @@ final class ConsoleApi {
         logged -> run(request, mayRead(range), answer, logged));
   }
 
-  private JsonObject change(ChangeHistory.Change change, int preview) {
+  private JsonObject change(ChangeHistory.Change change) {
     KeyValue kv = change.kv();
     JsonObject json = new JsonObject();
     json.addProperty("type", change.deletion() ? "DELETE" : "PUT");
     json.add("kv", key(kv));
     if (!change.deletion()) {
-      json.addProperty("size", Integer.toString(kv.valueLength()));
-      json.addProperty(
-          "preview", text(Arrays.copyOf(kv.value(), Math.min(preview, kv.valueLength()))));
+      json.addProperty("size", Integer.toString(change.valueLength()));
+      json.addProperty("preview", text(kv.value()));
       json.addProperty("lease", Long.toString(kv.lease()));
     }
     memberApi

@@ -3,6 +3,8 @@ package dev.balsa.server.api.console;
 import dev.balsa.mvcc.KeyRange;
 import dev.balsa.mvcc.KeyValue;
 import dev.balsa.mvcc.Op;
+import dev.balsa.mvcc.OpResult;
+import dev.balsa.mvcc.ResultReader;
 import dev.balsa.mvcc.SortOrder;
 import dev.balsa.mvcc.SortTarget;
 import dev.balsa.mvcc.View;
@@ -30,13 +32,25 @@ import java.util.List;
 final class KeyTree {
 
   /** An entry of a level. */
-  sealed interface Entry {}
+  sealed interface Entry {
+    int bytes();
+  }
 
   /** Keys with a common prefix. */
-  record Branch(byte[] prefix, long keys) implements Entry {}
+  record Branch(byte[] prefix, long keys) implements Entry {
+    @Override
+    public int bytes() {
+      return prefix.length;
+    }
+  }
 
   /** A key without its value. */
-  record Leaf(KeyValue key) implements Entry {}
+  record Leaf(KeyValue key) implements Entry {
+    @Override
+    public int bytes() {
+      return key.wire().length;
+    }
+  }
 
   /**
    * One page of a level.
@@ -48,6 +62,9 @@ final class KeyTree {
 
   /** Limits the time of one search; the caller continues from {@code next}. */
   private static final int MAX_SCANNED = 200_000;
+
+  /** A page, and one step of a search, end at about this many bytes of keys. */
+  private static final int MAX_BYTES = 512 << 10;
 
   private static final int MIN_SCAN_PAGE = 16;
   private static final int MAX_SCAN_PAGE = 1_024;
@@ -82,7 +99,7 @@ final class KeyTree {
     KeyRange whole = KeyRange.prefix(prefix);
     List<Entry> entries = new ArrayList<>();
     byte[] at = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
-    while (at != null && entries.size() < limit) {
+    while (at != null && hasRoom(entries, limit)) {
       KeyValue first = end(new KeyRange(at, whole.end()), SortOrder.NONE);
       if (first == null) {
         at = null;
@@ -116,9 +133,12 @@ final class KeyTree {
     List<Entry> entries = new ArrayList<>();
     byte[] at = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
     int page = MIN_SCAN_PAGE;
-    for (int scanned = 0; at != null && entries.size() < limit && scanned < MAX_SCANNED; ) {
-      List<KeyValue> keys =
-          view.range(rangeOp(new KeyRange(at, whole.end()), page, SortOrder.NONE, false)).kvs();
+    for (int scanned = 0; at != null && hasRoom(entries, limit) && scanned < MAX_SCANNED; ) {
+      List<KeyValue> keys = firstKeys(new KeyRange(at, whole.end()), page);
+      if (keys == null) {
+        page /= 2;
+        continue;
+      }
       at = keys.size() < page ? null : successor(keys.get(keys.size() - 1).key());
       page = Math.min(page * 2, MAX_SCAN_PAGE);
       for (KeyValue each : keys) {
@@ -141,6 +161,18 @@ final class KeyTree {
       }
     }
     return new Level(entries, at, count(whole));
+  }
+
+  private static boolean hasRoom(List<Entry> entries, int limit) {
+    return entries.size() < limit && entries.stream().mapToLong(Entry::bytes).sum() < MAX_BYTES;
+  }
+
+  /** Null if that many keys are too long together. */
+  private List<KeyValue> firstKeys(KeyRange range, int count) {
+    try (ResultReader reader = view.read(rangeOp(range, count, SortOrder.NONE, false))) {
+      OpResult result = reader.load(count == 1 ? Long.MAX_VALUE : MAX_BYTES);
+      return result == null ? null : ((OpResult.RangeResult) result).kvs();
+    }
   }
 
   private static byte[] successor(byte[] key) {

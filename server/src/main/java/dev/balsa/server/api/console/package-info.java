@@ -24,6 +24,7 @@
  *     changes of a key or a range, newest first: {.., "changes":[{"type":"PUT","kv":{..},
  *     "size":"3","preview":"YmFy","lease":"0","time_ms":".."}],
  *     "next":"5"}          older ones: call again with it as "before"
+ *     "incomplete_revision":"5" if that one has more changes than fit; ask for a smaller range
  *   /balsa/moment    {"at":"10m","zone":"Europe/Berlin"}, {"time_ms":"1798760415000"} or {"revision":"57"}
  *     the current revision at that moment, and when it was written: {.., "at_revision":"57",
  *     "moment":"2026-12-31T23:40:15Z","time_ms":".."}

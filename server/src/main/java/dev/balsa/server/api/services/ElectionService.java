@@ -58,7 +58,8 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
   private void campaign(byte[] bytes, UnaryCall call) throws IOException {
     CampaignRequest request = CampaignRequest.parseFrom(bytes);
     ReplicaCalls calls = calls(call.credentials());
-    QueueAcquisition acquisition = new QueueAcquisition(calls, request.getName());
+    ByteString name = request.getName(); // a call that waits must not keep the value
+    QueueAcquisition acquisition = new QueueAcquisition(calls, name);
     if (waiting.add(call, acquisition)) {
       CompletableFuture<QueueAcquisition.Place> unused =
           acquisition
@@ -70,8 +71,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
                       acquisition
                           .verifyExists(place, EtcdError.LEASE_NOT_FOUND)
                           .thenApply(present -> place))
-              .whenComplete(
-                  (place, failure) -> elected(call, request, acquisition, place, failure));
+              .whenComplete((place, failure) -> elected(call, name, acquisition, place, failure));
     }
   }
 
@@ -95,7 +95,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
 
   private void elected(
       UnaryCall call,
-      CampaignRequest request,
+      ByteString name,
       QueueAcquisition acquisition,
       QueueAcquisition.Place place,
       Throwable failure) {
@@ -107,7 +107,7 @@ record ElectionService(ApiContext context, WaitingCalls waiting) {
     } else if (waiting.done(call)) {
       LeaderKey leader =
           LeaderKey.newBuilder()
-              .setName(request.getName())
+              .setName(name)
               .setKey(ByteString.copyFrom(place.key()))
               .setRev(place.createRevision())
               .setLease(place.leaseId())

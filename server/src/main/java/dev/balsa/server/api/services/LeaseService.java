@@ -1,13 +1,12 @@
 package dev.balsa.server.api.services;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.balsa.api.LeaseGrantRequest;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseLeasesRequest;
-import dev.balsa.api.LeaseLeasesResponse;
 import dev.balsa.api.LeaseRevokeRequest;
 import dev.balsa.api.LeaseRevokeResponse;
-import dev.balsa.api.LeaseStatus;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.LeaseTimeToLiveResponse;
 import dev.balsa.api.WireExtension;
@@ -18,14 +17,15 @@ import dev.balsa.server.api.calls.UnaryCall;
 import dev.balsa.server.api.calls.WriteCall;
 import dev.balsa.server.api.wire.LeaseResponse;
 import dev.balsa.server.api.wire.WireMessage;
-import dev.balsa.server.member.leases.LeaseListReply;
 import dev.balsa.server.member.leases.LeaseReply;
 import dev.balsa.server.member.leases.PooledLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
 import dev.balsa.server.state.apply.CommandOutcome;
 import dev.balsa.server.state.apply.TxnCost;
+import dev.balsa.server.state.auth.AuthSnapshot;
 import dev.balsa.server.state.auth.Authority;
+import dev.balsa.server.state.auth.Caller;
 import dev.balsa.server.state.auth.RequiredPermissions;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
@@ -39,9 +39,11 @@ final class LeaseService {
   static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
   private final ApiContext context;
+  private final LeaseLists lists;
 
   LeaseService(ApiContext context) {
     this.context = context;
+    this.lists = new LeaseLists(context);
   }
 
   ServerServiceDefinition bind(MethodBinder binder) {
@@ -154,37 +156,27 @@ final class LeaseService {
   private void leases(byte[] bytes, UnaryCall call) throws IOException {
     RequestChecks.verify(LeaseLeasesRequest.parser(), bytes);
     if (context.authorizer().isAuthDisabled()) {
-      sendLeases(call);
-    } else if (context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)) {
-      context
-          .leases()
-          .keysOfLeases(
-              keys -> {
-                if (context.authorizer().isPermitted(call, readable(keys))) {
-                  sendLeases(call);
-                }
-              },
-              call::fail);
+      lists.answer(call);
+    } else if (context.authorizer().isPermitted(call, CallAuthorizer.KNOWN)
+        && !context.background().execute(() -> listIfPermitted(call))) {
+      call.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
 
-  private void sendLeases(UnaryCall call) {
-    context
-        .leases()
-        .leases(
-            new LeaseListReply() {
-              @Override
-              public void leases(long revision, List<Long> ids) {
-                LeaseLeasesResponse.Builder response =
-                    LeaseLeasesResponse.newBuilder().setHeader(context.headers().message(revision));
-                ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-                call.answer(response.build());
-              }
+  private void listIfPermitted(UnaryCall call) {
+    if (context.authorizer().isPermitted(call, this::mayReadAttachedKeys)) {
+      lists.answer(call);
+    }
+  }
 
-              @Override
-              public void failed(EtcdError error) {
-                call.fail(error);
-              }
-            });
+  /** Visits the keys one by one: all of them together may not fit into the heap. */
+  private EtcdError mayReadAttachedKeys(AuthSnapshot now, Caller caller) {
+    return now.mayAdminister(caller) == null
+        ? null
+        : context
+            .reads()
+            .view()
+            .findInAttachedKeys(
+                key -> now.mayRead(caller, UnsafeByteOperations.unsafeWrap(key), ByteString.EMPTY));
   }
 }

@@ -61,6 +61,9 @@ export default function changes(first, leaving) {
       }
       list.append(shown(change));
     }
+    if (answer.incomplete_revision) {
+      list.append(h('li', { class: 'day' }, `Revision ${answer.incomplete_revision} has more changes; select a longer prefix to see them`));
+    }
     if (answer.next) {
       const more = h('li', null, button('Show older changes', async () => {
         await load(answer.next);

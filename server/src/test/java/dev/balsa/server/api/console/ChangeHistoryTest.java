@@ -1,6 +1,7 @@
 package dev.balsa.server.api.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.mvcc.Event;
 import dev.balsa.mvcc.KeyRange;
@@ -54,11 +55,39 @@ class ChangeHistoryTest {
     }
   }
 
+  @Test
+  void aPageOfLargeValuesStaysSmallAndSaysWhichRevisionItCannotHold() {
+    try (Store store = Store.open(new MemoryBackend(), StoreConfig.DEFAULT)) {
+      List<Op> puts = new ArrayList<>();
+      for (int i = 0; i < 40; i++) {
+        puts.add(Op.Put.of(bytes("k" + i), new byte[100_000]));
+      }
+      store.beginBatch();
+      puts.forEach(store::apply);
+      long together = store.apply(new Op.Txn(List.of(), puts, List.of())).revision();
+      store.commitBatch(1, 1);
+      KeyRange all = KeyRange.prefix(bytes("k"));
+
+      ChangeHistory.Part previews = new ChangeHistory(store.view(), all, 8, 1 << 20).read(0, 40);
+      assertEquals(List.of(40, 0L), List.of(previews.changes().size(), previews.incomplete()));
+      assertEquals(8, previews.changes().get(0).kv().valueLength());
+      assertEquals(100_000, previews.changes().get(0).valueLength());
+
+      ChangeHistory.Part cut = new ChangeHistory(store.view(), all, 100_000, 1 << 20).read(0, 100);
+      assertEquals(10, cut.changes().size());
+      assertEquals(List.of(together, together), List.of(cut.incomplete(), cut.next()));
+
+      ChangeHistory.Part older = new ChangeHistory(store.view(), all, 100_000).read(together, 100);
+      assertTrue(older.changes().size() <= 12, older.changes().size() + " values");
+      assertEquals(together - older.changes().size(), older.next());
+    }
+  }
+
   private static List<String> pages(Store store, KeyRange range, int limit) {
     List<String> found = new ArrayList<>();
     long before = 0;
     do {
-      ChangeHistory.Part part = new ChangeHistory(store.view(), range).read(before, limit);
+      ChangeHistory.Part part = new ChangeHistory(store.view(), range, 1).read(before, limit);
       part.changes()
           .forEach(
               change ->

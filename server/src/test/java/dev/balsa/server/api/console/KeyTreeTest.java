@@ -9,6 +9,7 @@ import dev.balsa.mvcc.StoreConfig;
 import dev.balsa.mvcc.backend.MemoryBackend;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +42,18 @@ class KeyTreeTest {
       }
       assertEquals(naive(keys, prefix), found, "seed " + seed + " under '" + prefix + "': " + keys);
       store.close();
+    }
+  }
+
+  @Test
+  void longKeysMakeShortPages() {
+    String[] keys = new String[20];
+    Arrays.setAll(keys, i -> "k".repeat(200_000) + (char) ('a' + i));
+    try (Store store = store(keys)) {
+      KeyTree tree = new KeyTree(store.view(), bytes(""), SLASH);
+      assertEquals(3, tree.read(bytes(""), 1_000).entries().size());
+      assertEquals(3, tree.search(bytes("k"), bytes(""), 1_000).entries().size());
+      assertEquals(keys[19], text(tree.search(bytes("t"), bytes(""), 1_000).entries().get(0)));
     }
   }
 

@@ -9,12 +9,17 @@ import dev.balsa.api.LeaseGrantResponse;
 import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseKeepAliveRequest;
 import dev.balsa.api.LeaseKeepAliveResponse;
+import dev.balsa.api.LeaseLeasesRequest;
+import dev.balsa.api.LeaseLeasesResponse;
 import dev.balsa.api.WireExtension;
 import dev.balsa.server.api.transport.ServerFixture;
 import dev.balsa.server.member.leases.PooledLeases;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +48,22 @@ class LeaseServiceTest {
     assertEquals(61, PooledLeases.unmarkedTtl(pooled, 60));
     assertEquals(61, grant(PooledLeases.id(1, 60), 60).getTTL());
     assertEquals(60, grant(PooledLeases.id(2, 60) + 1, 60).getTTL());
+  }
+
+  @Test
+  void eachOfManyListsAtOnceHasTheLeasesGrantedBeforeIt() throws Exception {
+    List<Future<LeaseLeasesResponse>> lists = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      if (i % 10 == 0) {
+        grant(1 + i / 10, 60);
+      }
+      lists.add(
+          LeaseGrpc.newFutureStub(server.channel)
+              .leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
+    }
+    for (int i = 0; i < lists.size(); i++) {
+      assertTrue(lists.get(i).get().getLeasesCount() > i / 10, "list " + i);
+    }
   }
 
   @Test
