@@ -15,40 +15,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The console's own calls, and the pages for monitoring. */
 record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
   private static final List<String> PAGES =
       List.of("/metrics", "/version", "/livez", "/debug/vars", "/console/");
-
-  /**
-   * An HTTP request.
-   *
-   * @param body null for a GET
-   */
-  private record HttpCall(String path, JsonObject body) implements Request {
-    HttpCall(String name) {
-      this("/balsa/" + name, new JsonObject());
-    }
-
-    HttpCall with(String field, Object value) {
-      body.addProperty(
-          field, value instanceof ByteString bytes ? Json.base64(bytes) : value.toString());
-      return this;
-    }
-
-    @Override
-    public Stream<String> names() {
-      Stream<String> fields = body == null ? Stream.of() : body.keySet().stream();
-      return Stream.concat(Stream.of(path), fields.map(field -> path + " " + field));
-    }
-
-    @Override
-    public String toString() {
-      return Messages.brief(body == null ? path : path + " " + body);
-    }
-  }
 
   Step any() {
     return switch (dice.below(10)) {
@@ -79,8 +50,7 @@ record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
 
   private static JsonObject send(Route route, HttpCall call) throws InterruptedException {
     try {
-      HttpResponse<InputStream> response =
-          route.member().http(call.path(), call.body(), route.protocol(), route.user()).get();
+      HttpResponse<InputStream> response = call.start(route).get();
       String body;
       try (InputStream in = response.body()) {
         body = new String(in.readAllBytes(), StandardCharsets.UTF_8);
@@ -192,8 +162,13 @@ record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
         .events(span, json.has("next") ? number(json, "next") : oldest)
         .forEach(event -> expected.add(event.getKv()));
     expected.removeIf(kv -> kv.getModRevision() >= before);
-    Collections.reverse(expected);
     JsonArray changes = json.getAsJsonArray("changes");
+    if (json.has("incomplete_revision")) { // its last changes are left out
+      long cut = number(json, "incomplete_revision");
+      int end = (int) expected.stream().filter(kv -> kv.getModRevision() <= cut).count();
+      expected.subList(end - (expected.size() - changes.size()), end).clear();
+    }
+    Collections.reverse(expected);
     Messages.requireEqual("the number of changes", expected.size(), changes.size());
     for (int i = 0; i < changes.size(); i++) {
       JsonObject change = changes.get(i).getAsJsonObject();

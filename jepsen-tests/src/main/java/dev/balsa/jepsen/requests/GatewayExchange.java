@@ -156,6 +156,10 @@ final class GatewayExchange implements Exchange {
 
   @Override
   public void close() {
+    cancel(response);
+  }
+
+  static void cancel(CompletableFuture<HttpResponse<InputStream>> response) {
     if (!response.cancel(true) && !response.isCompletedExceptionally()) {
       try {
         response.join().body().close();

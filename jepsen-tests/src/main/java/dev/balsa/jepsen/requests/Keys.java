@@ -45,6 +45,7 @@ final class Keys {
 
   private final Dice dice;
   private final StoreModel model;
+  private final Group longKeys;
   private final List<Group> large = new ArrayList<>();
   private final List<Group> groups = new ArrayList<>();
 
@@ -60,8 +61,9 @@ final class Keys {
     groups.addAll(large);
     groups.add(ORDERS);
     ByteString longPrefix = ByteString.copyFromUtf8("l/" + "l".repeat(LONG_PREFIX_BYTES) + "/");
-    int longKeys = (int) Math.max(1, setup.storeBytes() / 10 / LONG_PREFIX_BYTES);
-    groups.add(new Group(longPrefix, longKeys, 10, true));
+    int longCount = (int) Math.max(1, setup.storeBytes() / 10 / LONG_PREFIX_BYTES);
+    longKeys = new Group(longPrefix, longCount, 10, true);
+    groups.add(longKeys);
     int tinyKeys = (int) Math.max(1, 2_000 * setup.factor());
     groups.add(new Group(ByteString.copyFromUtf8("n/"), tinyKeys, 10, true));
   }
@@ -72,6 +74,10 @@ final class Keys {
 
   Group group() {
     return dice.of(groups);
+  }
+
+  Group longKeys() {
+    return longKeys;
   }
 
   /** A group that is larger than the heap. */

@@ -255,6 +255,7 @@ record KvSteps(Dice dice, Keys keys, StoreModel model) {
   private void stall(Session session, Call call, Call overwrite, boolean reads)
       throws IOException, InterruptedException {
     Route route = session.route();
+    long start = System.nanoTime();
     try (Connection own = session.members.another(route.member());
         Exchange exchange = route.at(own).open(call)) {
       if (!session.awaitChange(route.member())) {
@@ -269,7 +270,12 @@ record KvSteps(Dice dice, Keys keys, StoreModel model) {
               KVGrpc.getCompactMethod(),
               CompactionRequest.newBuilder().setRevision(model.revision()).setPhysical(true)));
       if (reads) {
-        exchange.finish().requireEqual(expected);
+        Answer answer = exchange.finish();
+        // A member gives up a reader that stalls for long.
+        if (!answer.status().isOk() && System.nanoTime() - start > Limits.STALL.toNanos()) {
+          throw new Unanswered(answer.toString());
+        }
+        answer.requireEqual(expected);
       }
     }
   }

@@ -54,6 +54,7 @@ final class Steps {
         new Kind("txn", 400, () -> Step.checking(kv.txn())),
         new Kind("heavy", 16, () -> Step.checking(kv.heavy())),
         new Kind("stall", 5, kv::stall),
+        new Kind("burst", 4, new BurstSteps(dice, keys, model, setup)::any),
         new Kind("compact", 25, this::compact),
         new Kind("lease", 100, leases::any),
         new Kind("expiry", 2, leases::expiry),

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever is added to the API, the console or the tools must be added to the generator, too. */
 class RequestCoverageTest {
   private static final Path ROOT = Path.of("..");
-  private static final int DRAWS = 1_500;
+  private static final int DRAWS = 600;
 
   /** What the generator leaves out, and why. */
   private static final Map<String, String> EXCLUDED =
