@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -46,6 +47,9 @@ final class ExpiryLeasePool {
     private final long seconds;
     private final long requestedNanos;
     private final long requestedMillis;
+
+    /** Fails the grant, and with it the writes that have joined. */
+    private Consumer<Throwable> fail;
 
     /** The hash codes of the keys that were claimed with this lease. */
     private final Set<Integer> keys = new HashSet<>();
@@ -170,21 +174,19 @@ final class ExpiryLeasePool {
       open.pollFirstEntry();
     }
     SharedLease lease = new SharedLease(seconds, nanos, millis);
+    lease.fail = thrown -> granted(lease, null, Reply.failureOf(thrown));
     open.put(seconds, lease);
     return lease;
   }
 
   private void grant(SharedLease lease) {
-    try {
-      Reply<Long> granted = ClientRuntime.detached(() -> Leases.grantPooled(calls, lease.seconds));
-      granted.markAwaited(); // callbacks may be blocked on the writes that wait for it
-      Recovery.whenDone(
-          granted,
-          (id, failure) -> granted(lease, id, failure),
-          thrown -> granted(lease, null, Reply.failureOf(thrown)));
-    } catch (RuntimeException | Error e) { // other writes may have joined already
-      granted(lease, null, Reply.failureOf(e));
-    }
+    Recovery.guard(ExpiryLeasePool::request, this, lease, lease.fail);
+  }
+
+  private void request(SharedLease lease) {
+    Reply<Long> granted = ClientRuntime.detached(() -> Leases.grantPooled(calls, lease.seconds));
+    granted.markAwaited(); // callbacks may be blocked on the writes that wait for it
+    Recovery.whenDone(granted, (id, failure) -> granted(lease, id, failure), lease.fail);
   }
 
   private void granted(SharedLease lease, Long id, Throwable failure) {

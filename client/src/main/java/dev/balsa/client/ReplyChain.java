@@ -41,26 +41,28 @@ final class ReplyChain<T> {
     if (reply.isDone()) {
       return;
     }
-    try {
-      Reply<R> step = request.get();
-      step.markAwaited(); // a blocked callback may wait for the whole operation
-      current = step;
-      if (reply.isCancelled()) {
-        cancelStep();
-      }
-      Recovery.whenDone(
-          step,
-          (result, failure) -> {
-            if (failure == null) {
-              onResult.accept(result);
-            } else {
-              onFailure.accept(failure);
-            }
-          },
-          abort);
-    } catch (Throwable thrown) {
-      Recovery.run(abort, thrown);
+    // If there is no memory for the lambda, the caller's own handler aborts the chain.
+    Recovery.guard(next -> start(next, onResult, onFailure), request, abort);
+  }
+
+  private <R> void start(
+      Supplier<Reply<R>> request, Consumer<R> onResult, Consumer<Throwable> onFailure) {
+    Reply<R> step = request.get();
+    step.markAwaited(); // a blocked callback may wait for the whole operation
+    current = step;
+    if (reply.isCancelled()) {
+      cancelStep();
     }
+    Recovery.whenDone(
+        step,
+        (result, failure) -> {
+          if (failure == null) {
+            onResult.accept(result);
+          } else {
+            onFailure.accept(failure);
+          }
+        },
+        abort);
   }
 
   /** Ends the operation after a step has thrown, perhaps after it has sent a write. */

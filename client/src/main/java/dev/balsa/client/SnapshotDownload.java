@@ -63,11 +63,7 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void open(SnapshotRequest request, String token) {
-    try {
-      send(request, token);
-    } catch (Throwable thrown) {
-      Recovery.run(abort, thrown);
-    }
+    Recovery.guard(current -> send(request, current), token, abort);
   }
 
   private void send(SnapshotRequest request, String token) {
@@ -116,11 +112,13 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
   }
 
   private void writeLater(SnapshotResponse piece) {
-    calls.execute(1, null, () -> write(piece.getBlob(), piece.getRemainingBytes()));
+    calls.execute(1, null, () -> Recovery.guard(SnapshotDownload::write, this, piece, abort));
   }
 
   /** Never throws, because a chunk must not be written again. */
-  private void write(ByteString blob, long remainingBytes) {
+  private void write(SnapshotResponse piece) {
+    ByteString blob = piece.getBlob();
+    long remainingBytes = piece.getRemainingBytes();
     try {
       long announced = bytes + blob.size() + remainingBytes;
       if (announced > size && (remainingBytes > 0 || bytes == 0)) { // not the hash
@@ -134,8 +132,8 @@ final class SnapshotDownload extends ClientCall.Listener<SnapshotResponse> {
       }
       call.request(1);
       finishIfClosed();
-    } catch (Throwable thrown) {
-      Recovery.run(abort, thrown);
+    } catch (IOException e) {
+      Recovery.run(abort, e);
     }
   }
 

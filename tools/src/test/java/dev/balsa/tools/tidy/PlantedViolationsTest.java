@@ -247,4 +247,22 @@ class PlantedViolationsTest {
   private static SourceFile file(String module, String name, String text) {
     return SourceFile.of(Path.of(module, "src/main/java/p", name + ".java"), text);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Kv, Throwable e, throw e;, 1",
+    "Kv, RuntimeException | OutOfMemoryError e, log(e);, 1",
+    "Kv, RuntimeException | LinkageError e, log(e);, 0",
+    "Wal, IOException | Error e, if (open) { close(); } throw e;, 0",
+    "Wal, IOException | Error e, if (open) { throw e; }, 1",
+    "Recovery, Throwable e, log(e);, 0",
+  })
+  void detectsAnErrorThatIsCaughtOutsideABoundary(
+      String className, String caught, String block, int violations) {
+    Path path = Path.of("server/src/main/java", className + ".java");
+    String text =
+        "class %s { void a() { try { b(); } catch (%s) { %s } } }"
+            .formatted(className, caught, block);
+    assertEquals(violations, new ErrorBoundaries().check(SourceFile.of(path, text)).size());
+  }
 }

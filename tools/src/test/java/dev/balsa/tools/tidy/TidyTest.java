@@ -61,6 +61,18 @@ class TidyTest {
   }
 
   @Test
+  void onlyBoundariesCatchErrors() {
+    check(new ErrorBoundaries());
+    Set<String> unused = new TreeSet<>(ErrorBoundaries.BOUNDARIES);
+    unused.addAll(ErrorBoundaries.OWNERS);
+    sources.stream()
+        .filter(ErrorBoundaries::catchesErrors)
+        .forEach(file -> unused.remove(file.className()));
+    assertEquals(
+        Set.of(), unused, "these catch no Error any more: remove them from ErrorBoundaries");
+  }
+
+  @Test
   void noStaticIsMutable() {
     check(PlainRules::noMutableStatics);
   }

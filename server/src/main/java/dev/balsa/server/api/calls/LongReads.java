@@ -1,7 +1,6 @@
 package dev.balsa.server.api.calls;
 
 import dev.balsa.raft.node.RequestSource;
-import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.logging.Log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -28,10 +26,6 @@ final class LongReads {
   static final int MAX_UNSENT_BYTES = 4 << 20;
 
   private static final Log LOG = Log.of(LongReads.class);
-
-  @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
-  private static final BiConsumer<Log, Throwable> WARN =
-      (log, error) -> log.warn("cannot start a thread for a long read", error);
 
   /**
    * A read.
@@ -155,8 +149,8 @@ final class LongReads {
   private boolean offerWork() {
     try {
       return threads.test(() -> work());
-    } catch (RuntimeException | OutOfMemoryError e) {
-      HeapProbe.handle(WARN, LOG, e);
+    } catch (RuntimeException e) {
+      LOG.warn("cannot start a thread for a long read", e);
       return false;
     }
   }

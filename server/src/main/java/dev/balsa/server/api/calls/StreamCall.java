@@ -122,7 +122,7 @@ public final class StreamCall {
       if (!ended) {
         try {
           call.request(messages);
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException e) {
           thrown = e;
         }
       }
@@ -150,7 +150,7 @@ public final class StreamCall {
       if (!ended) {
         try {
           sendHeadersLocked();
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException e) {
           thrown = e;
         }
       }
@@ -299,7 +299,7 @@ public final class StreamCall {
         sendHeadersLocked();
         sending.run();
         return true;
-      } catch (RuntimeException | OutOfMemoryError e) {
+      } catch (RuntimeException e) {
         thrown = e;
       }
     }
@@ -339,7 +339,7 @@ public final class StreamCall {
           sendHeadersLocked();
         }
         call.close(status, new Metadata());
-      } catch (RuntimeException | OutOfMemoryError e) {
+      } catch (RuntimeException e) {
         CallAbort.abort(call, e);
       }
     }

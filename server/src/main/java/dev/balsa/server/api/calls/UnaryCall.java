@@ -10,7 +10,6 @@ import dev.balsa.server.api.audit.MethodAudit;
 import dev.balsa.server.api.top.UsageSample;
 import dev.balsa.server.api.wire.Response;
 import dev.balsa.server.api.wire.WireMessage;
-import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.platform.errors.StatusNames;
 import dev.balsa.server.platform.tracing.CallTrace;
@@ -22,17 +21,12 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 
 /**
  * The server side of one unary call. The first event that ends it counts (a response, a failure, a
  * cancellation); later ones are dropped.
  */
 public final class UnaryCall {
-
-  @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
-  private static final BiConsumer<UnaryCall, Throwable> FAIL =
-      (call, error) -> call.fail(Status.INTERNAL.withDescription("the server failed: " + error));
 
   private final ServerCall<byte[], WireMessage> call;
   private final Metadata headers;
@@ -197,9 +191,6 @@ public final class UnaryCall {
             step.run();
           } catch (RuntimeException e) {
             fail(StatusMapper.of(e));
-          } catch (Error e) {
-            HeapProbe.handle(FAIL, this, e);
-            throw e;
           } finally {
             stopWork(since);
           }
@@ -265,11 +256,7 @@ public final class UnaryCall {
 
   /** Sends a generated message as the response, and ends the call. */
   public void answer(MessageLite response) {
-    try {
-      answer(WireMessage.of(response));
-    } catch (OutOfMemoryError e) {
-      HeapProbe.handle(FAIL, this, e);
-    }
+    answer(WireMessage.of(response));
   }
 
   /**
@@ -372,7 +359,7 @@ public final class UnaryCall {
     try {
       sending.run();
       return true;
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException e) {
       CallAbort.abort(call, e);
       return false;
     }
@@ -441,9 +428,6 @@ public final class UnaryCall {
     }
     try {
       report(code, error, response, responseBytes);
-    } catch (OutOfMemoryError e) { // nothing else can end the call now
-      CallAbort.abort(call, e);
-      throw e;
     } finally {
       finishWrite(code == Status.Code.OK);
     }

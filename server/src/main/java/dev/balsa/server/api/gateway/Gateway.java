@@ -99,7 +99,7 @@ public final class Gateway {
               : List.of(JsonMessages.parse(body, route.request()));
     } catch (IllegalArgumentException e) {
       return () -> call.refuse(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
-    } catch (RuntimeException | OutOfMemoryError e) { // the client waits for a response
+    } catch (RuntimeException e) { // the client waits for a response
       LOG.error("failed to read request body", e);
       return () -> call.refuse(Status.INTERNAL.withDescription("unreadable request: " + e));
     }

@@ -311,7 +311,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     try {
       String json = print(in);
       next = () -> send(json);
-    } catch (RuntimeException | OutOfMemoryError e) { // the client waits for the end
+    } catch (RuntimeException e) { // the client waits for the end
       LOG.error("failed to encode response as JSON", e);
       next = () -> stop(Status.INTERNAL.withDescription("failed to encode response as JSON: " + e));
     }

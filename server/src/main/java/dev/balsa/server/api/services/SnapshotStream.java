@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class SnapshotStream {
 
+  private static final Status FAILED = Status.INTERNAL.withDescription("the server failed");
+
   private static final Log LOG = Log.of(SnapshotStream.class);
 
   private static final double NANOS_PER_SECOND = 1e9;
@@ -122,17 +124,22 @@ final class SnapshotStream {
     }
     long startNanos = context.clock().nanoTime();
     boolean more = false;
+    Status failure = FAILED;
     try {
       more = !call.isEnded() && (measured ? sendBlobs() : measure());
-    } catch (RuntimeException | Error e) {
-      call.end(StatusMapper.of(e));
+      failure = null;
+    } catch (RuntimeException e) {
+      failure = StatusMapper.of(e);
+    } finally {
+      if (failure != null) {
+        call.end(failure);
+      }
+      if (call.isEnded()) {
+        closed = true;
+        file.close();
+      }
     }
-    if (call.isEnded()) {
-      closed = true;
-      file.close();
-      return false;
-    }
-    return !pauseIfBusy(startNanos) && more;
+    return !closed && !pauseIfBusy(startNanos) && more;
   }
 
   /** Pauses to leave the processor to other calls, if there were any during the last step. */

@@ -64,8 +64,8 @@ public final class ClientPort implements AutoCloseable {
   private void tick() {
     try {
       api.tick();
-    } catch (RuntimeException | OutOfMemoryError e) { // Netty would end the timer in silence
-      HeapProbe.awaitRoomAfter(e);
+    } catch (RuntimeException e) { // Netty would end the timer in silence
+
       LOG.error("the timer of the services has failed; it will run again", e);
     }
   }

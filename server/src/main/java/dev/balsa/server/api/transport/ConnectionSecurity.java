@@ -44,10 +44,11 @@ record ConnectionSecurity(SSLSession session, String caller) {
   }
 
   /** The attributes of all calls of the connection. */
-  Attributes attributes(PortRules rules, EventExecutor loop) {
+  Attributes attributes(PortRules rules, Channel channel) {
+    EventExecutor loop = channel.eventLoop();
     Attributes.Builder attributes =
         Attributes.newBuilder()
-            .set(ReplyLoop.ATTRIBUTE, answerLoop(loop))
+            .set(ReplyLoop.ATTRIBUTE, answerLoop(loop, new ConnectionTasks(channel)))
             .set(UnsentMessages.ATTRIBUTE, new UnsentMessages(rules.connections().unsent(), loop))
             .set(GrpcJavaCall.Handover.ATTRIBUTE, new GrpcJavaCall.Handover())
             .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(rules.unread()));
@@ -86,10 +87,11 @@ record ConnectionSecurity(SSLSession session, String caller) {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // a step that fails ends its call
-  private static ReplyLoop answerLoop(EventExecutor loop) {
+  private static ReplyLoop answerLoop(EventExecutor loop, ConnectionTasks tasks) {
     return new ReplyLoop(
-        loop,
+        tasks,
         loop::inEventLoop,
-        (step, afterNanos) -> loop.schedule(step, afterNanos, TimeUnit.NANOSECONDS));
+        (step, afterNanos) ->
+            loop.schedule(() -> tasks.run(step), afterNanos, TimeUnit.NANOSECONDS));
   }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.server.api.transport;
 
-import dev.balsa.server.platform.env.HeapProbe;
 import io.grpc.Attributes;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalStatus;
@@ -29,7 +28,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /**
  * Writes the responses of one connection's calls on the {@link GrpcFastPath}. For the event loop,
@@ -63,10 +61,6 @@ final class FastResponseWriter {
 
   private static final byte[] END_BLOCK = latin("\u0000\u000bgrpc-status\u00010");
 
-  @SuppressWarnings("UnnecessaryLambda") // has to exist before the heap is full
-  private static final BiConsumer<ChannelHandlerContext, Throwable> CLOSE =
-      (ctx, cause) -> ctx.close();
-
   private static final int FRAME_HEADER_BYTES = 9;
 
   /** What a small response adds to its message. */
@@ -83,6 +77,7 @@ final class FastResponseWriter {
   private final FrameGatherer gatherer;
   private final Attributes attributes;
   private final long maxRequestBytes;
+  private final ConnectionTasks tasks;
   private final TurnQueue turns;
 
   /** Whether frames are being read: what is written now is flushed afterwards. */
@@ -120,7 +115,10 @@ final class FastResponseWriter {
     this.gatherer = ctx.pipeline().get(FrameGatherer.class);
     this.attributes = attributes;
     this.maxRequestBytes = maxRequestBytes;
-    this.turns = new TurnQueue(step -> ctx.executor().schedule(step, 0, TimeUnit.NANOSECONDS));
+    this.tasks = new ConnectionTasks(ctx.channel());
+    this.turns =
+        new TurnQueue(
+            step -> ctx.executor().schedule(() -> tasks.run(step), 0, TimeUnit.NANOSECONDS));
     ctx.channel().closeFuture().addListener(closed -> turns.close());
   }
 
@@ -169,27 +167,12 @@ final class FastResponseWriter {
   /** Runs a task on the event loop soon; if the loop has ended, only releases the buffers. */
   boolean execute(List<ByteBuf> chunks, Runnable task) {
     try {
-      ctx.executor().execute(() -> runOrDisconnect(task));
+      tasks.execute(task);
       return true;
     } catch (RejectedExecutionException e) { // the connection is closed
       chunks.forEach(ByteBuf::release);
       return false;
     }
-  }
-
-  /** After a write that has ended halfway, the client would wait for the rest for ever. */
-  private void runOrDisconnect(Runnable task) {
-    try {
-      task.run();
-    } catch (OutOfMemoryError e) {
-      throw disconnect(e);
-    }
-  }
-
-  /** Closes the connection, because one of its calls cannot be ended. Any thread. */
-  OutOfMemoryError disconnect(OutOfMemoryError cause) {
-    HeapProbe.handle(CLOSE, ctx, cause);
-    return cause;
   }
 
   void failed(Http2Exception cause) {
@@ -205,14 +188,10 @@ final class FastResponseWriter {
 
   /** Sends the single response of a call, or its error. Any thread. */
   void send(FastUnaryCall<?, ?> call, List<ByteBuf> message, Status status, Metadata trailers) {
-    try {
-      if (isLoop()) {
-        write(call, message, status, trailers);
-      } else if (!execute(message, () -> write(call, message, status, trailers))) {
-        call.sent();
-      }
-    } catch (OutOfMemoryError e) {
-      throw disconnect(e);
+    if (isLoop()) {
+      write(call, message, status, trailers);
+    } else if (!execute(message, () -> write(call, message, status, trailers))) {
+      call.sent();
     }
   }
 

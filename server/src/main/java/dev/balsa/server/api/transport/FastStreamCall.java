@@ -255,11 +255,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
   @Override
   public void close(Status status, Metadata trailers) {
     if (end()) {
-      try {
-        inOrder(List.of(), () -> responses.end(this, started, status, trailers));
-      } catch (OutOfMemoryError e) {
-        throw responses.disconnect(e);
-      }
+      inOrder(List.of(), () -> responses.end(this, started, status, trailers));
     }
   }
 

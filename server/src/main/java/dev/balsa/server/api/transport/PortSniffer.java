@@ -186,7 +186,7 @@ final class PortSniffer extends ByteToMessageDecoder {
 
   private void becomeGrpc(ChannelHandlerContext ctx) {
     ctx.channel().config().setAllocator(new FrameAllocator(ctx.alloc(), rules.spares()));
-    Attributes known = security.attributes(rules, ctx.executor());
+    Attributes known = security.attributes(rules, ctx.channel());
     ctx.pipeline().addAfter(ctx.name(), null, grpcHandlers.create(ctx.channel(), security, known));
     ctx.pipeline().addAfter(ctx.name(), null, new FrameGatherer());
     ctx.fireUserEventTriggered(ConnectionSecurity.attach(known, negotiationEvent));

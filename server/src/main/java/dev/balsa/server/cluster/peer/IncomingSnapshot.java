@@ -155,7 +155,7 @@ final class IncomingSnapshot extends ServerCall.Listener<PeerMethods.SnapshotPar
       }
     } catch (IOException e) {
       fail(e.getMessage());
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException e) {
       LOG.error("unexpected error while receiving snapshot", e, "from", from);
       fail(String.valueOf(e.getMessage()));
     }

@@ -161,7 +161,7 @@ final class OutgoingSnapshot {
     if (started && end == null && !sent) {
       try {
         sendParts();
-      } catch (IOException | RuntimeException | Error e) {
+      } catch (IOException | RuntimeException e) {
         LOG.warn("failed to read outgoing snapshot", e, "to", to);
         cancel("the snapshot cannot be read");
       }

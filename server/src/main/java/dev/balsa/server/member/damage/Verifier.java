@@ -108,7 +108,7 @@ public final class Verifier implements PeriodicTask, AutoCloseable {
   public void run(TaskRun run) {
     boolean scheduled = (pass != null || intervalNanos > 0) && run.nowNanos() - nextSliceNanos >= 0;
     if (scheduled || takesRequests()) {
-      run.inBackground(background::executeLongRead, this::runSlice);
+      run.inBackground(task -> background.executeLongRead(task), this::runSlice);
     }
   }
 
@@ -122,7 +122,7 @@ public final class Verifier implements PeriodicTask, AutoCloseable {
       if (!closed) {
         slice();
       }
-    } catch (IOException | RuntimeException | OutOfMemoryError e) { // requests wait for the pass
+    } catch (IOException | RuntimeException e) { // requests wait for the pass
       failed(e);
     }
   }
