@@ -57,6 +57,12 @@ public final class LeaderWork implements AutoCloseable {
   private boolean resigning;
   private boolean closed;
 
+  // Used only by the thread.
+  private boolean won;
+
+  /** Whether a failed campaign has been logged since the last victory. */
+  private boolean warned;
+
   /** A task that only the leader runs. */
   @FunctionalInterface
   public interface Work {
@@ -141,6 +147,7 @@ public final class LeaderWork implements AutoCloseable {
 
   /** Campaigns and runs the task once. Returns whether the loop is finished. */
   private boolean lead() {
+    won = false;
     try {
       Lease lease = grant();
       if (lease == null) {
@@ -148,6 +155,8 @@ public final class LeaderWork implements AutoCloseable {
       }
       try {
         Leadership leadership = client.elections().campaign(election, lease, proposal).await();
+        won = true;
+        warned = false;
         Consumer<Throwable> interrupt = any -> interruptWork(leadership);
         Recovery.whenDone(
             leadership.lost(),
@@ -171,9 +180,11 @@ public final class LeaderWork implements AutoCloseable {
   }
 
   private void warn(Throwable reason) {
-    if (!isClosed()) {
+    if (!isClosed() && (won || !warned)) {
+      String message = won ? "lost leadership: " : "cannot campaign, and keeps trying: ";
       System.getLogger(LeaderWork.class.getName())
-          .log(System.Logger.Level.WARNING, "lost leadership: " + election, reason);
+          .log(System.Logger.Level.WARNING, message + election, reason);
+      warned = !won;
     }
   }
 

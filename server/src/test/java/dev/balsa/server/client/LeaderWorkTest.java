@@ -9,12 +9,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.recipes.LeaderWork;
+import dev.balsa.embedded.EmbeddedBalsa;
 import dev.balsa.testkit.BalsaTest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +71,32 @@ class LeaderWorkTest {
     mayEnd.complete(null);
     assertTrue(work.close(Duration.ofMinutes(1)));
     assertEquals(Optional.empty(), leader(client));
+  }
+
+  @Test
+  @Tag("extended")
+  void campaignsThatKeepFailingCauseOneWarning(EmbeddedBalsa balsa) throws Exception {
+    AtomicInteger grants = new AtomicInteger();
+    ClientInterceptor outage =
+        new ClientInterceptor() {
+          @Override
+          public <Q, A> ClientCall<Q, A> interceptCall(
+              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            if (method.getFullMethodName().endsWith("Grant") && grants.incrementAndGet() <= 3) {
+              throw new IllegalStateException("an outage");
+            }
+            return next.newCall(method, options);
+          }
+        };
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(LeaderWork.class.getName());
+    log.setFilter(line -> !lines.add(line.getMessage()));
+    try (BalsaClient client = balsa.clientBuilder().interceptors(outage).build()) {
+      LeaderWork.start(client, "boss", "me", any -> {}).ended().toCompletableFuture().get();
+    } finally {
+      log.setFilter(null);
+    }
+    assertEquals(List.of("cannot campaign, and keeps trying: boss"), lines);
   }
 
   @Test
