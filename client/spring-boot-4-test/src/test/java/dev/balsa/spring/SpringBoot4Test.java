@@ -3,6 +3,7 @@ package dev.balsa.spring;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 
@@ -18,6 +19,7 @@ class SpringBoot4Test extends SampleTest {
   class LiveConfiguration extends LiveConfigurationTest {}
 
   @Nested
+  @Tag("extended")
   class InvalidConfiguration extends InvalidConfigurationTest {}
 
   @Nested

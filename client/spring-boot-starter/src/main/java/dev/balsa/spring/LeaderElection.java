@@ -190,11 +190,15 @@ public final class LeaderElection implements SmartLifecycle {
 
   private void campaign(Candidacy current) {
     CompletableFuture<Void> end = current.stopping;
+    boolean warned = false;
     while (!end.isDone()) {
       try (Lease lease = client.leases().grant(settings.lease()).await()) {
         lead(lease, current);
+        warned = false;
       } catch (RuntimeException | Error e) {
-        log(System.Logger.Level.WARNING, "cannot campaign, and will retry", e);
+        if (!warned) { // once for each outage
+          warned = log(System.Logger.Level.WARNING, "cannot campaign, and keeps trying", e);
+        }
         // After an interrupt, such as by a listener, every wait would end at once.
         boolean unused = Thread.interrupted();
         // Needs no memory, in case a lack of it was the cause.

@@ -45,7 +45,10 @@ final class ModuleArrows implements Rule {
                   "dev.balsa.embedded",
                   "org.springframework.",
                   "io.prometheus.metrics.model.",
-                  "io.micrometer."),
+                  "io.micrometer.",
+                  // Only if the application has them, to log early messages with their own time.
+                  "ch.qos.logback.",
+                  "org.slf4j."),
           "server",
               List.of(
                   "dev.balsa.server",
