@@ -8,6 +8,7 @@ import dev.balsa.server.platform.env.SystemEnvironment;
 import dev.balsa.server.storage.directory.DataMoves;
 import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.WalConfig;
@@ -79,6 +80,7 @@ final class DirectoryStorage implements MemberStorage {
 
   @Override
   public Closeable lock() throws IOException {
+    DataDirectories.requireUsable(MemberFiles.of(disk(), config));
     return DirectoryLock.acquireExisting(disk(), config.memberDir(), config.walDir());
   }
 

@@ -464,7 +464,7 @@ public final class EmbeddedBalsa implements AutoCloseable {
       for (int attempt = 1; ; attempt++) {
         EmbeddedBalsa balsa = new EmbeddedBalsa(draft.assemble());
         try {
-          balsa.group.start();
+          balsa.group.start(false);
           balsa.ready.complete(balsa);
           return balsa;
         } catch (RuntimeException | Error e) {

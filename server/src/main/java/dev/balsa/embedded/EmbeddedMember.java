@@ -47,7 +47,7 @@ public final class EmbeddedMember {
   /** Whether the application has begun to stop {@link #server}. */
   private volatile boolean ending;
 
-  /** Whether the member was removed, and is finding out if it may join again. */
+  /** Whether the member was removed or is damaged, and is finding out if it may join again. */
   private volatile boolean rejoining;
 
   /** Null unless the application wants the member to run, and it has run before. */
@@ -294,7 +294,7 @@ public final class EmbeddedMember {
       return; // a member without a directory leaves its cluster when it stops
     }
     rememberOthers(ended);
-    rejoining = settings.joins() && cause instanceof MemberRemovedException;
+    rejoining = ended.startsOver();
     failed(cause);
     recorded = ended;
     MemberSupervisor current = supervisor;
@@ -314,7 +314,7 @@ public final class EmbeddedMember {
       return;
     }
     try {
-      if (!rejoining) {
+      if (!rejoining || state() != EmbeddedState.REMOVED) {
         states.set(this, EmbeddedState.STARTING, Optional.empty());
       }
       end(BalsaServer::close);
@@ -336,7 +336,7 @@ public final class EmbeddedMember {
   }
 
   boolean isRejoining() {
-    return rejoining && state() == EmbeddedState.REMOVED;
+    return rejoining && failure().isPresent();
   }
 
   /** Whether the member is started again without the application's help, if it is in this state. */

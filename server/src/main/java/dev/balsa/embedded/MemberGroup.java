@@ -21,7 +21,7 @@ record MemberGroup(
   }
 
   /** Starts the members for the first time, and returns when they serve clients. */
-  void start() {
+  void start(boolean async) {
     try {
       if (settings.directory().isPresent()) {
         settings.run(
@@ -32,7 +32,7 @@ record MemberGroup(
       throw e;
     }
     if (settings.joins()) {
-      StartAdvice.start(settings, members.get(0));
+      StartAdvice.start(settings, members.get(0), async);
     } else {
       settings.startAll(members);
     }
@@ -43,7 +43,7 @@ record MemberGroup(
         "background-start",
         () -> {
           try {
-            start();
+            start(true);
             onReady.run();
           } catch (RuntimeException | Error e) {
             HeapProbe.awaitRoom(); // or the application would never learn the outcome

@@ -3,7 +3,7 @@ package dev.balsa.embedded;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerPlatform;
-import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.bootstrap.Lifecycle;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.platform.errors.StartException;
 import java.io.IOException;
@@ -25,18 +25,16 @@ record MemberLauncher(MemberStorage storage, SocketAddress inProcessAddress, boo
    * outdated data aside.
    */
   BalsaServer launch(BalsaConfig config, CompletableFuture<?> cancelled) throws IOException {
-    while (true) {
-      try {
-        return launchOnce(config, cancelled);
-      } catch (IOException | RuntimeException | Error e) {
-        storage.release();
-        if (!(e instanceof RestartRequiredException)) {
-          throw e;
-        } else if (cancelled.isDone()) {
-          throw new StartException(CANCELLED + ": " + e.getMessage(), e);
-        }
-      }
-    }
+    return Lifecycle.start(
+        () -> {
+          try {
+            return launchOnce(config, cancelled);
+          } catch (IOException | RuntimeException | Error e) {
+            storage.release();
+            throw e;
+          }
+        },
+        cancelled);
   }
 
   private BalsaServer launchOnce(BalsaConfig config, CompletableFuture<?> cancelled)

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Does for an embedded member what a service manager does for a process: it starts the member again
- * when it has failed, with a growing delay, and at once when its cluster has removed it.
+ * when it has failed, with a growing delay, and at once when its life cycle starts over.
  *
  * <p>The thread exists before the failure and polls, because during an {@link OutOfMemoryError} no
  * thread can be started, and callbacks are lost.

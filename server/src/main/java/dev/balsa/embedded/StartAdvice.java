@@ -19,25 +19,26 @@ final class StartAdvice {
   private static final String ALONE =
       "To run one instance alone, use join(\"127.0.0.1\").voters(1) (Spring Boot:"
           + " balsa.embedded.join=127.0.0.1 and balsa.embedded.voters=1, or @WithBalsa in a test)."
-          + " If earlier instances have stopped and taken their directories with them, stop the"
-          + " remaining ones too, which loses the data, and use temporaryDirectory() from now on. ";
+          + " Instances whose directories do not outlast them need temporaryDirectory(). ";
 
   private static final String TOGETHER =
       "Instances must start in parallel and find each other before they are ready: on Kubernetes,"
-          + " set publishNotReadyAddresses: true in the headless Service, and use startAsync()"
-          + " (balsa.embedded.async=true) to answer probes meanwhile.";
+          + " set publishNotReadyAddresses: true in the headless Service.";
+  private static final String ASYNC =
+      " Use startAsync() (balsa.embedded.async=true) to answer probes meanwhile.";
 
   private StartAdvice() {}
 
   /** Starts a member that joins, and adds advice to the log and to a start timeout. */
-  static void start(EmbeddedSettings settings, EmbeddedMember member) {
+  static void start(EmbeddedSettings settings, EmbeddedMember member, boolean async) {
     CountDownLatch ended = new CountDownLatch(1);
-    settings.spawn("start-advice", () -> logUnless(ended, settings.log(), member));
+    settings.spawn("start-advice", () -> logUnless(ended, settings.log(), member, async));
     try {
       settings.startAll(List.of(member));
     } catch (UncheckedIOException e) {
       if (String.valueOf(e.getMessage()).contains("within the start timeout")) {
-        throw new UncheckedIOException(e.getMessage() + ". " + advice(member), e.getCause());
+        throw new UncheckedIOException(
+            e.getMessage() + ". " + advice(member) + (async ? "" : ASYNC), e.getCause());
       }
       throw e;
     } finally {
@@ -45,13 +46,14 @@ final class StartAdvice {
     }
   }
 
-  private static void logUnless(CountDownLatch ended, System.Logger log, EmbeddedMember member) {
+  private static void logUnless(
+      CountDownLatch ended, System.Logger log, EmbeddedMember member, boolean async) {
     try {
       if (!ended.await(DELAY_SECONDS, TimeUnit.SECONDS)) {
         Log.write(
             log,
             System.Logger.Level.WARNING,
-            member.name() + " is not ready yet. " + advice(member));
+            member.name() + " is not ready yet. " + advice(member) + (async ? "" : ASYNC));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,6 +4,7 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.bootstrap.ClientEndpoints;
 import dev.balsa.server.bootstrap.LibraryCheck;
+import dev.balsa.server.bootstrap.Lifecycle;
 import dev.balsa.server.bootstrap.ServerComponents;
 import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * A running server: one member of a cluster, with its ports.
@@ -47,21 +49,10 @@ public final class BalsaServer implements AutoCloseable {
 
   private static final Log LOG = Log.of(BalsaServer.class);
 
-  /**
-   * The longest that a stopping leader waits for another member to take over. Raft gives up by
-   * itself after an election timeout, which is usually shorter.
-   */
-  private static final long LEADER_TRANSFER_MILLIS = 3_000;
-
-  /** A little more than {@link Member#retire} takes at most, unless the member hangs. */
-  private static final long RETIRE_MILLIS = 15_500;
-
-  /** How often a stopping member extends the grace period of calls while writes are pending. */
-  private static final int MAX_DRAIN_EXTENSIONS = 10;
-
   private static final long CHECK_SECONDS = 5;
 
   private final ServerComponents components;
+  private final Lifecycle lifecycle;
   private final Member member;
   private final ClientEndpoints clientEndpoints;
 
@@ -73,13 +64,11 @@ public final class BalsaServer implements AutoCloseable {
   /** Whether a thread was started that closes the server after its member has failed. */
   private boolean closerStarted;
 
-  /** Whether the member is handing over its part in a self-managing cluster, and may leave it. */
-  private volatile boolean retiring;
-
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
   private BalsaServer(ServerComponents components) {
     this.components = components;
+    this.lifecycle = components.lifecycle();
     this.member = components.member();
     this.clientEndpoints = components.clientEndpoints();
     CompletableFuture<Void> unused = member.failure().thenAccept(this::stopBecauseOf);
@@ -95,11 +84,8 @@ public final class BalsaServer implements AutoCloseable {
    */
   public static BalsaServer start(BalsaConfig config) throws IOException {
     LibraryCheck.require(true, true, config.dataDir());
-    try {
-      return start(config, ServerPlatform.ofTheMachine(config));
-    } catch (RestartRequiredException filesExchanged) {
-      return start(config);
-    }
+    return Lifecycle.start(
+        () -> start(config, ServerPlatform.ofTheMachine(config)), new CompletableFuture<>());
   }
 
   /**
@@ -273,17 +259,23 @@ public final class BalsaServer implements AutoCloseable {
 
   /** Whether the server stopped because its member was removed from the cluster. */
   public boolean wasRemoved() {
-    return !retiring
-        && member.failure().isDone()
-        && member.failure().join() instanceof MemberRemovedException;
+    return lifecycle.wasRemoved();
+  }
+
+  /**
+   * Whether the server has stopped by itself and should be started again at once. For Balsa's own
+   * packages; it may change in any release.
+   */
+  public boolean startsOver() {
+    return lifecycle.startsOver();
   }
 
   private synchronized void stopBecauseOf(Throwable cause) {
     if (closerStarted) {
       return;
-    } else if (cause instanceof MemberRemovedException && retiring) {
+    } else if (cause instanceof MemberRemovedException && !lifecycle.wasRemoved()) {
       LOG.info("left the cluster");
-    } else if (cause instanceof MemberRemovedException && components.mayRejoin()) {
+    } else if (cause instanceof MemberRemovedException && lifecycle.startsOver()) {
       LOG.warn("stopping this member: it was removed from the cluster");
     } else if (cause instanceof MemberRemovedException) {
       logRemoval(cause);
@@ -312,23 +304,6 @@ public final class BalsaServer implements AutoCloseable {
   }
 
   /**
-   * Transfers leadership before the member stops. Otherwise the cluster serves no writes until the
-   * election timeout has passed.
-   */
-  private void transferLeadership() {
-    if (member.failure().isDone()) {
-      return;
-    }
-    try {
-      member.transferLeadership().get(LEADER_TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("leadership transfer failed; stopping anyway");
-    }
-  }
-
-  /**
    * Stops gracefully: transfers leadership, accepts no new requests, answers pending ones, then
    * closes everything. In a cluster that manages its own membership, the member also hands its vote
    * to an observer, and leaves if its data are temporary. Idempotent.
@@ -339,38 +314,25 @@ public final class BalsaServer implements AutoCloseable {
   }
 
   private void handOver() {
-    if (member.api().cluster().autopilot().enabled()) {
-      drainWrites(); // first, because a member that has left cannot answer any more
-      retire();
-      transferLeadership();
-    } else {
-      transferLeadership();
-      drainWrites();
-    }
+    lifecycle.stop(new BlockingDriver(), () -> {});
   }
 
-  private void retire() {
-    if (member.failure().isDone()) {
-      return;
+  private final class BlockingDriver implements Lifecycle.Driver {
+    @Override
+    public void drain(Consumer<Boolean> then) {
+      then.accept(clientEndpoints.drain());
     }
-    retiring = true;
-    try {
-      member.retire().get(RETIRE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("the handover of this member's vote did not end; stopping anyway");
-    }
-  }
 
-  /** Accepts no new calls, and lets pending writes finish as long as a leader can commit them. */
-  private void drainWrites() {
-    int extensions = 0;
-    while (!clientEndpoints.drain()
-        && member.pendingRequests() > 0
-        && member.api().cluster().status().hasLeader()
-        && extensions < MAX_DRAIN_EXTENSIONS) {
-      extensions++;
+    @Override
+    public void await(CompletableFuture<?> step, long millis, Runnable then) {
+      try {
+        step.get(millis, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } catch (ExecutionException | TimeoutException e) {
+        LOG.debug("a step of the stop has not ended", e);
+      }
+      then.run();
     }
   }
 

@@ -7,11 +7,11 @@ import dev.balsa.server.bootstrap.ClassArchive;
 import dev.balsa.server.bootstrap.EtcdStartupLog;
 import dev.balsa.server.bootstrap.JoinDefaults;
 import dev.balsa.server.bootstrap.LibraryCheck;
+import dev.balsa.server.bootstrap.Lifecycle;
 import dev.balsa.server.bootstrap.ServiceManager;
 import dev.balsa.server.bootstrap.Shutdown;
 import dev.balsa.server.bootstrap.StartupBanner;
 import dev.balsa.server.bootstrap.Versions;
-import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.ConfigException;
@@ -23,7 +23,6 @@ import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.env.Clock;
 import dev.balsa.server.platform.env.PeriodicCollection;
 import dev.balsa.server.platform.errors.Causes;
-import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.LineFormat;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.logging.LogTargets;
@@ -39,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.security.Security;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -186,8 +186,8 @@ public final class ServerMain {
     banner.ifPresent(text -> logging.print(text.ready(server.endpoints())));
     checkClassArchive();
     server.awaitTermination();
-    // The next start finds out whether a removed or damaged member may join again.
-    while (JoinSettings.isOn(config) && mayJoinAgain(running.get()) && !shutdown.isRequested()) {
+
+    while (running.get().startsOver() && !shutdown.isRequested()) {
       try {
         running.set(start(config, ServerPlatform.ofTheMachine(config), logging));
       } catch (IOException | RuntimeException | Error e) {
@@ -209,17 +209,14 @@ public final class ServerMain {
 
   private static BalsaServer start(BalsaConfig config, ServerPlatform first, ServerLogging logging)
       throws IOException {
-    for (ServerPlatform platform = first; ; platform = ServerPlatform.ofTheMachine(config)) {
-      try {
-        return BalsaServer.startStandalone(config, platform.withLogLevel(logging));
-      } catch (RestartRequiredException e) {
-        Log.of(ServerMain.class).debug(e.getMessage());
-      }
-    }
-  }
-
-  private static boolean mayJoinAgain(BalsaServer ended) {
-    return ended.wasRemoved() || DataDamagedException.in(failureOf(ended)).isPresent();
+    Iterator<ServerPlatform> ready = List.of(first).iterator();
+    return Lifecycle.start(
+        () -> {
+          ServerPlatform platform =
+              ready.hasNext() ? ready.next() : ServerPlatform.ofTheMachine(config);
+          return BalsaServer.startStandalone(config, platform.withLogLevel(logging));
+        },
+        new CompletableFuture<>());
   }
 
   /** Returns null if the server has not failed. */

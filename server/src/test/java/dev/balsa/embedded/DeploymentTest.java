@@ -69,6 +69,17 @@ class DeploymentTest {
   }
 
   @Test
+  void aSlowStartInTheBackgroundAdvisesNeitherALossOfDataNorTheBackground() {
+    instances.add(
+        instance(0).directory(directory).startTimeout(Duration.ofMillis(100)).startAsync());
+    String message =
+        assertThrows(RuntimeException.class, instances.get(0).ready().toCompletableFuture()::join)
+            .getMessage();
+    assertTrue(message.contains("publishNotReadyAddresses"), message);
+    assertFalse(message.contains("loses the data") || message.contains("async"), message);
+  }
+
+  @Test
   void anInstanceThatWaitsAloneNamesARemedyThatWorks() {
     EmbeddedBalsa.Builder alone = instance(0).directory(directory);
     String message =

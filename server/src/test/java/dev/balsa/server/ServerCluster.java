@@ -15,7 +15,7 @@ import dev.balsa.api.StatusResponse;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.ServerProcess;
-import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.bootstrap.Lifecycle;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.CommandLine;
@@ -268,9 +268,12 @@ public abstract class ServerCluster {
 
   private void run(BalsaConfig config, Start start) {
     try {
-      start.server().complete(BalsaServer.start(config, platformFor(config), start.cancel()));
-    } catch (RestartRequiredException e) {
-      run(config, start);
+      start
+          .server()
+          .complete(
+              Lifecycle.start(
+                  () -> BalsaServer.start(config, platformFor(config), start.cancel()),
+                  start.cancel()));
     } catch (IOException | RuntimeException e) {
       start.server().completeExceptionally(e);
     }

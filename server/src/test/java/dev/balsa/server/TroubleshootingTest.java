@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.server.ReasonScanner.Reason;
 import dev.balsa.server.member.damage.Remedy;
+import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.server.storage.directory.StartFacts;
+import dev.balsa.server.storage.directory.StartProblem;
+import dev.balsa.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +59,16 @@ class TroubleshootingTest {
             .distinct()
             .collect(Collectors.joining()),
         "docs/troubleshooting.md quotes no part of these messages");
+  }
+
+  @Test
+  void thePageQuotesEveryProblemOfAStart() throws IOException {
+    List<Pattern> quotations = quotations();
+    MemberFiles files = MemberFiles.of(new MemoryDisk(), Path.of("data"));
+    for (StartProblem problem : StartProblem.values()) {
+      String text = problem.text(files, StartFacts.OF_A_FILE);
+      assertTrue(quotations.stream().anyMatch(each -> each.matcher(text).find()), text);
+    }
   }
 
   @Test

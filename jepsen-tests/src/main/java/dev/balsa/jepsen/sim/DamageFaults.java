@@ -70,12 +70,18 @@ final class DamageFaults {
       machine.note("a block of its store is damaged");
       readDamagedBlock(machine);
     } else if (random.oneIn(2)) {
-      world.count("fault lost-segment");
-      if (random.nextBoolean()) {
+      boolean stopped = random.nextBoolean();
+      if (stopped) {
         machine.kill();
         machine.bootLater();
       }
-      world.logFiles.loseNewestSegment(machine);
+      if (stopped && random.nextBoolean()) {
+        world.count("fault lost-log");
+        world.logFiles.loseAll(machine);
+      } else {
+        world.count("fault lost-segment");
+        world.logFiles.loseNewestSegment(machine);
+      }
     } else {
       world.count("fault damaged-log");
       machine.losePower("by chance");

@@ -119,6 +119,11 @@ final class LogFileFaults {
     delete(machine, newestSegment(machine));
   }
 
+  /** Takes every file of the log, and leaves the store. */
+  void loseAll(Machine machine) {
+    files(machine, ".*").forEach(file -> delete(machine, file));
+  }
+
   /** Flips a bit somewhere in the segments, if there are any. */
   void corruptLog(Machine machine, SimRandom choices) {
     List<Path> segments = files(machine, ".*\\.wal");

@@ -318,6 +318,9 @@ class Machine {
     }
   }
 
+  /** Records that the store has a log, where the start of this machine can see it. */
+  void noteLog() throws IOException {}
+
   /** The first action of a new process. */
   void launch(SimEnvironment process) throws IOException {
     startMember(config(WAL));

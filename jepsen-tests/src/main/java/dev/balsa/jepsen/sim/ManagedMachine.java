@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.sim;
 
 import dev.balsa.mvcc.MvccException;
+import dev.balsa.server.bootstrap.Lifecycle;
 import dev.balsa.server.cluster.join.Backups;
 import dev.balsa.server.cluster.join.Identity;
 import dev.balsa.server.cluster.join.JoinConfig;
@@ -15,26 +16,28 @@ import dev.balsa.server.member.PeerHost;
 import dev.balsa.server.member.membership.AutopilotConfig;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.state.apply.MemberInfo;
-import dev.balsa.server.storage.directory.DataMoves;
+import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
-import dev.balsa.server.storage.store.DamageMarker;
-import dev.balsa.wal.Wal;
-import dev.balsa.wal.disk.SimulatedCrash;
+import dev.balsa.server.storage.directory.StartPolicy;
+import dev.balsa.wal.disk.Directories;
+import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
- * A machine whose process runs with {@code --balsa-join}: it starts a {@link Joiner}, then the
- * member with the identity that the joiner finds, and starts over if that member is removed.
+ * A machine whose process runs with {@code --balsa-join}: it drives the server's {@link Lifecycle}
+ * in simulated time.
  */
-final class ManagedMachine extends Machine {
+final class ManagedMachine extends Machine implements Lifecycle.Driver {
 
   private static final Path DATA = Path.of("/data");
   private static final long MILLI = 1_000_000L;
+  private static final long DRAIN_NANOS = 200 * MILLI;
   private static final long PATROL_NANOS = 500 * MILLI;
 
   /** The number of patrols after which a waiting process must have said what it waits for. */
@@ -54,6 +57,7 @@ final class ManagedMachine extends Machine {
   /** Counts the logs that this machine has had. */
   private int logs;
 
+  private Lifecycle lifecycle;
   private Joiner joiner;
 
   /** What follows the graceful stop that is in progress; null if none is. */
@@ -150,24 +154,26 @@ final class ManagedMachine extends Machine {
     routes.clear();
     afterStop = null;
     joiner = null;
-    new DataMoves(new MemberFiles(simulatedDisk(), DATA, WAL)).finish();
-    if (!Wal.exists(disk(), WAL)) {
+    lifecycle = new Lifecycle(files(), new StartPolicy.Flags(true, forcesNewCluster, false));
+    if (lifecycle.prepare(Optional.empty()) == StartPolicy.Action.FOUND) {
       world.managed.checks.startsEmpty(this);
       discardStore(); // a real store is in the directory that was set aside
       memberId = 0;
       clusterId = 0;
       logs++;
     }
-    Optional<DataDamagedException> damage = marker().take();
-    joiner =
-        damage.isPresent()
-            ? Joiner.startDamaged(joinConfig(), process, new SimJoinNetwork(this), damage.get())
-            : Joiner.start(
-                joinConfig(),
-                process,
-                new SimJoinNetwork(this),
-                Backups.NONE,
-                world.injectionPoints.joinRules());
+    try {
+      joiner =
+          lifecycle.findIdentity(
+              joinConfig(),
+              process,
+              new SimJoinNetwork(this),
+              Backups.NONE,
+              world.injectionPoints.joinRules());
+    } catch (IOException failure) {
+      startFailed(failure);
+      return;
+    }
     var ignored =
         joiner
             .outcome()
@@ -203,15 +209,44 @@ final class ManagedMachine extends Machine {
         WAL);
   }
 
+  private MemberFiles files() {
+    return new MemberFiles(simulatedDisk(), DATA, WAL);
+  }
+
+  /** The store is on the heap. Its marker stands for it on the disk, and is set aside for it. */
+  @Override
+  void noteLog() throws IOException {
+    Path store = DirectoryEntry.STORE.in(files().memberDir());
+    MarkerFile marker = DirectoryEntry.HAS_LOG.marker(simulatedDisk(), store);
+    if (marker.number() == 0) {
+      Directories.createDurably(simulatedDisk(), store);
+      marker.setNumber(1);
+    }
+  }
+
   private void proceed(Identity identity, Throwable failure) {
     if (failure == null) {
       start(identity);
-    } else if (failure instanceof RestartRequiredException) {
+    } else {
+      startFailed(failure);
+    }
+  }
+
+  private void startFailed(Throwable failure) {
+    Throwable end = failure;
+    try {
+      if (hasDamage() || DataDamagedException.in(failure).isEmpty()) { // other damage is a bug
+        lifecycle.startFailed(failure);
+      }
+    } catch (IOException replacement) {
+      end = replacement;
+    }
+    if (end instanceof RestartRequiredException) {
       startOver();
-    } else if (failure instanceof MemberRemovedException) {
+    } else if (end instanceof MemberRemovedException) {
       stayOut();
     } else {
-      refused(failure);
+      refused(end);
     }
   }
 
@@ -228,23 +263,14 @@ final class ManagedMachine extends Machine {
   private void start(Identity identity) {
     try {
       startMember(identity.applyTo(memberConfig()));
-    } catch (MemberRemovedException removed) {
-      if (joiner.removed()) {
-        startOver();
-      } else {
-        stayOut();
-      }
-      return;
-    } catch (IOException | MvccException refusal) {
-      if (!recordsDamage(refusal, true)) {
-        refused(refusal);
-      }
+    } catch (IOException | MvccException failure) {
+      startFailed(failure);
       return;
     }
     memberId = api().cluster().memberId();
     clusterId = api().cluster().clusterId();
     note("runs member %x of cluster %x at %s".formatted(memberId, clusterId, url));
-    joiner.attach(member());
+    lifecycle.run(member(), location());
     world.managed.checks.started(this);
   }
 
@@ -314,52 +340,24 @@ final class ManagedMachine extends Machine {
 
   @Override
   void memberFailed(Throwable cause) {
-    DataDamagedException.in(cause).ifPresent(damage -> world.managed.onDamage.accept(this));
-    if (recordsDamage(cause, false)) {
-      return;
-    } else if (!(cause instanceof MemberRemovedException)) {
+    boolean damaged = DataDamagedException.in(cause).isPresent();
+    if (damaged) {
+      world.managed.onDamage.accept(this);
+    }
+    if (damaged ? !hasDamage() : !(cause instanceof MemberRemovedException)) {
       super.memberFailed(cause);
     } else if (afterStop != null) {
       finishStop();
-    } else {
+    } else if (lifecycle.startsOver()) {
       startOver();
+    } else {
+      stayOut();
     }
   }
 
   /** Whether a fault has damaged this member's data, and left it to the member to heal. */
   boolean hasDamage() {
     return world.managed.damage.isDamaged(this);
-  }
-
-  private DamageMarker marker() {
-    return new DamageMarker(simulatedDisk(), WAL.getParent());
-  }
-
-  /** Starts over as a server does, if such damage is the cause of a failure. */
-  private boolean recordsDamage(Throwable failure, boolean atStart) {
-    Optional<DataDamagedException> damage = DataDamagedException.in(failure);
-    if (damage.isEmpty() || !hasDamage()) {
-      return false;
-    }
-    try {
-      if (atStart) {
-        marker().putOnce(damage.get());
-      } else {
-        marker().put(damage.get());
-      }
-    } catch (IOException e) {
-      note("cannot record its damage: " + e.getMessage());
-    } catch (SimulatedCrash crash) {
-      losePower(crash.getMessage());
-      bootLater();
-      return true;
-    }
-    if (afterStop == null) {
-      startOver();
-    } else {
-      finishStop();
-    }
-    return true;
   }
 
   private void startOver() {
@@ -396,14 +394,24 @@ final class ManagedMachine extends Machine {
 
   private void beginStop() {
     if (hasMember()) {
-      whenDone(member().retire(), () -> whenDone(member().transferLeadership(), this::finishStop));
+      lifecycle.stop(this, this::finishStop);
     } else {
       finishStop();
     }
   }
 
-  private void whenDone(CompletableFuture<Void> step, Runnable next) {
-    var unused = step.thenRun(() -> after(0, Kind.MEMBER, next));
+  @Override
+  public void drain(Consumer<Boolean> then) {
+    long grace = member().pendingRequests() == 0 ? 0 : DRAIN_NANOS;
+    after(grace, Kind.MEMBER, () -> then.accept(member().pendingRequests() == 0));
+  }
+
+  @Override
+  public void await(CompletableFuture<?> step, long millis, Runnable then) {
+    CompletableFuture<Object> over = new CompletableFuture<>();
+    var unused = step.thenAccept(over::complete);
+    after(millis * MILLI, Kind.TASK, () -> over.complete(null));
+    unused = over.thenRun(() -> after(0, Kind.MEMBER, then));
   }
 
   private void finishStop() {
@@ -414,8 +422,9 @@ final class ManagedMachine extends Machine {
 
   @Override
   void closeProcess() {
+    lifecycle.close();
     super.closeProcess();
-    joiner.close();
+    lifecycle.recordFailure();
   }
 
   /** The state for the report of a violation. */

@@ -70,6 +70,11 @@ final class SimStoreLocation extends MemoryStoreLocation {
   }
 
   @Override
+  public void noteLog() throws IOException {
+    machine.noteLog();
+  }
+
+  @Override
   protected Backend wrapBackend(MemoryBackend real) {
     return new DamageFaults.DamagedBlock(injectionPoints().backend(machine, real));
   }

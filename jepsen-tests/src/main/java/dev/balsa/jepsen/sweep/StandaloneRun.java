@@ -2,7 +2,7 @@ package dev.balsa.jepsen.sweep;
 
 import dev.balsa.server.BalsaServer;
 import dev.balsa.server.ServerPlatform;
-import dev.balsa.server.cluster.join.RestartRequiredException;
+import dev.balsa.server.bootstrap.Lifecycle;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.platform.env.SystemEnvironment;
@@ -51,15 +51,7 @@ final class StandaloneRun implements MemberRun {
   }
 
   private BalsaServer start(BalsaConfig config) throws IOException {
-    while (true) {
-      try {
-        return BalsaServer.start(config, platform(config), cancelled);
-      } catch (RestartRequiredException e) {
-        if (cancelled.isDone()) {
-          throw e;
-        }
-      }
-    }
+    return Lifecycle.start(() -> BalsaServer.start(config, platform(config), cancelled), cancelled);
   }
 
   private static ServerPlatform platform(BalsaConfig config) {

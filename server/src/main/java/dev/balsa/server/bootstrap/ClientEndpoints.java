@@ -1,6 +1,7 @@
 package dev.balsa.server.bootstrap;
 
 import dev.balsa.raft.node.CloseSteps;
+import dev.balsa.server.api.calls.ApiSettings;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.transport.ClientPort;
@@ -8,6 +9,10 @@ import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.InProcessPort;
 import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
+import dev.balsa.server.cluster.join.JoinConfig;
+import dev.balsa.server.config.BalsaConfig;
+import dev.balsa.server.config.LimitSettings;
+import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.platform.env.HeapProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -134,5 +139,16 @@ public final class ClientEndpoints implements AutoCloseable {
         CloseSteps.ifStarted(http, HttpPort::close),
         CloseSteps.ifStarted(port, ClientPort::close),
         CloseSteps.ifStarted(inProcess, InProcessPort::close));
+  }
+
+  static ApiSettings apiSettings(BalsaConfig config) {
+    return new ApiSettings(
+        config.apiVersion(),
+        config.get(LimitSettings.MAX_REQUEST_BYTES),
+        Math.toIntExact(config.get(LimitSettings.MAX_TXN_OPS)),
+        config.quotaBytes(),
+        config.electionTimeout().toMillis(),
+        config.get(LoggingSettings.WARNING_UNARY_REQUEST_DURATION).toNanos(),
+        JoinConfig.authWarning(config));
   }
 }

@@ -4,7 +4,9 @@ import dev.balsa.server.cluster.peer.ClusterLookup;
 import dev.balsa.server.cluster.peer.PeerTransport;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
+import dev.balsa.server.config.DiscoverySettings;
 import dev.balsa.server.config.InitialCluster;
+import dev.balsa.server.config.JoinSettings;
 import dev.balsa.server.etcdcompat.peer.EtcdCluster;
 import dev.balsa.server.etcdcompat.peer.EtcdLink;
 import dev.balsa.server.etcdcompat.peer.EtcdLookup;
@@ -114,6 +116,14 @@ final class IdentityResolver {
   /** Whether the settings ask to join a running cluster. */
   static boolean joins(BalsaConfig config) {
     return config.get(ClusterSettings.INITIAL_CLUSTER_STATE).equals("existing");
+  }
+
+  /** Whether other members are expected; if not, the peer port opens when one joins. */
+  static boolean expectsPeers(BalsaConfig config) {
+    return config.initialCluster().peerUrls().size() > 1
+        || DiscoverySettings.isAskedFor(config)
+        || JoinSettings.isOn(config)
+        || joins(config);
   }
 
   private List<URI> others() {

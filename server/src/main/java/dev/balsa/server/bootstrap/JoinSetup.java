@@ -6,24 +6,14 @@ import dev.balsa.server.cluster.join.Identity;
 import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.cluster.join.JoinRules;
 import dev.balsa.server.cluster.join.Joiner;
-import dev.balsa.server.cluster.join.RestartRequiredException;
 import dev.balsa.server.cluster.peer.JoinCalls;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ConfigException;
 import dev.balsa.server.config.JoinSettings;
-import dev.balsa.server.config.MemberSettings;
-import dev.balsa.server.member.Member;
-import dev.balsa.server.member.MemberRemovedException;
-import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
-import dev.balsa.server.storage.directory.DataMoves;
-import dev.balsa.server.storage.directory.DirectoryEntry;
-import dev.balsa.server.storage.directory.MemberFiles;
-import dev.balsa.server.storage.store.DataDirectories;
-import dev.balsa.server.storage.store.StoreDirectory;
-import dev.balsa.wal.Wal;
+import dev.balsa.server.storage.directory.StartPolicy.Action;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -76,94 +66,56 @@ final class JoinSetup implements AutoCloseable {
     return config;
   }
 
-  /** Finishes what the last start has ordered. */
-  void begin() throws IOException {
-    if (platform.store() instanceof StoreDirectory directory) {
-      new DataMoves(MemberFiles.of(directory.encryption().plainDisk(), config)).finish();
-    }
-  }
-
   /** Returns why the member is not ready. Any thread. */
   String waitingFor() {
     return waitingFor.get();
   }
 
   /**
-   * Blocks until the member knows who it is.
+   * Blocks until the member knows who it is. One that awaits a rebuild never does.
    *
    * @throws IOException as {@link Joiner#outcome} fails, or with the reason of the wait if the
    *     start is cancelled
    */
-  Identity awaitIdentity(PeerPortOpener peerPort, CompletableFuture<?> cancelled)
+  Identity awaitIdentity(
+      Lifecycle lifecycle, Action action, PeerPortOpener peerPort, CompletableFuture<?> cancelled)
       throws IOException {
-    boolean hasLog = Wal.exists(platform.environment().disk(), config.walDir());
-    if (!hasLog) {
-      requireEmptyStore();
-      // Flags that did no harm while the member had data must not keep it from joining again.
-      if (MemberFiles.of(platform.environment().disk(), config).setAside().isEmpty()
-          && DirectoryEntry.REBUILT
-              .listIn(platform.environment().disk(), config.dataDir())
-              .isEmpty()) {
-        JoinSettings.checkFirstStart(config);
-      }
+    boolean resumes = action == Action.RESUME || action == Action.TAKE_OVER;
+    if (action != Action.AWAIT_REBUILD) {
+      address.await(cancelled);
+      LOG.info(
+          "looking for the members of a self-managing cluster",
+          "join",
+          config.get(JoinSettings.JOIN),
+          "name",
+          config.name(),
+          "peer-urls",
+          String.join(",", joinConfig.peerUrls()),
+          "has-data",
+          resumes);
     }
-    address.await(cancelled);
-    LOG.info(
-        "looking for the members of a self-managing cluster",
-        "join",
-        config.get(JoinSettings.JOIN),
-        "name",
-        config.name(),
-        "peer-urls",
-        String.join(",", joinConfig.peerUrls()),
-        "has-data",
-        hasLog);
-    connect(peerPort);
-    CompletableFuture<Void> hasPort = new CompletableFuture<>();
-    joiner =
-        Joiner.start(
-            joinConfig,
-            platform.environment(),
-            new DeferredJoinNetwork(network, hasPort),
-            backups(),
-            JoinRules.SAFE);
-    waitingFor = () -> joiner.outcome().isDone() ? "the member is starting" : joiner.waitingFor();
-    peerPort.transport().serve(joiner, joinConfig.peerUrls());
-    // Otherwise the log says which protocol the port has to speak. Two members that both have
-    // --force-new-cluster must see each other, though.
-    if (!hasLog || (joinConfig.forceNewCluster() && !joiner.outcome().isDone())) {
-      peerPort.open();
-    }
-    hasPort.complete(null);
-    return await(cancelled);
-  }
-
-  /**
-   * Blocks until a member with damaged data may be rebuilt. Always ends with an exception.
-   *
-   * @throws RestartRequiredException when the next start will set the data aside
-   */
-  void awaitRebuild(
-      DataDamagedException damage, PeerPortOpener peerPort, CompletableFuture<?> cancelled)
-      throws IOException {
-    connect(peerPort);
-    CompletableFuture<Void> hasPort = new CompletableFuture<>();
-    joiner =
-        Joiner.startDamaged(
-            joinConfig, platform.environment(), new DeferredJoinNetwork(network, hasPort), damage);
-    waitingFor = joiner::waitingFor;
-    peerPort.transport().serve(joiner, joinConfig.peerUrls());
-    peerPort.open();
-    hasPort.complete(null);
-    throw new IllegalStateException("a damaged member has got the identity " + await(cancelled));
-  }
-
-  private void connect(PeerPortOpener peerPort) {
     network =
         new JoinCalls(
             peerPort.transport(),
             JoinSettings.addresses(config),
             config.initialAdvertisePeerUrls().get(0));
+    CompletableFuture<Void> hasPort = new CompletableFuture<>();
+    joiner =
+        lifecycle.findIdentity(
+            joinConfig,
+            platform.environment(),
+            new DeferredJoinNetwork(network, hasPort),
+            action == Action.FOUND ? backups() : Backups.NONE,
+            JoinRules.SAFE);
+    waitingFor = () -> joiner.outcome().isDone() ? "the member is starting" : joiner.waitingFor();
+    peerPort.transport().serve(joiner, joinConfig.peerUrls());
+    // Otherwise the log says which protocol the port has to speak. Two members that both have
+    // --force-new-cluster must see each other, though.
+    if (!resumes || (joinConfig.forceNewCluster() && !joiner.outcome().isDone())) {
+      peerPort.open();
+    }
+    hasPort.complete(null);
+    return await(cancelled);
   }
 
   private Backups backups() {
@@ -172,27 +124,6 @@ final class JoinSetup implements AutoCloseable {
     }
     backups = new FoundingBackups(config, platform.environment());
     return backups;
-  }
-
-  /** A member whose log is merely misplaced must not tell the others that it is empty. */
-  private void requireEmptyStore() throws IOException {
-    if (platform.store() instanceof StoreDirectory directory
-        && DataDirectories.hasStore(platform.environment().disk(), config.memberDir())) {
-      try (StoreDirectory copy = new StoreDirectory(config, directory.encryption())) {
-        if (copy.open(0).appliedIndex() > 0 || copy.hadLog()) {
-          throw new StartException(
-              "the log in %s is missing, but this member has run with it: set --wal-dir to the directory of the log; if it is lost, move %s away, and this member joins anew"
-                  .formatted(config.walDir(), config.dataDir()),
-              mayBeMisplaced() ? null : new DataDamagedException("its log is missing"));
-        }
-      }
-    }
-  }
-
-  /** Whether {@code --wal-dir} names a directory that has never had this member's log. */
-  private boolean mayBeMisplaced() throws IOException {
-    return config.isGiven(MemberSettings.WAL_DIR)
-        && !platform.environment().disk().exists(config.walDir().resolve("join"));
   }
 
   private Identity await(CompletableFuture<?> cancelled) throws IOException {
@@ -218,28 +149,19 @@ final class JoinSetup implements AutoCloseable {
   }
 
   /**
-   * Hands the started member to the joiner.
+   * Notes that the member has been started.
    *
    * @param reason why it is not ready, for probes
    */
-  void attach(Member member, Supplier<String> reason) {
+  void started(Supplier<String> reason) {
     address.remember();
-    joiner.attach(member);
-    waitingFor = reason;
-  }
 
-  /** Returns the exception with which a start ends that has learnt of the member's removal. */
-  IOException afterRemoval(MemberRemovedException removal, boolean attached) {
-    boolean staysOut = joiner.outcome().isCompletedExceptionally();
-    return !staysOut && (attached || joiner.removed())
-        ? new RestartRequiredException("this member was removed")
-        : removal;
+    waitingFor = reason;
   }
 
   @Override
   public void close() {
     CloseSteps.runAll(
-        CloseSteps.ifStarted(joiner, Joiner::close),
         CloseSteps.ifStarted(network, JoinCalls::close),
         CloseSteps.ifStarted(backups, FoundingBackups::close));
   }

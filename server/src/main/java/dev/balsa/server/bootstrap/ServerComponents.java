@@ -13,16 +13,13 @@ import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.ListenSettings;
 import dev.balsa.server.api.transport.Listener;
-import dev.balsa.server.cluster.join.JoinConfig;
 import dev.balsa.server.cluster.peer.PeerTls;
 import dev.balsa.server.config.AuditSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.ClusterSettings;
-import dev.balsa.server.config.DiscoverySettings;
+import dev.balsa.server.config.GuardSettings;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.config.JoinSettings;
-import dev.balsa.server.config.LimitSettings;
-import dev.balsa.server.config.LoggingSettings;
 import dev.balsa.server.config.MonitoringSettings;
 import dev.balsa.server.config.TracingSettings;
 import dev.balsa.server.etcdcompat.peer.EtcdCluster;
@@ -31,32 +28,33 @@ import dev.balsa.server.member.JoinedCluster;
 import dev.balsa.server.member.Member;
 import dev.balsa.server.member.MemberApi;
 import dev.balsa.server.member.MemberConfig;
-import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.member.PeerLink;
 import dev.balsa.server.member.maintenance.MemberTasks;
 import dev.balsa.server.platform.env.Build;
 import dev.balsa.server.platform.env.HeapProbe;
 import dev.balsa.server.platform.env.NetworkLibraries;
 import dev.balsa.server.platform.env.SupervisedEnvironment;
-import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.TlsServer;
 import dev.balsa.server.platform.tracing.Tracing;
 import dev.balsa.server.platform.tracing.TracingConfig;
 import dev.balsa.server.platform.tracing.TracingSdk;
+import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.server.storage.directory.StartPolicy;
+import dev.balsa.server.storage.directory.StartPolicy.Action;
 import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.server.storage.store.ReencryptionAgent;
 import dev.balsa.server.storage.store.StoreDirectory;
 import dev.balsa.wal.Wal;
+import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -88,7 +86,7 @@ public final class ServerComponents implements AutoCloseable {
   private JoinSetup join;
 
   private WaitingProbes probes;
-  private DamageHandler damage;
+  private Lifecycle lifecycle;
   private ClientEndpoints clientEndpoints;
 
   /** Null if metrics and health checks have no port of their own. */
@@ -132,13 +130,16 @@ public final class ServerComponents implements AutoCloseable {
             ? new JoinSetup(given, platform, environment.failure().toCompletableFuture())
             : null;
     BalsaConfig config = join == null ? given : join.config();
-    damage = new DamageHandler(config, platform);
+    Disk plain =
+        platform.store() instanceof StoreDirectory directory
+            ? directory.encryption().plainDisk()
+            : environment.disk();
+    lifecycle = new Lifecycle(MemberFiles.of(plain, config), StartPolicy.Flags.of(config));
     try {
       startAll(config, standalone);
-    } catch (MemberRemovedException e) {
-      throw join == null ? e : join.afterRemoval(e, member != null);
+
     } catch (IOException | RuntimeException e) {
-      damage.checkFailedStart(e);
+      lifecycle.startFailed(e);
       throw e;
     }
   }
@@ -167,19 +168,20 @@ public final class ServerComponents implements AutoCloseable {
     requireFreePorts(config);
 
     lockDirectories(config);
+    Action action = prepare(config);
     probes = new WaitingProbes(config, platform, tls, metrics);
     if (join != null) {
-      join.begin();
       probes.answer(join::waitingFor);
     }
-    startMember(config, metrics, tls);
+    startMember(config, action, tls);
+    lifecycle.run(member, platform.store());
     var unused = environment.failure().thenAccept(member.failure()::complete);
     MemberApi memberApi = member.api();
     GaugeBindings.connect(metrics, member, config);
     BootstrapDefrag.run(config, memberApi.maintenance());
 
     // Health checks and metrics are served while the member waits for a majority.
-    ApiSettings settings = apiSettings(config);
+    ApiSettings settings = ClientEndpoints.apiSettings(config);
     pages =
         new HttpPages(memberApi, settings, metrics, platform.logLevel(), config.showsProfiles());
     if (join == null) {
@@ -192,7 +194,7 @@ public final class ServerComponents implements AutoCloseable {
     StartupMonitor startup =
         new StartupMonitor(member, new AddressCheck(config, memberApi.cluster()), cancelled);
     if (join != null) {
-      join.attach(member, startup::reason);
+      join.started(startup::reason);
     }
     startup.untilReady(probes);
     if (config.initialCorruptCheck()) {
@@ -224,7 +226,7 @@ public final class ServerComponents implements AutoCloseable {
     if (BackupSetup.isOn(config)) {
       backups = BackupSetup.start(config, environment.forOptionalAgents(), metrics, memberApi);
     }
-    damage.watch(member);
+    memberApi.maintenance().damage().verifyEvery(config.get(GuardSettings.VERIFY_INTERVAL));
     serving = true;
     ReadyMessages.log(
         memberApi, clientEndpoints.endpoints(), platform.inProcessAddress().isPresent());
@@ -251,10 +253,9 @@ public final class ServerComponents implements AutoCloseable {
   /** Locks the member's directories, unless it has none or has locked them already. */
   private void lockDirectories(BalsaConfig config) throws IOException {
     if (lock == null && platform.store() instanceof StoreDirectory directory) {
-      DataDirectories.requireComplete(config.dataDir());
-      lock =
-          DirectoryLock.acquire(
-              directory.encryption().plainDisk(), config.memberDir(), config.walDir());
+      Disk plain = directory.encryption().plainDisk();
+      DataDirectories.requireUsable(MemberFiles.of(plain, config));
+      lock = DirectoryLock.acquire(plain, config.memberDir(), config.walDir());
     }
   }
 
@@ -291,22 +292,20 @@ public final class ServerComponents implements AutoCloseable {
     if (platform.listens()) {
       ListenAddresses.requireFree(ListenAddresses.allExceptPeers(config));
     }
-    if (platform.peers().isEmpty() && expectsPeers(config)) {
+    if (platform.peers().isEmpty() && IdentityResolver.expectsPeers(config)) {
       ListenAddresses.requireFree(ListenAddresses.forPeers(config));
     }
   }
 
-  /** Whether other members are expected; if not, the peer port opens when one joins. */
-  private static boolean expectsPeers(BalsaConfig config) {
-    return config.initialCluster().peerUrls().size() > 1
-        || DiscoverySettings.isAskedFor(config)
-        || JoinSettings.isOn(config)
-        || IdentityResolver.joins(config);
+  private Action prepare(BalsaConfig config) throws IOException {
+    if (platform.store() instanceof StoreDirectory directory) {
+      return lifecycle.prepare(directory.encryption().records());
+    }
+    return Wal.exists(environment.disk(), config.walDir()) ? Action.RESUME : Action.FOUND;
   }
 
-  private void startMember(BalsaConfig config, Metrics metrics, TlsServer tls) throws IOException {
+  private void startMember(BalsaConfig config, Action first, TlsServer tls) throws IOException {
     MemberConfig memberConfig = MemberConfigFactory.of(config, platform.log());
-    Optional<DataDamagedException> damaged = damage.recorded();
     PeerLink.Network network;
     if (platform.peers().isPresent()) {
       ClusterDiscovery.refuse(config);
@@ -314,13 +313,17 @@ public final class ServerComponents implements AutoCloseable {
       network = platform.peers().get();
     } else {
       peerPort = new PeerPortOpener(config, memberConfig.node(), environment, metrics);
-      if (damaged.isPresent()) {
-        join.awaitRebuild(damaged.get(), peerPort, cancelled);
+      if (first != Action.AWAIT_REBUILD) {
+        prepareFiles(
+            config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
       }
-      prepareFiles(
-          config, (others, self) -> EtcdCluster.oldestRelease(peerPort.etcd(), others, self));
-      boolean hasLog = Wal.exists(environment.disk(), config.walDir());
-      if (join == null && !hasLog && expectsPeers(config) && !IdentityResolver.joins(config)) {
+      // Only its keys show whether an encrypted store without a log is empty.
+      Action action = first == Action.FOUND ? prepare(config) : first;
+      boolean hasLog = action != Action.FOUND;
+      if (join == null
+          && !hasLog
+          && IdentityResolver.expectsPeers(config)
+          && !IdentityResolver.joins(config)) {
         // Founders ask each other whether the cluster exists; behind a proxy, a closed port is
         // silent.
         peerPort.open();
@@ -330,7 +333,7 @@ public final class ServerComponents implements AutoCloseable {
       }
       memberConfig =
           join != null
-              ? join.awaitIdentity(peerPort, cancelled).applyTo(memberConfig)
+              ? join.awaitIdentity(lifecycle, action, peerPort, cancelled).applyTo(memberConfig)
               : new IdentityResolver(config, peerPort.transport(), peerPort.etcd())
                   .resolve(platform.log(), hasLog);
       network =
@@ -350,7 +353,7 @@ public final class ServerComponents implements AutoCloseable {
             parts ->
                 MemberTasks.of(parts, config.get(ClusterSettings.FINISH_UPGRADE), certificates),
             audit == null ? (kind, body, outcome) -> {} : audit::logServerCommand);
-    if (peerPort != null && expectsPeers(config)) {
+    if (peerPort != null && IdentityResolver.expectsPeers(config)) {
       peerPort.open();
     }
   }
@@ -377,17 +380,6 @@ public final class ServerComponents implements AutoCloseable {
     }
   }
 
-  private static ApiSettings apiSettings(BalsaConfig config) {
-    return new ApiSettings(
-        config.apiVersion(),
-        config.get(LimitSettings.MAX_REQUEST_BYTES),
-        Math.toIntExact(config.get(LimitSettings.MAX_TXN_OPS)),
-        config.quotaBytes(),
-        config.electionTimeout().toMillis(),
-        config.get(LoggingSettings.WARNING_UNARY_REQUEST_DURATION).toNanos(),
-        JoinConfig.authWarning(config));
-  }
-
   /** Rewrites the store in the background if encryption was enabled, re-keyed or disabled. */
   private void startReencryption(Metrics metrics) {
     if (platform.store() instanceof StoreDirectory directory
@@ -411,9 +403,8 @@ public final class ServerComponents implements AutoCloseable {
     }
   }
 
-  /** Whether the next start of a removed member finds out if it may join again. */
-  public boolean mayRejoin() {
-    return join != null;
+  public Lifecycle lifecycle() {
+    return lifecycle;
   }
 
   /** Returns why a thread of the started server has died; null if none has. */
@@ -458,7 +449,8 @@ public final class ServerComponents implements AutoCloseable {
     if (probes != null) {
       steps.add(probes::close);
     }
-    if (join != null) {
+    if (join != null && lifecycle != null) {
+      steps.add(lifecycle::close);
       steps.add(join::close);
     }
     if (peerPort != null) {
@@ -470,7 +462,7 @@ public final class ServerComponents implements AutoCloseable {
     }
     if (member != null) {
       steps.add(member::close); // answers pending requests in etcd's words
-      steps.add(() -> damage.recordFailureOf(member));
+      steps.add(lifecycle::recordFailure);
     } else if (peerPort != null) {
       steps.add(peerPort::closeConnections);
     }

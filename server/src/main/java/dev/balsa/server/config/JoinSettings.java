@@ -170,11 +170,11 @@ public final class JoinSettings {
   }
 
   /**
-   * Checks the settings of a member without data. With data, the flags for a first start are
-   * ignored as always, so that an existing cluster can add {@code --balsa-join} to its command.
+   * Refuses flags that a member without data must not have.
    *
-   * @throws ConfigException if they describe another way to form the cluster
+   * @deprecated a start checks that itself
    */
+  @Deprecated
   public static void checkFirstStart(BalsaConfig config) {
     if (config.isGiven(ClusterSettings.INITIAL_CLUSTER)
         && !config.get(ClusterSettings.INITIAL_CLUSTER).isEmpty()) {

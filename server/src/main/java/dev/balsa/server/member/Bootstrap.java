@@ -7,8 +7,6 @@ import dev.balsa.raft.HardState;
 import dev.balsa.raft.Members;
 import dev.balsa.raft.RestoredState;
 import dev.balsa.raft.SnapshotMetadata;
-import dev.balsa.server.platform.errors.DataDamagedException;
-import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import dev.balsa.server.state.apply.ClusterState;
@@ -17,6 +15,11 @@ import dev.balsa.server.state.apply.MemberIds;
 import dev.balsa.server.state.apply.MemberInfo;
 import dev.balsa.server.state.apply.MemberRegistry;
 import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.server.storage.directory.StartFacts;
+import dev.balsa.server.storage.directory.StartPolicy;
+import dev.balsa.server.storage.directory.StartProblem;
+import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.StoreLocation;
 import dev.balsa.wal.Recovered;
 import dev.balsa.wal.Wal;
@@ -27,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -99,21 +103,18 @@ record Bootstrap(
       throws IOException {
     Store store = null;
     Recovered recovered;
-    DuplicateMark duplicate = new DuplicateMark(disk, walDirectory);
-    if (!Wal.exists(disk, walDirectory)) {
+    MemberFiles files =
+        location
+            .dataDirectory()
+            .map(dataDir -> new MemberFiles(disk, dataDir, walDirectory))
+            .orElse(MemberFiles.ofLog(disk, walDirectory));
+    StartFacts found = DataDirectories.read(files, Optional.empty());
+    requireStart(files, found);
+    if (!found.hasLog()) {
       store = location.open(0);
-      if (store.appliedIndex() > 0 || location.hadLog()) {
-        throw new StartException(
-            "the log in "
-                + walDirectory
-                + " is missing, but "
-                + (store.appliedIndex() > 0
-                    ? "the store has applied it up to index " + store.appliedIndex()
-                    : "this member has run with it")
-                + ": set --wal-dir to the directory of the log; if it is lost, rebuild this member"
-                + " (balsactl member rebuild), or restore a backup",
-            new DataDamagedException("its log is missing"));
-      }
+      requireStart(
+          files,
+          found.with(StartFacts.Contents.of(0, SnapshotMetadata.EMPTY, null, 0, store, false)));
       long clusterId =
           membership.joined().map(JoinedCluster::id).orElseGet(() -> clusterIdOf(firstMembers));
       byte[] metadata =
@@ -122,18 +123,21 @@ record Bootstrap(
                   clusterId,
                   membership.joined().map(JoinedCluster::etcdRelease).orElse(""))
               .encode();
-      duplicate.clear();
+      files.markDuplicate(false);
       recovered = Wal.begin(disk, walDirectory, walConfig, metadata);
     } else if (membership.forceNewCluster()) {
-      duplicate.clear();
+      files.markDuplicate(false);
       recovered = Wal.openAcceptingLoss(disk, walDirectory, walConfig);
     } else {
-      duplicate.requireAbsent();
+
       recovered = Wal.openPreallocated(disk, walDirectory, walConfig);
     }
     try {
       if (store == null) {
         store = location.open(recovered.snapshot().index());
+      }
+      if (found.hasLog()) {
+        requireStart(files, found.with(contents(recovered, store, location.hadLog())));
       }
       location.noteLog();
       return start(store, recovered, firstMembers);
@@ -141,6 +145,32 @@ record Bootstrap(
       recovered.wal().close();
       throw e;
     }
+  }
+
+  private void requireStart(MemberFiles files, StartFacts found) throws IOException {
+    StartPolicy.Flags flags = new StartPolicy.Flags(false, membership.forceNewCluster(), false);
+    StartPolicy.Decision decision = StartPolicy.decide(found, flags);
+    if (decision.action() != StartPolicy.Action.FOUND
+        && decision.action() != StartPolicy.Action.RESUME) {
+      StartProblem problem =
+          decision
+              .problem()
+              .orElseThrow(() -> new IllegalStateException("unprepared: " + decision));
+      throw problem == StartProblem.REMOVED
+          ? new MemberRemovedException()
+          : problem.refusal(files, found);
+    }
+  }
+
+  private static StartFacts.Contents contents(Recovered log, Store store, boolean hasRun)
+      throws IOException {
+    return StartFacts.Contents.of(
+        WalMetadata.decode(log.metadata()).nodeId(),
+        log.snapshot(),
+        log.entries().isEmpty() ? null : log.entries().get(0),
+        log.snapshot().index() + log.entries().size(),
+        store,
+        hasRun);
   }
 
   private static long clusterIdOf(List<MemberInfo> firstMembers) {
@@ -174,10 +204,9 @@ record Bootstrap(
               new OriginCheck.Origin(
                   metadata.clusterId(), facts.members(), isJustRestored(recovered, facts)));
     }
-    long firstIndex = recovered.snapshot().index();
+
     long applied = store.appliedIndex();
-    // Before a forced start appends entries: they must not take the indexes of lost ones.
-    checkThatLogReaches(applied, firstIndex, firstIndex + entries.size());
+
     if (membership.forceNewCluster() && !fresh) {
       NewCluster alone =
           NewCluster.of(metadata.nodeId(), membership.peerUrls(), applied, facts, recovered);
@@ -246,22 +275,6 @@ record Bootstrap(
         .map(Long::toHexString)
         .toList()
         .toString();
-  }
-
-  /**
-   * Refuses a log that ends before the store's applied index: it has lost entries that this member
-   * had acknowledged.
-   */
-  private void checkThatLogReaches(long applied, long firstIndex, long lastIndex)
-      throws StartException {
-    if (applied >= firstIndex && applied <= lastIndex) {
-      return;
-    }
-    throw new StartException(
-        ("the store has applied the log up to index %d, but the log in %s reaches from %d to %d: a"
-                + " part of it is lost, or log and store do not belong together; remove this member and add it again with an empty directory (balsactl member rebuild), or restore a backup")
-            .formatted(applied, walDirectory, firstIndex, lastIndex),
-        new DataDamagedException("a part of its log or store is lost"));
   }
 
   /**

@@ -8,6 +8,8 @@ import dev.balsa.server.platform.env.Environment;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberInfo;
+import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.server.storage.directory.StartProblem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -67,10 +69,10 @@ public final class DuplicateGuard implements PeriodicTask {
       return;
     }
     LOG.error("stopping, because another process has this member's ID", "evidence", evidence);
-    DuplicateMark mark = new DuplicateMark(environment.disk(), cluster.config().walDirectory());
-    StartException refusal = mark.refusal();
+    MemberFiles files = MemberFiles.ofLog(environment.disk(), cluster.config().walDirectory());
+    StartException refusal = new StartException(StartProblem.DUPLICATE.text(files));
     try {
-      mark.set();
+      files.markDuplicate(true);
     } catch (IOException e) {
       refusal.addSuppressed(e);
     }

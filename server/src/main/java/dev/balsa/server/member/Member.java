@@ -130,9 +130,7 @@ public final class Member implements AutoCloseable {
             .open(location, config.memberId(), config.firstMembers());
     Member member = null;
     try {
-      if (start.facts().removed().contains(start.memberId())) {
-        throw new MemberRemovedException();
-      }
+
       LeaseProposer leaseProposer = new LeaseProposer();
       KvState state = KvState.load(start, location, config, environment, leaseProposer);
       member = new Member(config, environment, metrics, network, ownCommands, start, state);

@@ -15,9 +15,7 @@ class JoinSettingsTest {
   }
 
   private static void assertRefused(String expected, String... flags) {
-    String message =
-        assertThrows(ConfigException.class, () -> JoinSettings.checkFirstStart(parse(flags)))
-            .getMessage();
+    String message = assertThrows(ConfigException.class, () -> parse(flags)).getMessage();
     assertTrue(message.contains(expected), message);
   }
 
@@ -50,9 +48,6 @@ class JoinSettingsTest {
     assertRefused("has no TLS", "--balsa-join=https://a");
     assertRefused("remove --discovery-srv", "--balsa-join=a", "--discovery-srv=b");
     assertRefused("at least the election timeout", "--balsa-join=a", "--balsa-voter-timeout=0s");
-    assertRefused(
-        "--initial-cluster contradicts", "--balsa-join=a", "--initial-cluster=a=http://a:1");
-    assertRefused("needs a member with data", "--balsa-join=a", "--force-new-cluster");
   }
 
   @Test

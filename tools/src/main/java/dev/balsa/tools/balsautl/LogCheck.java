@@ -1,6 +1,10 @@
 package dev.balsa.tools.balsautl;
 
+import dev.balsa.mvcc.Store;
+import dev.balsa.raft.Entry;
 import dev.balsa.raft.HardState;
+import dev.balsa.raft.SnapshotMetadata;
+import dev.balsa.server.storage.directory.StartFacts;
 import dev.balsa.wal.WalConfig;
 import dev.balsa.wal.WalDamagedException;
 import dev.balsa.wal.WalReader;
@@ -15,9 +19,11 @@ final class LogCheck {
   private String problem;
   private String tornAt;
   private long records;
-  private long firstIndex;
+
   private long lastIndex;
-  private long markIndex;
+  private long memberId;
+  private Entry first;
+  private SnapshotMetadata mark = SnapshotMetadata.EMPTY;
   private HardState state = HardState.EMPTY;
 
   private LogCheck() {}
@@ -43,13 +49,14 @@ final class LogCheck {
       switch (record.type()) {
         case ENTRY -> {
           lastIndex = record.entry().index();
-          firstIndex = firstIndex == 0 ? lastIndex : firstIndex;
+          first = first == null ? record.entry() : first;
         }
         case STATE -> state = record.hardState();
         case SNAPSHOT -> {
-          markIndex = Math.max(markIndex, record.snapshot().index());
-          lastIndex = Math.max(lastIndex, markIndex);
+          mark = record.snapshot().index() > mark.index() ? record.snapshot() : mark;
+          lastIndex = Math.max(lastIndex, mark.index());
         }
+        case METADATA -> memberId = record.metadata().nodeId();
         default -> {
           // nothing to record
         }
@@ -66,17 +73,17 @@ final class LogCheck {
 
   /** The index up to which a store replaces the log. */
   long markIndex() {
-    return markIndex;
+    return mark.index();
   }
 
   String summary() {
     return records
         + " records, entries "
-        + firstIndex
+        + (first == null ? 0 : first.index())
         + " to "
         + lastIndex
         + ", mark at "
-        + markIndex
+        + mark.index()
         + ", term "
         + state.term()
         + ", committed "
@@ -84,16 +91,12 @@ final class LogCheck {
         + (tornAt == null ? "" : ", torn write at the end (" + tornAt + ")");
   }
 
-  /** The reason why a store with this applied index does not belong to the log; null if it does. */
-  String mismatchWith(long appliedIndex) {
-    if (appliedIndex >= markIndex && appliedIndex <= lastIndex) {
-      return null;
-    }
-    return "the store has applied the log up to "
-        + appliedIndex
-        + ", but the log runs from its snapshot mark at "
-        + markIndex
-        + " to "
-        + lastIndex;
+  /**
+   * What this log and a store say.
+   *
+   * @param store null if there is none
+   */
+  StartFacts.Contents contentsWith(Store store, boolean hasRun) throws IOException {
+    return StartFacts.Contents.of(memberId, mark, first, lastIndex, store, hasRun);
   }
 }

@@ -4,7 +4,6 @@ import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.SavedIndex;
 import dev.balsa.mvcc.Store;
 import dev.balsa.mvcc.StoreConfig;
-import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.mvcc.backend.EncryptedBackend;
 import dev.balsa.mvcc.backend.RocksBackend;
@@ -16,9 +15,12 @@ import dev.balsa.server.state.apply.ClusterState;
 import dev.balsa.server.storage.directory.DataMoves;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.server.storage.directory.StartFacts;
+import dev.balsa.server.storage.directory.StartPolicy;
 import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.encryption.KeyException;
 import dev.balsa.server.storage.restore.FileOwners;
+import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
 import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.tools.encryption.EncryptionFlags;
@@ -29,6 +31,7 @@ import dev.balsa.wal.WalDamagedException;
 import dev.balsa.wal.WalMetadata;
 import dev.balsa.wal.WalReader;
 import dev.balsa.wal.WalRecord;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.Closeable;
@@ -95,6 +98,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
    * @throws IOException if a server or another tool is using them; the message says so
    */
   public DirectoryLock lockToRead() throws IOException {
+    DataDirectories.requireUsable(files());
     // Files that cannot be written, as on a read-only mount, cannot be locked either.
     return Files.exists(memberDir()) && !Files.isWritable(memberDir())
         ? DirectoryLock.none()
@@ -106,6 +110,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
    * a failure, the owner of the directories gets the files that root has written.
    */
   Closeable lockToChange() throws IOException {
+    DataDirectories.requireUsable(files());
     DirectoryLock lock =
         Files.isDirectory(memberDir())
             ? DirectoryLock.acquire(new FileDisk(), memberDir(), walDir)
@@ -211,37 +216,12 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
    * @throws UtlException if there is none
    */
   Path store() throws IOException {
-    List<Path> stores = stores();
-    if (stores.isEmpty()) {
+    if (!hasStore()) {
       throw new UtlException(
           dataDir + " is not a Balsa data directory: it has no store in member/store");
     }
-    if (stores.size() == 1) {
-      return stores.get(0);
-    }
-    long mark = LogCheck.read(disk(), walDir).markIndex();
-    for (Path store : stores) {
-      try (Backend stored = readOnly(RocksBackend.openReadOnly(store))) {
-        if (StoredPosition.of(stored).appliedIndex() >= mark) {
-          return store;
-        }
-      }
-    }
-    throw new UtlException(
-        "none of " + stores + " has applied the log up to its snapshot mark at " + mark);
-  }
-
-  private List<Path> stores() throws IOException {
-    return entries(memberDir()).stream()
-        .filter(store -> store.getFileName().toString().matches("store(-[0-9a-f]{16})?"))
-        .filter(store -> Files.exists(store.resolve("CURRENT")))
-        .toList();
-  }
-
-  private static List<Path> entries(Path directory) throws IOException {
-    return Files.isDirectory(directory)
-        ? new FileDisk().list(directory).stream().map(directory::resolve).toList()
-        : List.of();
+    long mark = files().stores().size() == 1 ? 0 : LogCheck.read(disk(), walDir).markIndex();
+    return DataDirectories.store(files(), encryption.records(), mark).orElseThrow();
   }
 
   /**
@@ -254,18 +234,16 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
   }
 
   boolean hasStore() throws IOException {
-    return !stores().isEmpty();
+    return files().stores().stream().anyMatch(store -> Files.exists(store.resolve("CURRENT")));
   }
 
-  /**
-   * Why a start would refuse a member without a store; null if it rebuilds the store from the log.
-   */
-  String lossOfStore(long logMarkIndex) throws IOException {
-    Path store = memberDir().resolve("store");
-    if (entries(store).stream().anyMatch(file -> file.toString().matches(".*\\.(sst|log)"))) {
-      return store.resolve("CURRENT") + " is missing";
-    }
-    return logMarkIndex == 0 ? null : store + " is missing, and the log begins at " + logMarkIndex;
+  /** Why a store without its file {@code CURRENT} cannot be replaced by an empty one; else null. */
+  String lossOfStore() throws IOException {
+    Path store = DirectoryEntry.STORE.in(memberDir());
+    return Directories.names(disk(), store).stream()
+            .anyMatch(name -> name.matches(".*\\.(sst|log)"))
+        ? store.resolve("CURRENT") + " is missing"
+        : null;
   }
 
   /** Sets the member's data aside under its ID, and returns where they are. */
@@ -273,7 +251,7 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
   public List<Path> setAside(long memberId) throws IOException {
     DataMoves moves = new DataMoves(files());
     try (Closeable lock = lockToChange()) {
-      if (!files().memberFiles().isEmpty() || !files().logFiles().isEmpty()) {
+      if (!StartPolicy.isVacant(facts()) || !files().memberFiles().isEmpty()) {
         moves.orderSetAside(memberId);
       }
       moves.finish();
@@ -284,7 +262,12 @@ public record StoppedMemberDirectories(Path dataDir, Path walDir, DataEncryption
     return moves.copiesOf(Long.toHexString(memberId));
   }
 
-  private MemberFiles files() {
+  /** What a start finds, apart from the contents of log and store. */
+  StartFacts facts() throws IOException {
+    return DataDirectories.read(files(), encryption.records());
+  }
+
+  MemberFiles files() {
     return new MemberFiles(new FileDisk(), dataDir, walDir);
   }
 }

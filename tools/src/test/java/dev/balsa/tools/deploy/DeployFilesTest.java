@@ -20,6 +20,7 @@ import dev.balsa.server.config.ClusterSettings;
 import dev.balsa.server.config.CommandLine;
 import dev.balsa.server.config.HistorySettings;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.storage.directory.StartPolicy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ class DeployFilesTest {
     assertEquals("balsa-1", config.name());
     assertEquals("balsa-peers", config.get(JoinSettings.JOIN));
     assertEquals(3, config.get(JoinSettings.FOUNDERS));
-    JoinSettings.checkFirstStart(config);
+    assertEquals(new StartPolicy.Flags(true, false, false), StartPolicy.Flags.of(config));
   }
 
   /** Kubernetes refuses to change these fields, and the members must find their data and peers. */
@@ -221,7 +222,7 @@ class DeployFilesTest {
           BalsaConfig config = CommandLine.parse(List.of(), variables).config();
           assertEquals(name, config.name());
           assertEquals("m1,m2,m3", config.get(JoinSettings.JOIN));
-          JoinSettings.checkFirstStart(config);
+          assertEquals(new StartPolicy.Flags(true, false, false), StartPolicy.Flags.of(config));
           assertEquals(IMAGE, merged(map(service, "")).get("image"));
         });
   }

@@ -63,7 +63,14 @@ final class Application {
             .filter(each -> each.report().getHasLeader())
             .filter(each -> !proven || each.proof() == Proof.VALID)
             .toList();
-    if (able.isEmpty()) {
+    List<Report> reports = trusted.stream().map(Answer::report).toList();
+    if (able.isEmpty() && reports.stream().anyMatch(each -> mayLeadSoon(each, reports))) {
+      context
+          .driver()
+          .waitFor(
+              "waiting for members with data to start, restore a backup or elect a leader: "
+                  + names(trusted));
+    } else if (able.isEmpty()) {
       context
           .driver()
           .waitFor(
@@ -78,6 +85,12 @@ final class Application {
     } else {
       ask(self, able.get(Math.floorMod(attempt, able.size())));
     }
+  }
+
+  /** Whether a member is starting or restoring, or sees enough voters for an election. */
+  private static boolean mayLeadSoon(Report member, List<Report> all) {
+    return (member.getClusterId() == 0 && !member.getStopped())
+        || RemovalPolicy.isMajority(member.getMembersList(), member, all);
   }
 
   private static boolean isSplit(List<Answer> answers) {

@@ -100,7 +100,8 @@ final class DamagedPhase implements Phase {
   /** The voters need not be in the join list. */
   @Override
   public Set<String> otherUrls() {
-    Set<String> urls = new TreeSet<>(known);
+    Set<String> urls = context.file().peerUrls();
+    urls.addAll(known);
     known.clear();
     return urls;
   }

@@ -12,6 +12,7 @@ import dev.balsa.server.platform.logging.Log;
 import dev.balsa.server.state.apply.MemberIds;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,7 @@ final class EmptyPhase implements Phase {
   private boolean listed;
   private long newsNanos;
 
-  EmptyPhase(JoinContext context, Backups backups, JoinRules rules) {
+  EmptyPhase(JoinContext context, Backups backups, JoinRules rules) throws IOException {
     this.context = context;
     this.rules = rules;
     this.known = new KnownPeers(context.config().forgetNanos());
@@ -54,6 +55,13 @@ final class EmptyPhase implements Phase {
         stored.getFounderId() != 0
             ? stored.getFounderId()
             : MemberIds.ofOther(context.environment().secrets("join-id").nextLong() | 1);
+    // A rebuilt member must not found a second cluster, even if its join list names only itself.
+    for (Peer peer : JoinFile.formerPeers(context.directories())) {
+      if (!peer.getName().equals(context.config().name())
+          && Collections.disjoint(peer.getUrlsList(), context.config().peerUrls())) {
+        known.require(peer, false, newsNanos);
+      }
+    }
     for (Peer peer : stored.getAccepted().getParticipantsList()) {
       if (peer.getId() != founderId) {
         known.require(peer, false, newsNanos);

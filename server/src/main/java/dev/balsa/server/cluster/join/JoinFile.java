@@ -1,9 +1,11 @@
 package dev.balsa.server.cluster.join;
 
+import dev.balsa.server.cluster.join.JoinProto.Peer;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.platform.errors.DataDamagedException;
 import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
 import dev.balsa.wal.disk.DamagedBlockException;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
@@ -11,7 +13,11 @@ import dev.balsa.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -51,6 +57,25 @@ final class JoinFile {
     } catch (StartException | DamagedBlockException unreadable) {
       return new JoinFile(disk, directory, Stored.newBuilder().setRequiresProof(true).build());
     }
+  }
+
+  /** The members that the data which were set aside here have known. */
+  static List<Peer> formerPeers(MemberFiles files) throws IOException {
+    List<Peer> peers = new ArrayList<>();
+    for (Path copy : files.setAside()) {
+      for (Path log :
+          List.of(copy, DirectoryEntry.LOG.in(copy), MemberFiles.of(files.disk(), copy).walDir())) {
+        peers.addAll(openDamaged(files.disk(), log).content().getPeersList());
+      }
+    }
+    return peers;
+  }
+
+  /** The URLs of the other members when this one last ran. */
+  Set<String> peerUrls() {
+    Set<String> urls = new TreeSet<>();
+    content.getPeersList().forEach(peer -> urls.addAll(peer.getUrlsList()));
+    return urls;
   }
 
   private static Stored read(Disk disk, Path path) throws IOException {

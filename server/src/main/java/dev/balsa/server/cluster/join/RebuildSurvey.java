@@ -47,7 +47,7 @@ final class RebuildSurvey {
     if (running.isEmpty()) {
       return new Wait(
           "no running member of its cluster answers, so its data are kept; check that the join"
-              + " list leads to one, and if all members are damaged, restore a backup");
+              + " list leads to one, and the directories and mounts of all members");
     } else if (running.stream().map(each -> each.getFrom().getClusterId()).distinct().count() > 1) {
       return new Wait("two clusters of this name answer; stop the wrong one");
     } else if (own.stream().anyMatch(each -> each.getVerdict() == Verdict.REMOVED_BY_OPERATOR)) {

@@ -7,6 +7,7 @@ import dev.balsa.server.cluster.join.JoinProto.Stored;
 import dev.balsa.server.member.MemberRemovedException;
 import dev.balsa.server.platform.logging.Log;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** A member that has learnt of its removal asks the cluster whether it may join again. */
@@ -27,6 +28,11 @@ record RemovedPhase(JoinContext context) implements Phase {
   @Override
   public long pauseNanos() {
     return TimeUnit.SECONDS.toNanos(1);
+  }
+
+  @Override
+  public Set<String> otherUrls() {
+    return context.file().peerUrls();
   }
 
   @Override

@@ -4,8 +4,9 @@ import dev.balsa.server.cluster.join.JoinContext.Answer;
 import dev.balsa.server.cluster.join.JoinProto.Recovery;
 import dev.balsa.server.cluster.join.JoinProto.Report;
 import dev.balsa.server.cluster.join.JoinProto.Stored;
-import dev.balsa.server.member.DuplicateMark;
+import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.StartProblem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -48,9 +49,7 @@ final class ReturningPhase implements Phase {
       warnOfLeftFlag();
     }
     boolean forcing = flag && !stored.getForceUsed();
-    if (!forcing) {
-      mark(context).requireAbsent();
-    }
+
     boolean moved =
         stored.getUrlsCount() > 0 && !stored.getUrlsList().equals(context.config().peerUrls());
     return forcing || (moved && !stored.getRemoved())
@@ -68,10 +67,6 @@ final class ReturningPhase implements Phase {
 
   private static void warnOfLeftFlag() {
     LOG.warn("ignoring --force-new-cluster, which is left from an earlier start: " + AGAIN);
-  }
-
-  private static DuplicateMark mark(JoinContext context) {
-    return new DuplicateMark(context.environment().disk(), context.config().walDir());
   }
 
   @Override
@@ -100,8 +95,10 @@ final class ReturningPhase implements Phase {
           && other.getMembersCount() > 0
           && other.getSelf().getId() == stored.getMemberId()) {
         LOG.error("this member is running already: " + Reports.describe(other.getSelf()));
-        mark(context).set();
-        context.driver().fail(mark(context).refusal());
+        context.directories().markDuplicate(true);
+        context
+            .driver()
+            .fail(new StartException(StartProblem.DUPLICATE.text(context.directories())));
         return;
       }
     }

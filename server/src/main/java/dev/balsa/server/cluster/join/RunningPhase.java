@@ -1,6 +1,7 @@
 package dev.balsa.server.cluster.join;
 
 import dev.balsa.server.cluster.join.JoinContext.Answer;
+import dev.balsa.server.cluster.join.JoinProto.Peer;
 import dev.balsa.server.cluster.join.JoinProto.Reply;
 import dev.balsa.server.cluster.join.JoinProto.Reply.Verdict;
 import dev.balsa.server.cluster.join.JoinProto.Report;
@@ -15,6 +16,7 @@ import dev.balsa.server.state.apply.AutopilotState;
 import dev.balsa.server.state.apply.MemberInfo;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +31,8 @@ final class RunningPhase implements Phase {
   private static final long LEADERLESS_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long DEGRADED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long HEALTHY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private static final int REMEMBERED_PEERS = 16;
 
   private final JoinContext context;
   private final Member member;
@@ -218,9 +222,23 @@ final class RunningPhase implements Phase {
     admission.warnIfClosed();
     compareVoters();
     requireProofsOnceAllGiveThem();
+    rememberPeers();
     alarm.tick();
     if (cluster.status().hasLeader()) {
       ledNanos = context.now();
+    }
+  }
+
+  private void rememberPeers() throws IOException {
+    List<Peer> others =
+        addresses.members().stream()
+            .filter(each -> each.getId() != cluster.memberId())
+            .sorted(Comparator.comparing(each -> !each.getVoter()))
+            .limit(REMEMBERED_PEERS)
+            .map(each -> each.toBuilder().clearVoter().build())
+            .toList();
+    if (member.ready().isDone()) { // until then, the member list may be an old one
+      context.file().write(context.file().content().toBuilder().clearPeers().addAllPeers(others));
     }
   }
 

@@ -17,7 +17,6 @@ import dev.balsa.server.storage.encryption.DataEncryption;
 import dev.balsa.server.storage.store.EtcdStub;
 import dev.balsa.server.storage.store.ImportedStore;
 import dev.balsa.wal.LogContents;
-import dev.balsa.wal.Wal;
 import dev.balsa.wal.WalMetadata;
 import dev.balsa.wal.disk.Disk;
 import java.io.IOException;
@@ -130,14 +129,7 @@ public final class EtcdTakeover {
   }
 
   private void takeOver(LogReplacement replacement, DataEncryption encryption) throws IOException {
-    if (!Wal.exists(disk, walDir)) {
-      throw new StartException(
-          "the data directory "
-              + dataDir
-              + " belongs to etcd, but its log is not in "
-              + walDir
-              + "; specify its location with --wal-dir");
-    }
+
     // Read before the log is locked, so it may be too low, but never too high.
     long applied = MistakenEtcdStart.appliedIndex(disk, memberDir);
     Predicate<Entry> wanted =

@@ -26,6 +26,11 @@ public record MemberFiles(Disk disk, Path dataDir, Path walDir) {
     return new MemberFiles(disk, dataDir, DirectoryEntry.LOG.in(DirectoryEntry.MEMBER.in(dataDir)));
   }
 
+  /** For a member whose store has no directory. */
+  public static MemberFiles ofLog(Disk disk, Path walDir) {
+    return new MemberFiles(disk, walDir.resolve(Path.of("..", "..")).normalize(), walDir);
+  }
+
   public Path memberDir() {
     return DirectoryEntry.MEMBER.in(dataDir);
   }
@@ -76,6 +81,14 @@ public record MemberFiles(Disk disk, Path dataDir, Path walDir) {
       copies.addAll(DirectoryEntry.SET_ASIDE.listIn(disk, directory));
     }
     return List.copyOf(copies);
+  }
+
+  /**
+   * Records that another process runs under this member's ID. That outlasts the process: restarted
+   * during a partition, a copy could otherwise complete a second quorum.
+   */
+  public void markDuplicate(boolean isSo) throws IOException {
+    DirectoryEntry.DUPLICATE.marker(disk, walDir).setNumber(isSo ? 1 : 0);
   }
 
   /** Names directories in a sentence. */

@@ -1,6 +1,5 @@
 /**
- * A member's directories: what they hold ({@link
- * dev.balsa.server.storage.directory.DirectoryEntry}), and how data are set aside ({@link
- * dev.balsa.server.storage.directory.DataMoves}).
+ * A member's directories: {@code DirectoryEntry} lists what they hold, {@code StartPolicy} decides
+ * what a start does with that, and {@code DataMoves} sets data aside.
  */
 package dev.balsa.server.storage.directory;

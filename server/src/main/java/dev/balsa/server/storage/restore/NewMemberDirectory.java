@@ -7,9 +7,12 @@ import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.server.storage.directory.DataMoves;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.server.storage.directory.StartFacts;
+import dev.balsa.server.storage.directory.StartPolicy;
+import dev.balsa.server.storage.directory.StartProblem;
 import dev.balsa.server.storage.encryption.DataEncryption;
+import dev.balsa.server.storage.store.DataDirectories;
 import dev.balsa.server.storage.store.DirectoryLock;
-import dev.balsa.wal.Wal;
 import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
@@ -105,18 +108,22 @@ final class NewMemberDirectory implements AutoCloseable {
   }
 
   private void requireAbsent() throws IOException {
+    StartFacts found = DataDirectories.read(target, Optional.empty());
     boolean unmounted = disk.exists(target.memberDir()) && !Files.isDirectory(target.memberDir());
-    if (unmounted
-        || !target.memberFiles().isEmpty()
-        || (!walElsewhere && !target.logFiles().isEmpty())) {
+    boolean hasFiles =
+        unmounted
+            || !target.memberFiles().isEmpty()
+            || (!walElsewhere && !target.logFiles().isEmpty());
+    if (hasFiles) {
       throw new IOException(
           "a member already exists in "
               + dataDir
               + "; specify another --data-dir, or move it away");
-    }
-    if (walElsewhere && Wal.exists(disk, walDir)) {
+    } else if (!StartPolicy.isVacant(found)) {
       throw new IOException(
           "a log already exists in " + walDir + "; specify another --wal-dir, or move it away");
+    } else if (found.isFile()) {
+      throw StartProblem.IS_A_FILE.refusal(target, found);
     }
   }
 

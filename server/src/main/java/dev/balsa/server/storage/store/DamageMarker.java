@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * A file in a member's directory that tells the next start about damage, with its summary as text.
@@ -22,14 +21,12 @@ public record DamageMarker(Disk disk, Path memberDir) {
 
   private static final int MAX_BYTES = 200;
 
-  /** The file that keeps every start from using the data, until an operator deletes it. */
-  public Path file() {
-    return DirectoryEntry.DAMAGED.in(memberDir);
-  }
-
-  /** Records damage that a running member has found, and that a start might miss. */
+  /**
+   * Records damage that a running member has found, and that a start might miss. It lasts until an
+   * operator deletes the file.
+   */
   public void put(DataDamagedException damage) throws IOException {
-    write(file(), damage);
+    write(DirectoryEntry.DAMAGED.in(memberDir), damage);
   }
 
   /**
@@ -52,27 +49,30 @@ public record DamageMarker(Disk disk, Path memberDir) {
     disk.syncDirectory(memberDir);
   }
 
-  /** Returns the recorded damage, and deletes a record that is for one start only. */
-  public Optional<DataDamagedException> take() throws IOException {
-    Path once = DirectoryEntry.DAMAGED_AT_START.in(memberDir);
-    Optional<DataDamagedException> atStart = read(once);
-    if (atStart.isPresent()) {
-      disk.delete(once);
+  /** Deletes a record that is for one start only. */
+  public void forgetOnce() throws IOException {
+    if (disk.exists(DirectoryEntry.DAMAGED_AT_START.in(memberDir))) {
+      disk.delete(DirectoryEntry.DAMAGED_AT_START.in(memberDir));
       disk.syncDirectory(memberDir);
     }
-    return read(file()).or(() -> atStart);
   }
 
-  private Optional<DataDamagedException> read(Path path) throws IOException {
+  /** The summary of the recorded damage; empty if there is none. */
+  String read() throws IOException {
+    String lasting = read(DirectoryEntry.DAMAGED.in(memberDir));
+    return lasting.isEmpty() ? read(DirectoryEntry.DAMAGED_AT_START.in(memberDir)) : lasting;
+  }
+
+  private String read(Path path) throws IOException {
     if (!disk.exists(path)) {
-      return Optional.empty();
+      return "";
     }
     try (InputStream in = new DiskInputStream(disk.open(path, Disk.Access.READ))) {
       String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
       boolean readable = text.matches("[ -~]+"); // this file is on the same disk
-      return Optional.of(new DataDamagedException(readable ? text : "its data are damaged"));
+      return readable ? text : "its data are damaged";
     } catch (DamagedBlockException unreadable) {
-      return Optional.of(new DataDamagedException("its data are damaged", unreadable));
+      return "its data are damaged";
     }
   }
 }

@@ -1,11 +1,21 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.mvcc.backend.RecordCipher;
 import dev.balsa.server.config.BackupSettings;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.LoggingSettings;
-import dev.balsa.server.platform.errors.StartException;
 import dev.balsa.server.platform.logging.Log;
+import dev.balsa.server.storage.directory.DataMoves;
 import dev.balsa.server.storage.directory.DirectoryEntry;
+import dev.balsa.server.storage.directory.MemberFiles;
+import dev.balsa.server.storage.directory.StartFacts;
+import dev.balsa.server.storage.directory.StartFacts.Etcd;
+import dev.balsa.server.storage.directory.StartFacts.LogPlace;
+import dev.balsa.server.storage.directory.StartFacts.LogState;
+import dev.balsa.server.storage.directory.StartPolicy;
+import dev.balsa.server.storage.directory.StartProblem;
+import dev.balsa.wal.Wal;
+import dev.balsa.wal.disk.Directories;
 import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.FileDisk;
 import java.io.IOException;
@@ -14,13 +24,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
-/**
- * Checks the content of a data directory. All of a member's files are in {@code member}; other
- * files, such as crash files of the JVM, logs, backups and those of the file system, are left
- * alone.
- */
+/** Reads what {@link StartPolicy} needs to know of a member's directories, and changes nothing. */
 public final class DataDirectories {
 
   private static final Log LOG = Log.of(DataDirectories.class);
@@ -40,31 +47,18 @@ public final class DataDirectories {
     return paths;
   }
 
-  /**
-   * Checks the directory before a start, and logs a warning with the names of unknown files.
-   *
-   * @throws StartException if the path is not a directory, belongs to etcd or is incomplete
-   */
+  /** Logs the names of unknown files, and of former data. */
   static void check(Path dataDir, Set<Path> expected) throws IOException {
-    if (!Files.exists(dataDir)) {
-      return;
-    }
-    requireComplete(dataDir);
-    if (EtcdStub.isEtcds(new FileDisk(), DirectoryEntry.MEMBER.in(dataDir))) {
-      throw new StartException(
-          "the data directory "
-              + dataDir
-              + " belongs to etcd, which uses a different storage format: convert it with balsautl"
-              + " migrate");
-    }
+
     List<String> others = new ArrayList<>();
-    for (String name : new FileDisk().list(dataDir)) {
+    for (String name : Directories.names(new FileDisk(), dataDir)) {
       Path entry = dataDir.resolve(name);
       if (DirectoryEntry.SET_ASIDE.matches(name)) {
         LOG.info("former data of this member take up space until you delete them", "path", entry);
       } else if (!DirectoryEntry.isKnown(DirectoryEntry.Place.DATA, name)
           && !name.equals("lost+found")
           && !name.startsWith(".")
+          && !name.endsWith(".sock")
           && !leadsToOneOf(expected, entry)) {
         others.add(name);
       }
@@ -80,29 +74,88 @@ public final class DataDirectories {
     }
   }
 
-  /**
-   * Checks that a member may be created in the directory, or started there.
-   *
-   * @throws StartException if the path is not a directory, or is incomplete
-   */
-  public static void requireComplete(Path dataDir) throws IOException {
-    if (Files.isRegularFile(dataDir)) {
-      throw new StartException("the data directory " + dataDir + " is a file");
-    }
-    Disk disk = new FileDisk();
-    if (disk.exists(DirectoryEntry.UNFINISHED.in(dataDir))
-        || disk.exists(DirectoryEntry.UNFINISHED_OLD.in(dataDir))) {
-      throw new StartException(
-          "the data directory "
-              + dataDir
-              + " is unfinished: balsautl is still creating it, or was interrupted; if so, run that"
-              + " command again");
+  /** Refuses directories that must not even be locked. */
+  public static void requireUsable(MemberFiles files) throws IOException {
+    StartFacts found = read(files, false);
+    Optional<StartProblem> problem = StartPolicy.obstacleToAnyUse(found);
+    if (problem.isPresent()) {
+      throw problem.get().refusal(files, found);
     }
   }
 
-  /** Whether a member has a store; one that came as a snapshot has another name until a restart. */
-  public static boolean hasStore(Disk disk, Path memberDir) throws IOException {
-    return disk.exists(memberDir) && new StoreGenerations(disk, memberDir).hasStore();
+  /**
+   * Reads the names of the files. It looks into a store only if there is no log.
+   *
+   * @param cipher decrypts the store; without it, only the names show whether that has data
+   */
+  public static StartFacts read(MemberFiles files, Optional<RecordCipher> cipher)
+      throws IOException {
+    StoreBackends backends = new StoreBackends(() -> cipher, Runnable::run);
+    StoreGenerations stores = new StoreGenerations(files.disk(), files.memberDir(), backends);
+    return read(files, stores.wereUsed(!Wal.exists(files.disk(), files.walDir())));
+  }
+
+  private static StartFacts read(MemberFiles files, boolean storeUsed) throws IOException {
+    Disk disk = files.disk();
+    Path dataDir = files.dataDir();
+    if (disk.exists(dataDir) && Files.isRegularFile(dataDir)) {
+      return StartFacts.OF_A_FILE;
+    }
+    return new StartFacts(
+        false,
+        disk.exists(DirectoryEntry.UNFINISHED.in(dataDir))
+            || disk.exists(DirectoryEntry.UNFINISHED_OLD.in(dataDir)),
+        DirectoryEntry.CLUSTER_FORMAT.marker(disk, files.walDir()).number(),
+        new DataMoves(files).areOrdered(),
+        !files.setAside().isEmpty() || !DirectoryEntry.REBUILT.listIn(disk, dataDir).isEmpty(),
+        new DamageMarker(disk, files.memberDir()).read(),
+        etcd(files),
+        log(files),
+        logPlace(files),
+        DirectoryEntry.DUPLICATE.marker(disk, files.walDir()).number() != 0,
+        storeUsed,
+        Optional.empty());
+  }
+
+  private static Etcd etcd(MemberFiles files) throws IOException {
+    if (EtcdStub.isEtcds(files.disk(), files.memberDir())) {
+      return Etcd.OWNS;
+    }
+    return files.disk().exists(DirectoryEntry.LOG_FROM_ETCD.in(files.walDir()))
+            && EtcdStub.isInstalled(files.disk(), files.memberDir())
+        ? Etcd.HALF_TAKEN_OVER
+        : Etcd.NONE;
+  }
+
+  private static LogState log(MemberFiles files) throws IOException {
+    if (Wal.exists(files.disk(), files.walDir())) {
+      return LogState.PRESENT;
+    }
+    // A start with a key writes the guard segment wherever --wal-dir leads.
+    return Directories.names(files.disk(), files.walDir()).stream()
+            .filter(name -> !DirectoryEntry.SEGMENT.matches(name))
+            .anyMatch(name -> DirectoryEntry.isKnown(DirectoryEntry.Place.LOG, name))
+        ? LogState.OTHER_FILES_OF_A_LOG
+        : LogState.NOTHING;
+  }
+
+  private static LogPlace logPlace(MemberFiles files) throws IOException {
+    if (!files.hasSeparateLog()) {
+      return LogPlace.IN_MEMBER;
+    }
+    Path usual = DirectoryEntry.LOG.in(files.memberDir());
+    return Wal.exists(files.disk(), usual) && !Files.isSymbolicLink(usual)
+        ? LogPlace.SEPARATE_BESIDE_ANOTHER
+        : LogPlace.SEPARATE;
+  }
+
+  /** The directory of the store that a start would open; empty if there is none. */
+  public static Optional<Path> store(
+      MemberFiles files, Optional<RecordCipher> cipher, long logMarkIndex) throws IOException {
+    StoreBackends backends = new StoreBackends(() -> cipher, Runnable::run);
+    return new StoreGenerations(files.disk(), files.memberDir(), backends)
+        .choose(logMarkIndex)
+        .map(files.memberDir()::resolve);
   }
 
   private static boolean leadsToOneOf(Set<Path> expected, Path entry) {

@@ -1,7 +1,6 @@
 package dev.balsa.server.storage.store;
 
 import dev.balsa.server.platform.errors.StartException;
-import dev.balsa.server.state.apply.ClusterFormat;
 import dev.balsa.server.storage.directory.DirectoryEntry;
 import dev.balsa.wal.LogLock;
 import dev.balsa.wal.WalLockedException;
@@ -44,7 +43,7 @@ public final class DirectoryLock implements Closeable {
    * Locks the directories, and creates them and the lock files if necessary.
    *
    * @param disk does not encrypt
-   * @throws StartException if they are in use, or too new for this release
+   * @throws StartException if they are in use
    */
   public static DirectoryLock acquire(Disk disk, Path memberDir, Path walDir) throws IOException {
     return acquire(disk, memberDir, walDir, true);
@@ -61,10 +60,7 @@ public final class DirectoryLock implements Closeable {
 
   private static DirectoryLock acquire(Disk disk, Path memberDir, Path walDir, boolean create)
       throws IOException {
-    int format = DirectoryEntry.CLUSTER_FORMAT.marker(disk, walDir).number();
-    if (format > ClusterFormat.LATEST) {
-      throw new StartException(ClusterFormat.tooNew("the data in " + memberDir, format));
-    }
+
     DirectoryLock lock = new DirectoryLock();
     try {
       lock.lock(disk, memberDir, create);

@@ -156,8 +156,6 @@ public final class StoreDirectory implements StoreLocation {
    * {@inheritDoc}
    *
    * <p>Creates missing directories.
-   *
-   * @throws StartException if the directory belongs to etcd, is incomplete, or is in use
    */
   @Override
   public Store open(long logMarkIndex) throws IOException {
@@ -202,6 +200,11 @@ public final class StoreDirectory implements StoreLocation {
   /** The directory of the open store. A snapshot changes it before the former one is removed. */
   public DirectoryIdentity storeIdentity() {
     return storeIdentity;
+  }
+
+  @Override
+  public Optional<Path> dataDirectory() {
+    return Optional.of(dataDir);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.balsa.server.storage.store;
 
+import dev.balsa.mvcc.MvccException;
 import dev.balsa.mvcc.StoredPosition;
 import dev.balsa.mvcc.backend.Backend;
 import dev.balsa.server.platform.errors.DataDamagedException;
@@ -10,8 +11,8 @@ import dev.balsa.wal.disk.Disk;
 import dev.balsa.wal.disk.MarkerFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The directories of the current store, of replaced ones and of received snapshots; see the package
@@ -69,19 +70,13 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
    * marked. A mark that it has not reached belongs to a received snapshot.
    */
   void recover(long logMarkIndex) throws IOException {
-    List<String> stores = new ArrayList<>();
     for (String name : disk.list(parent)) {
       if (isLeftover(name)) {
         Directories.deleteTree(disk, path(name));
-      } else if (DirectoryEntry.isStore(name)) {
-        stores.add(name); // sorted: the plain name first, then by index
       }
     }
-    if (stores.isEmpty()) {
-      return;
-    }
-    String chosen = stores.size() == 1 ? stores.get(0) : choose(stores, logMarkIndex);
-    for (String name : stores) {
+    String chosen = choose(logMarkIndex).orElse(STORE);
+    for (String name : stores()) {
       if (!name.equals(chosen)) {
         remove(name);
       }
@@ -91,10 +86,42 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
     }
   }
 
-  private String choose(List<String> stores, long logMarkIndex) throws IOException {
+  /** Sorted: the plain name first, then by index. */
+  private List<String> stores() throws IOException {
+    return Directories.names(disk, parent).stream().filter(DirectoryEntry::isStore).toList();
+  }
+
+  /**
+   * Whether a store may have data of a member. One that cannot be read does.
+   *
+   * @param look whether to open it, if the names of its files do not tell
+   */
+  boolean wereUsed(boolean look) throws IOException {
+    if (!stores().stream().allMatch(STORE::equals) || logMark().number() != 0) {
+      return true;
+    } else if (!look || !disk.exists(path(STORE).resolve("CURRENT"))) {
+      return look
+          && Directories.names(disk, path(STORE)).stream().anyMatch(name -> name.endsWith(".sst"));
+    }
+    try {
+      return appliedIndexIn(path(STORE)) > 0;
+    } catch (MvccException e) {
+      if (e.kind() == MvccException.Kind.STORAGE) {
+        throw e;
+      }
+      return e.kind() != MvccException.Kind.NEWER_FORMAT; // as an encrypted one is without its key
+    }
+  }
+
+  /** The name of the store that counts; empty if there is none. */
+  Optional<String> choose(long logMarkIndex) throws IOException {
+    List<String> stores = stores();
+    if (stores.size() < 2) {
+      return stores.stream().findFirst();
+    }
     for (String name : stores) {
       if (appliedIndexIn(path(name)) >= logMarkIndex) {
-        return name;
+        return Optional.of(name);
       }
     }
     throw new StartException(
@@ -118,7 +145,7 @@ record StoreGenerations(Disk disk, Path parent, StoreBackends backends) {
   }
 
   boolean hasStore() throws IOException {
-    return disk.list(parent).stream().anyMatch(name -> DirectoryEntry.isStore(name));
+    return !stores().isEmpty();
   }
 
   /** Whether a snapshot of the store is being sent. */

@@ -6,6 +6,8 @@ import dev.balsa.raft.SnapshotMetadata;
 import dev.balsa.raft.node.Snapshot;
 import dev.balsa.server.state.apply.ClusterSnapshot;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Where a member keeps its store, and how it sends and receives snapshots of it.
@@ -38,6 +40,11 @@ public interface StoreLocation extends AutoCloseable {
    * @throws IOException if the store cannot be opened; the message is for the operator
    */
   Store open(long logMarkIndex) throws IOException;
+
+  /** The data directory; empty for a store on the heap. */
+  default Optional<Path> dataDirectory() {
+    return Optional.empty();
+  }
 
   /**
    * Records durably that the opened store has a log. Until the store is first flushed, nothing else

@@ -31,7 +31,7 @@ class JoinFuzzTest {
   private static final String CLUSTER = "fuzzed";
   private static final List<String> URLS =
       List.of("http://m1:2380", "http://m2:2380", "http://m3:2380");
-  private static final JoinConfig CONFIG =
+  static final JoinConfig CONFIG =
       new JoinConfig(
           CLUSTER,
           "m1",

@@ -287,22 +287,4 @@ class StoreDirectoryTest {
       assertEquals("of " + other, Files.readString(other));
     }
   }
-
-  @Test
-  void rejectsAnEtcdOrUnfinishedDirectoryAndNamesTheFix() throws IOException {
-    Files.createDirectories(root.resolve("etcd/member/snap"));
-    Files.createFile(root.resolve("etcd/member/snap/db"));
-    assertRefused("etcd", "balsautl migrate");
-    Files.createDirectories(root.resolve("half").resolve("member.unfinished"));
-    assertRefused("half", "run that command again");
-    Files.createFile(root.resolve("file"));
-    assertRefused("file", "is a file");
-  }
-
-  private void assertRefused(String name, String wayOut) {
-    try (StoreDirectory directory = directory(name, new FailingDisk(Long.MAX_VALUE))) {
-      StartException refusal = assertThrows(StartException.class, () -> directory.open(0));
-      assertTrue(refusal.getMessage().contains(wayOut), refusal.getMessage());
-    }
-  }
 }
