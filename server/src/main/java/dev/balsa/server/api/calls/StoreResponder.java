@@ -178,6 +178,9 @@ final class StoreResponder {
     public void fail(Status status) {
       if (begun) {
         call.close(call.failure(status));
+        if (status.equals(StatusMapper.STALLED)) {
+          call.completed(); // grpc-java does not notice that its stream was reset
+        }
       } else {
         call.fail(status);
       }

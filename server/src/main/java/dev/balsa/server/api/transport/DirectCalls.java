@@ -8,6 +8,7 @@ import dev.balsa.api.ResponseHeader;
 import dev.balsa.raft.node.CloseSteps;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.wire.KvResponses;
+import dev.balsa.server.api.wire.Slices;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
@@ -98,6 +99,9 @@ final class DirectCalls {
 
   /** Converts a response to the client's message; that of a get without encoding it. */
   MessageLite toMessage(Method method, WireMessage response) throws InvalidProtocolBufferException {
+    if (response instanceof Slices large) {
+      return method.responses().parseFrom(large.open());
+    }
     if (!(response instanceof KvResponses.Range range)) {
       return method.responses().parseFrom(response.toByteArray());
     }

@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  *
  * @param addedBytes what may stay on the heap, at most
  * @param priority how much of the share that may fill
- * @param deletionBytes what its deletions need while they are applied
+ * @param deletionBytes what its deletions and its {@link KeptValues} need while they are applied
  * @param revocationBytes the most that revoking a lease will need to which it attaches a key
  */
 record HeapCost(long addedBytes, Priority priority, long deletionBytes, long revocationBytes) {
@@ -71,7 +71,8 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
         case PUT -> ofPuts(decode(kind, body), view).as(Priority.ORDINARY);
         case DELETE_RANGE, TXN -> {
           Op op = decode(kind, body);
-          yield ofPuts(op, view).deleting(deletionBytes(op, view, maxDeletionBytes));
+          long kept = KeptValues.areMany(op) ? KeptValues.bytes(op, view, maxDeletionBytes) : 0;
+          yield ofPuts(op, view).deleting(kept + deletionBytes(op, view, maxDeletionBytes));
         }
         case LEASE_GRANT -> {
           boolean isShort =
@@ -88,6 +89,15 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
       };
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("not a request of this kind: " + kind, e);
+    }
+  }
+
+  /** Whether a request that has been checked already may keep several values. */
+  static boolean keepsValues(CommandKind kind, byte[] body) {
+    try {
+      return kind == CommandKind.TXN && KeptValues.areMany(decode(kind, body));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("not a transaction", e);
     }
   }
 

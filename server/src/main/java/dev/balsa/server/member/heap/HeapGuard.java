@@ -75,7 +75,11 @@ public final class HeapGuard {
     if (cost.addedBytes() == 0 && cost.deletionBytes() == 0) {
       return Admission.FREE;
     } else if (cost.deletionBytes() > maxDeletionBytes) {
-      return new Admission(EtcdError.DELETION_TOO_LARGE, null);
+      return new Admission(
+          HeapCost.keepsValues(kind, body)
+              ? EtcdError.KEPT_VALUES_TOO_LARGE
+              : EtcdError.DELETION_TOO_LARGE,
+          null);
     } else if (cost.revocationBytes() > maxRevocationBytes()) {
       return new Admission(EtcdError.LEASE_TOO_LARGE, null);
     }

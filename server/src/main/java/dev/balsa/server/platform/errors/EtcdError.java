@@ -141,6 +141,10 @@ public enum EtcdError {
       Code.INVALID_ARGUMENT,
       "etcdserver: too many keys to delete at once with a member's Java heap; delete smaller"
           + " ranges"),
+  KEPT_VALUES_TOO_LARGE(
+      Code.INVALID_ARGUMENT,
+      "etcdserver: too many values to rewrite at once with a member's Java heap; use fewer puts"
+          + " with ignore_value in a transaction"),
   LEASE_TOO_LARGE(
       Code.FAILED_PRECONDITION,
       "etcdserver: the lease has as many keys as a member's Java heap can delete at once; use"

@@ -184,12 +184,13 @@ class PiecewiseResponsesTest {
     }
   }
 
-  @Test
-  void aClientThatStopsReadingLosesItsResponseAndNothingElse() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"identity", "gzip"})
+  void aClientThatStopsReadingLosesItsResponseAndNothingElse(String encoding) throws Exception {
     CompletableFuture<Metadata> begun = new CompletableFuture<>();
     CompletableFuture<Status> ended = new CompletableFuture<>();
     ClientCall<RangeRequest, RangeResponse> call =
-        channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+        channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT.withCompression(encoding));
     call.start(
         new ClientCall.Listener<>() {
           @Override

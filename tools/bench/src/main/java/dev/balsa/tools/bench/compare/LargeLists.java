@@ -4,6 +4,7 @@ import dev.balsa.tools.bench.load.CallMaker;
 import dev.balsa.tools.bench.load.LoadFigures;
 import dev.balsa.tools.bench.load.LoadPlan;
 import dev.balsa.tools.bench.load.LoadRun;
+import dev.balsa.tools.bench.load.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,8 +43,8 @@ final class LargeLists {
       LoadRun.run("fill", OTHER.once(leader, List.of()), CallMaker::puts);
       other(leader, runIn);
       List<ServerTurn.Reading> readings = new ArrayList<>();
-      list("first", leader, readings);
-      list("repeated", leader, readings);
+      list("first", servers, readings);
+      list("repeated", servers, readings);
       return readings;
     }
   }
@@ -54,8 +55,10 @@ final class LargeLists {
     return LoadRun.run("other", plan, each -> CallMaker.mixed(each, 3));
   }
 
-  private static void list(String round, List<String> leader, List<ServerTurn.Reading> readings)
+  private static void list(String round, ServerGroup servers, List<ServerTurn.Reading> readings)
       throws IOException, InterruptedException {
+    List<String> leader = servers.endpoints().subList(0, 1);
+    ProcessUsage before = ProcessUsage.now(servers.pids());
     long start = System.nanoTime();
     AtomicLong end = new AtomicLong();
     List<Process> lists = new ArrayList<>();
@@ -82,6 +85,8 @@ final class LargeLists {
     readings.add(new ServerTurn.Reading(name, "s", (end.get() - start) / 1e9));
     readings.add(
         new ServerTurn.Reading(name, "others' p99 ms", latency.getValueAtPercentile(99) / 1e6));
+    double cpu = ProcessUsage.now(servers.pids()).since(before).serverCpuSeconds();
+    readings.add(new ServerTurn.Reading(name, "servers' CPU s", cpu));
     readings.add(new ServerTurn.Reading(name, "failed requests", (double) failed));
   }
 
