@@ -2,6 +2,7 @@ package dev.balsa.client.env;
 
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -22,6 +23,11 @@ public interface ClientEnvironment {
     return client.environment;
   }
 
+  /** Returns the one object of a type that the recipes of a client share. */
+  static <T> T shared(EnvironmentHolder client, Class<T> type, Supplier<T> create) {
+    return type.cast(client.shared.computeIfAbsent(type, any -> create.get()));
+  }
+
   /** Makes a builder create clients in this environment. */
   default void applyTo(EnvironmentHolder builder) {
     builder.environment = this;
@@ -32,6 +38,14 @@ public interface ClientEnvironment {
 
   /** Returns the wall clock, which may jump in both directions. */
   long wallMillis();
+
+  /** Returns by how much a test has advanced the time of jobs; empty outside tests. */
+  default Optional<ScheduleOffset> scheduleOffset() {
+    return Optional.empty();
+  }
+
+  /** Returns a name by which an operator can find this process. */
+  String processName();
 
   /** Returns a gRPC deadline on the monotonic clock. */
   Deadline deadlineAfter(long nanos);

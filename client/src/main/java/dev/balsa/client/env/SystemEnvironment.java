@@ -2,6 +2,10 @@ package dev.balsa.client.env;
 
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -29,6 +33,23 @@ public class SystemEnvironment implements ClientEnvironment {
   @Override
   public long wallMillis() {
     return System.currentTimeMillis();
+  }
+
+  @Override
+  public String processName() {
+    return ProcessHandle.current().pid() + "@" + hostName();
+  }
+
+  /** The JDK also resolves the name, which may take seconds or fail, so it is asked last. */
+  private static String hostName() {
+    try {
+      Path linux = Path.of("/proc/sys/kernel/hostname");
+      return Files.isReadable(linux)
+          ? Files.readAllLines(linux).get(0)
+          : InetAddress.getLocalHost().getHostName();
+    } catch (IOException unresolved) {
+      return "unknown-host";
+    }
   }
 
   @Override

@@ -17,35 +17,41 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * An instance's part in a partition group under one lease. It learns what it owns from the cache
  * alone, never from a response, so a request with an unknown outcome needs no special care. Once it
- * has joined, it waits for no request, so that a lost partition is stopped at once. Used only by
- * the group's thread.
+ * has joined, it waits for no request and for no callback, so that a lost partition is stopped at
+ * once. Used only by the group's thread, unless noted.
+ *
+ * <p>An instance on which a partition keeps failing stands by, if another one has not failed on it:
+ * it deletes its key among the instances, releases what does not run, and keeps the rest. So
+ * instances of any release take the partition over. It rejoins after the partition's backoff.
  */
 final class GroupSession {
 
   /** Well below the 128 operations that servers allow in a transaction by default. */
   private static final int BATCH_SIZE = 50;
 
-  /** For how long the listener is called before the stopped partitions are released. */
-  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
   private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long AUDIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  private final RecipeThread thread;
+  private final GroupThread thread;
   private final BalsaClient client;
   private final GroupKeys keys;
   private final Lease lease;
-  private final PartitionGroup.Listener listener;
+  private final PartitionCalls calls;
+  private final PartitionFailures failures;
   private final GroupTable table;
   private final long restores;
   private final NavigableMap<Integer, PartitionClaim> claims = new TreeMap<>();
@@ -53,6 +59,11 @@ final class GroupSession {
   private final Consumer<KeyRangeCache> closeCache = KeyRangeCache::close;
 
   private KeyRangeCache cache;
+  private volatile boolean loaded;
+  private volatile boolean left;
+
+  /** Whether this instance may have deleted its own key to stand by. */
+  private boolean hasStoodBy;
 
   /** Completes when the cache shows the last write; null if its outcome has been handled. */
   private CompletableFuture<?> writing;
@@ -68,11 +79,12 @@ final class GroupSession {
   private volatile Throwable tableFailure;
 
   private GroupSession(
-      RecipeThread thread, GroupKeys keys, Lease lease, PartitionGroup.Listener listener) {
+      GroupThread thread, GroupKeys keys, Lease lease, PartitionCalls.Target target) {
     this.thread = thread;
     this.keys = keys;
     this.lease = lease;
-    this.listener = listener;
+    failures = new PartitionFailures(thread.environment);
+    calls = new PartitionCalls(thread, keys.name(), target);
     client = thread.client;
     table = new GroupTable(keys);
     restores = client.restoresDetected();
@@ -81,12 +93,11 @@ final class GroupSession {
   }
 
   /** Joins the group, and returns when this instance has left it or lost its place. */
-  static void run(
-      RecipeThread thread, GroupKeys keys, Duration ttl, PartitionGroup.Listener listener) {
+  static void run(GroupThread thread, GroupKeys keys, Duration ttl, PartitionCalls.Target target) {
     // An instance that has to wait for others to leave does so without writes.
     keys.checkAgreement(
         thread.await(thread.client.kv().get(Get.prefix(keys.prefix()).limit(1))).kvs());
-    thread.withLease(ttl, lease -> new GroupSession(thread, keys, lease, listener).join());
+    thread.withLease(ttl, lease -> new GroupSession(thread, keys, lease, target).join());
   }
 
   private long now() {
@@ -99,27 +110,54 @@ final class GroupSession {
       keys.checkAgreement(thread.await(client.kv().get(Get.prefix(keys.prefix()))).kvs());
       return;
     }
-    thread.succeeded();
+    thread.reporter.succeeded();
     cache = KeyRangeCache.follow(client, KeyRange.prefix(keys.prefix()));
     try {
+      thread.joined(this);
       cache.listen(table);
-      cache.listen((key, before, after) -> thread.wake());
+      cache.listen((key, before, after) -> thread.wakeup.wake());
       Recovery.whenDone(cache.ended(), (closed, failure) -> distrust(failure), this::distrust);
-      thread.wakeAfter(lease.lost());
+      Consumer<Throwable> abort = any -> calls.abortAll();
+      Recovery.whenDone(lease.lost(), (reason, ended) -> abort.accept(reason), abort);
       takePart(cache.awaitRevision(joined.revision()).toCompletableFuture());
     } finally {
       Recovery.run(stopAll, this);
+      left = true;
       Recovery.run(closeCache, cache);
     }
   }
 
   private void stopAll() {
-    claims.values().forEach(PartitionClaim::stop);
+    claims.values().forEach(PartitionClaim::surrender);
+    calls.advance(claims.values());
+    while (claims.values().stream().anyMatch(PartitionClaim::isStarted)) {
+      thread.wakeup.park(RESEND_NANOS);
+      calls.advance(claims.values());
+    }
+  }
+
+  /** For any thread. */
+  boolean isCalledByWork() {
+    return calls.includeCurrentThread();
+  }
+
+  /** For any thread; empty unless this instance is in touch with the group. */
+  Optional<GroupStatus> status() {
+    return loaded && !left && !isOver()
+        ? GroupStatus.of(keys.name(), cache.snapshot().values())
+        : Optional.empty();
+  }
+
+  /** For any thread. */
+  List<Integer> owned() {
+    return left || isOver()
+        ? List.of()
+        : List.copyOf(table.planFor(lease.id(), Set.of()).owned().keySet());
   }
 
   private void distrust(Throwable reason) {
     tableFailure = reason;
-    thread.wake();
+    thread.wakeup.wake();
   }
 
   private boolean isOver() {
@@ -129,16 +167,17 @@ final class GroupSession {
         || client.isClosed();
   }
 
-  private void takePart(CompletableFuture<?> loaded) {
-    thread.wakeAfter(loaded);
-    while (!isOver() && (loaded.isDone() ? step() : !thread.isClosing())) {
+  private void takePart(CompletableFuture<?> loading) {
+    thread.wakeup.wakeAfter(loading);
+    while (!isOver() && (loading.isDone() ? step() : !thread.isClosing())) {
       audit();
-      thread.park(RESEND_NANOS);
+      thread.wakeup.park(RESEND_NANOS);
     }
     if (tableFailure != null) {
       throw new CompletionException(tableFailure);
     } else if (!thread.isClosing()) {
-      thread.log(Level.WARNING, "has lost its lease or its key here, and joins again", null);
+      thread.reporter.log(
+          Level.WARNING, "has lost its lease or its key here, and joins again", null);
     }
   }
 
@@ -147,14 +186,24 @@ final class GroupSession {
     // Before the plan is made, because a plan from before the last write would repeat it.
     boolean mayWrite = hasWritten();
     long checksum = table.checksum();
-    GroupTable.Plan plan = table.planFor(lease.id());
-    boolean leaving = thread.isClosing() || !plan.joined();
+    loaded = true;
+    claims.values().forEach(PartitionClaim::update);
+    Set<Integer> failing = failures.persistent(claims.keySet());
+    Set<Integer> idle = new TreeSet<>(failing);
+    idle.removeIf(number -> claims.containsKey(number) && claims.get(number).isWorking());
+    GroupTable.Plan plan = cache.betweenRevisions(() -> table.planFor(lease.id(), idle));
+    boolean leaving = thread.isClosing() || !plan.named() || (plan.joinedAt() == 0 && !hasStoodBy);
     updateClaims(plan.owned());
-    callListener(leaving ? 0 : plan.share());
+    if (leaving || plan.joinedAt() > 0) {
+      surrenderSurplus(leaving ? 0 : plan.share());
+    } else {
+      claims.values().stream().filter(each -> !each.isWorking()).forEach(PartitionClaim::surrender);
+    }
+    calls.advance(claims.values());
     if (leaving && claims.values().stream().noneMatch(PartitionClaim::isStarted)) {
       return false;
     }
-    List<Txn> changes = changes(plan, leaving);
+    List<Txn> changes = changes(plan, leaving, failing);
     if (mayWrite && changes.isEmpty()) {
       reportSuccess();
     } else if (mayWrite && (checksum != sentChecksum || now() - resendNanos >= 0)) {
@@ -166,16 +215,20 @@ final class GroupSession {
 
   /** A claim that a stray key defeats looks like one that another instance has won. */
   private void reportSuccess() {
-    table.stray().map(keys::strayKey).ifPresentOrElse(thread::failed, thread::succeeded);
+    table
+        .stray()
+        .map(keys::strayKey)
+        .ifPresentOrElse(thread.reporter::failed, thread.reporter::succeeded);
   }
 
+  /** A partition whose key has changed is claimed anew once its old work has ended. */
   private void updateClaims(NavigableMap<Integer, Long> owned) {
     for (PartitionClaim claim : List.copyOf(claims.values())) {
       if (owned.getOrDefault(claim.number, 0L) != claim.fence) {
-        claim.stop();
-        claims.remove(claim.number);
-      } else if (claim.isLost()) {
-        claim.stop();
+        claim.surrender();
+        if (!claim.isStarted()) {
+          claims.remove(claim.number);
+        }
       }
     }
     owned.forEach(
@@ -188,49 +241,52 @@ final class GroupSession {
         fence,
         keys.held(number, lease.id(), fence),
         () -> table.isOwner(number, lease.id(), fence) && !isOver() && lease.isAlive(),
-        thread,
-        listener);
+        calls,
+        failures);
   }
 
-  /**
-   * Gives up what exceeds the share, preferably partitions that do not run, and starts the rest.
-   */
-  private void callListener(int share) {
+  /** Gives up what exceeds the share, preferably partitions that do not run. */
+  private void surrenderSurplus(int share) {
     List<PartitionClaim> kept =
         claims.descendingMap().values().stream()
             .filter(claim -> !claim.isSurrendered())
-            .sorted(Comparator.comparing(PartitionClaim::isStarted))
+            .sorted(Comparator.comparing(PartitionClaim::isWorking))
             .toList();
-    int surplus = kept.size() - share;
-    long end = now() + SLICE_NANOS;
-    for (PartitionClaim claim : kept) {
-      if (surplus-- > 0) {
-        claim.surrender();
-      } else if (!thread.isClosing()) {
-        claim.startIfDue(this::isOver);
-      }
-      if (now() - end > 0) {
-        thread.wake();
-        return;
-      }
-    }
+    kept.subList(0, Math.max(0, kept.size() - share)).forEach(PartitionClaim::surrender);
   }
 
-  private List<Txn> changes(GroupTable.Plan plan, boolean leaving) {
+  /** Deletions go first and alone, because a full store would refuse them along with puts. */
+  private List<Txn> changes(GroupTable.Plan plan, boolean leaving, Set<Integer> failing) {
+    long id = lease.id();
     List<Txn> changes = new ArrayList<>();
-    if (leaving && plan.joined()) {
-      changes.add(keys.leave(lease.id()));
+    if (leaving && (plan.joinedAt() > 0 || plan.named())) {
+      changes.add(keys.leave(id));
+    } else if (plan.joinedAt() > 0 && plan.substitute() != 0) {
+      hasStoodBy = true;
+      failures.standBy(plan.joinedAt());
+      changes.add(keys.standBy(id, plan.joinedAt(), plan.substitute()));
     }
     claims.values().stream()
-        .filter(PartitionClaim::isSurrendered)
+        .filter(claim -> claim.isSurrendered() && !claim.isStarted())
         .limit(BATCH_SIZE)
-        .forEach(claim -> changes.add(keys.release(claim.number, lease.id(), claim.fence)));
-    if (changes.isEmpty() && !leaving) { // a full store would refuse releases along with claims
-      plan.toClaim().stream()
-          .limit(BATCH_SIZE)
-          .forEach(number -> changes.add(keys.claim(number, lease.id())));
+        .forEach(claim -> changes.add(keys.release(claim.number, id, claim.fence)));
+    if (!changes.isEmpty() || leaving) {
+      return changes;
     }
-    return changes;
+    Stream<Txn> rejoin =
+        plan.joinedAt() == 0 && plan.substitute() == 0 ? Stream.of(keys.rejoin(id)) : Stream.of();
+    return Stream.of(
+            plan.failed().stream()
+                .filter(number -> !failing.contains(number))
+                .map(number -> keys.clearFailed(number, id)),
+            rejoin,
+            plan.toClaim().stream().map(number -> keys.claim(number, id)),
+            failing.stream()
+                .filter(number -> !plan.failed().contains(number))
+                .map(number -> keys.markFailed(number, id)))
+        .flatMap(some -> some.limit(BATCH_SIZE))
+        .limit(BATCH_SIZE)
+        .toList();
   }
 
   private void write(List<Txn> changes) {
@@ -242,7 +298,7 @@ final class GroupSession {
                     result.results().stream().anyMatch(each -> ((TxnResult) each).succeeded())
                         ? cache.awaitRevision(result.revision())
                         : CompletableFuture.completedFuture(null));
-    thread.wakeAfter(writing);
+    thread.wakeup.wakeAfter(writing);
   }
 
   /** A busy client may refuse a request, which is no reason to stop the partitions. */
@@ -264,7 +320,7 @@ final class GroupSession {
         if (e.getCause() instanceof NotAllowedException) {
           throw e; // an instance that cannot claim its share must leave it to the others
         }
-        thread.failed(e);
+        thread.reporter.failed(e);
       }
       writing = null;
     }

@@ -3,6 +3,9 @@ package dev.balsa.client.recipes;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.KeyValue;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -10,23 +13,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The instances and owners of a partition group as a cache reports them, and what follows for each
  * instance. All instances apply the same rule, so the group needs no coordinator. Thread-safe.
  *
- * <p>The oldest instances get the larger shares. Thus no share grows when an instance joins, and
- * none shrinks when one leaves, so no partition moves between instances that stay. Instances of
- * different releases share a group, so this rule must not change.
+ * <p>The instances are ranked, and the first ones get the larger shares. Thus no share grows when
+ * an instance joins, and none shrinks when one leaves, so no partition moves between instances that
+ * stay. Each group has a {@link Rendezvous} ranking of its own, which spreads small groups. Older
+ * releases rank by age, so all instances do while one without a name is among them.
  */
 final class GroupTable implements KeyRangeCache.Listener {
 
-  private static final Pattern KEY =
-      Pattern.compile("(?:" + GroupKeys.INSTANCES + "|(\\d{1,9}))/\\p{XDigit}+");
+  private final String group;
+  private final Set<Long> named = new HashSet<>();
 
-  private final int prefixBytes;
+  /** The partitions that keep failing, by the lease of the instance that says so. */
+  private final Map<Long, Set<Integer>> failures = new HashMap<>();
 
   /** The leases of the instances, by the revision at which they joined. */
   private final NavigableMap<Long, Long> instances = new TreeMap<>();
@@ -41,15 +44,24 @@ final class GroupTable implements KeyRangeCache.Listener {
   /**
    * What an instance has and should have.
    *
-   * @param joined whether the instance's own key exists; if not, its share is 0
+   * @param joinedAt when the instance's own key was created; 0 without one, and so is its share
+   * @param named whether the key with its name exists
    * @param owned the fencing tokens of its partitions
    * @param toClaim the free partitions that are meant for it
+   * @param failed the partitions that it has marked as failing
+   * @param substitute another instance that may succeed where this one fails; 0 if there is none
    */
   record Plan(
-      boolean joined, int share, NavigableMap<Integer, Long> owned, List<Integer> toClaim) {}
+      long joinedAt,
+      boolean named,
+      int share,
+      NavigableMap<Integer, Long> owned,
+      List<Integer> toClaim,
+      Set<Integer> failed,
+      long substitute) {}
 
   GroupTable(GroupKeys keys) {
-    prefixBytes = Bytes.of(keys.prefix()).size();
+    group = keys.name();
     owners = new long[keys.partitions()];
     fences = new long[keys.partitions()];
   }
@@ -60,16 +72,47 @@ final class GroupTable implements KeyRangeCache.Listener {
     after.filter(GroupKeys::isStray).ifPresent(kv -> strays.add(key));
     Optional<KeyValue> was = before.filter(kv -> !GroupKeys.isStray(kv));
     Optional<KeyValue> is = after.filter(kv -> !GroupKeys.isStray(kv));
-    Matcher parts = KEY.matcher(key.from(prefixBytes).utf8());
-    if (parts.matches() && (was.isPresent() || is.isPresent())) {
-      if (parts.group(1) == null) {
-        was.ifPresent(kv -> instances.remove(kv.createRevision()));
-        is.ifPresent(kv -> instances.put(kv.createRevision(), kv.lease()));
-      } else {
-        setOwner(Integer.parseInt(parts.group(1)), is);
-      }
+    if (was.isPresent() || is.isPresent()) {
+      GroupKeys.meaningOf(group, key).ifPresent(meaning -> apply(meaning, was, is));
     }
     checksum += after.map(GroupTable::hash).orElse(0L) - before.map(GroupTable::hash).orElse(0L);
+  }
+
+  private void apply(GroupKeys.Meaning meaning, Optional<KeyValue> was, Optional<KeyValue> is) {
+    switch (meaning.kind()) {
+      case INSTANCE -> {
+        was.ifPresent(kv -> instances.remove(kv.createRevision()));
+        is.ifPresent(kv -> instances.put(kv.createRevision(), kv.lease()));
+      }
+      case OWNER -> setOwner(meaning.partition(), is);
+      case NAME -> {
+        was.ifPresent(kv -> named.remove(kv.lease()));
+        is.ifPresent(kv -> named.add(kv.lease()));
+      }
+      case FAILURE -> {
+        long lease = is.or(() -> was).orElseThrow().lease();
+        Set<Integer> failed = failures.computeIfAbsent(lease, any -> new TreeSet<>());
+        if (is.isPresent()) {
+          failed.add(meaning.partition());
+        } else if (failed.remove(meaning.partition()) && failed.isEmpty()) {
+          failures.remove(lease);
+        }
+      }
+    }
+  }
+
+  private Set<Integer> failedOn(long lease) {
+    return failures.getOrDefault(lease, Set.of());
+  }
+
+  private List<Long> ranking() {
+    List<Long> leases = new ArrayList<>(instances.values());
+    if (named.containsAll(leases)) {
+      leases.sort(
+          Comparator.comparing(
+              lease -> Rendezvous.weight(group, lease), Comparator.reverseOrder()));
+    }
+    return leases;
   }
 
   private void setOwner(int partition, Optional<KeyValue> key) {
@@ -102,8 +145,12 @@ final class GroupTable implements KeyRangeCache.Listener {
     return owners[partition] == lease && fences[partition] == fence;
   }
 
-  /** Deals the free partitions out in order, so that instances rarely claim the same one. */
-  synchronized Plan planFor(long lease) {
+  /**
+   * Deals the free partitions out in order, so that instances rarely claim the same one.
+   *
+   * @param failing the partitions that this instance cannot run at present
+   */
+  synchronized Plan planFor(long lease, Set<Integer> failing) {
     NavigableMap<Integer, Long> owned = new TreeMap<>();
     Map<Long, Integer> counts = new TreeMap<>();
     List<Integer> free = new ArrayList<>();
@@ -115,18 +162,34 @@ final class GroupTable implements KeyRangeCache.Listener {
       }
       counts.merge(owners[partition], 1, Integer::sum);
     }
-    int rank = 0;
-    int dealt = 0;
-    for (long instance : instances.values()) {
-      int share =
-          owners.length / instances.size() + (rank++ < owners.length % instances.size() ? 1 : 0);
-      int end =
-          Math.min(free.size(), dealt + Math.max(0, share - counts.getOrDefault(instance, 0)));
-      if (instance == lease) {
-        return new Plan(true, share, owned, free.subList(dealt, end));
-      }
-      dealt = end;
+    List<Long> ranking = ranking();
+    int share = 0;
+    int from = 0;
+    int to = 0;
+    for (int rank = 0; rank <= ranking.indexOf(lease); rank++) {
+      share = owners.length / ranking.size() + (rank < owners.length % ranking.size() ? 1 : 0);
+      from = to;
+      int lacking = Math.max(0, share - counts.getOrDefault(ranking.get(rank), 0));
+      to = Math.min(free.size(), from + lacking);
     }
-    return new Plan(false, 0, owned, List.of());
+    long joinedAt =
+        instances.entrySet().stream()
+            .filter(each -> each.getValue() == lease)
+            .mapToLong(Map.Entry::getKey)
+            .findFirst()
+            .orElse(0);
+    long substitute =
+        ranking.stream()
+            .filter(other -> other != lease && !failedOn(other).containsAll(failing))
+            .findFirst()
+            .orElse(0L);
+    return new Plan(
+        joinedAt,
+        named.contains(lease),
+        share,
+        owned,
+        free.subList(from, to),
+        new TreeSet<>(failedOn(lease)),
+        substitute);
   }
 }

@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The progress of a job, stored as {@code after=TIME due=TIME attempts=N}. Readers ignore further
- * fields, so that a later release can add some.
+ * The progress of a job, stored as {@code after=TIME due=TIME attempts=N}. Instances of all
+ * releases share it. Readers ignore further fields, and writers drop them, so everything else is in
+ * the {@link JobState}.
  *
  * @param after the time up to which nothing is left to do
  * @param due the next time to run for; null if the schedule has ended

@@ -1,376 +1,485 @@
 package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
-import dev.balsa.client.BalsaException;
-import dev.balsa.client.Bytes;
 import dev.balsa.client.Compare;
-import dev.balsa.client.Get;
+import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
-import dev.balsa.client.Leadership;
 import dev.balsa.client.Lease;
-import dev.balsa.client.OutcomeUnknownException;
 import dev.balsa.client.Put;
-import dev.balsa.client.RetryLaterException;
 import dev.balsa.client.Txn;
-import dev.balsa.client.TxnResult;
-import dev.balsa.client.UnavailableException;
+import dev.balsa.client.env.ClientEnvironment;
+import dev.balsa.client.recipes.JobState.Field;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Campaigns for a job and runs its due times. It writes the {@link JobRecord} before and after each
- * run, on the condition that it still leads and that the record is unchanged, so a request that is
- * repeated or arrives late has no effect. Used only by the job's thread.
+ * One job on one instance: it keeps a key in the job's queue, carries out what {@link JobTurn}
+ * decides while it leads, and supervises the runs. The thread of the {@link JobHost} calls it step
+ * by step, and it never blocks that thread.
  */
 final class JobRunner {
 
-  /** Keeps {@link MissedRuns#SKIP} from dropping a time that falls into a graceful hand-over. */
-  private static final Duration GRACE = Duration.ofSeconds(1);
-
-  /** How soon an idle leader notices that an operator has deleted the record. */
-  private static final Duration REREAD_INTERVAL = Duration.ofMinutes(1);
+  /** How soon a view is repaired that a restore has left wrong without the client noticing. */
+  private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
-  private final RecipeThread thread;
+  final RecipeReporter reporter;
+  final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final JobHost host;
   private final BalsaClient client;
-  private final String election;
-  private final String key;
-  private final JobSchedule schedule;
-  private final MissedRuns missed;
-  private final Duration ttl;
-  private final ScheduledJob.Task task;
+  private final ClientEnvironment environment;
+  private final JobSettings job;
+  private final JobKeys keys;
+  private final long number;
+  private final RestoreEvidence restores;
+  private final Runnable takeStep = this::takeStep;
+
+  private volatile boolean changed = true;
+  private volatile boolean closing;
+  private volatile boolean aborted;
+  private volatile ActiveRun run;
+  private volatile boolean leading;
+
+  /** The last keys that had a record; before the first read, what the record would be. */
+  private volatile JobSnapshot published;
 
   /** The record as of the start, which may be long before the cluster answers; then null. */
   private JobRecord initial;
 
-  private long restores;
+  /** Null while the host has no lease. */
+  private Term term;
 
-  /** Times up to this one may have run in a history that a restore has discarded. */
-  private Instant restoredAt = Instant.MIN;
+  private Instant wakeAt;
+  private long wakeNanos;
+  private long retryNanos;
+  private long leaveByNanos;
+  private boolean leaving;
 
-  JobRunner(
-      RecipeThread thread,
-      String name,
-      JobSchedule schedule,
-      MissedRuns missed,
-      Duration ttl,
-      ScheduledJob.Task task) {
-    this.thread = thread;
-    this.schedule = schedule;
-    this.missed = missed;
-    this.ttl = ttl;
-    this.task = task;
-    client = thread.client;
-    election = name + "/#job/leader";
-    key = name + "/#job/record";
-    initial = following(now());
-    restores = client.restoresDetected();
-  }
+  /** Since when this instance could have run the job; null while it could not. */
+  private Instant freeSince;
 
-  private Instant now() {
-    return Instant.ofEpochMilli(thread.environment.wallMillis());
-  }
+  /** The time before a test advanced the clock, until the job has caught up; else null. */
+  private Instant advancedFrom;
 
-  private JobRecord following(Instant time) {
-    return JobRecord.following(time, schedule);
-  }
+  /** What the job knows under one lease. */
+  private final class Term {
+    final Lease lease;
+    final String key;
+    final JobView view;
+    long readNanos = environment.nanoTime();
 
-  /** Campaigns once, and leads for as long as it can. */
-  void session() {
-    Put create = Put.of(key, (initial == null ? following(now()) : initial).text());
-    Txn register = Txn.when(Compare.absent(key)).then(create).orElse(Get.key(key)).idempotent();
-    TxnResult registered = thread.await(client.kv().commit(register));
-    if (registered.succeeded() && initial == null) {
-      thread.log(Level.WARNING, "has lost its record, and omits all times up to now", null);
+    /** Null until the first read, and while a request is under way. */
+    JobSnapshot snapshot;
+
+    boolean checkedForRestore;
+
+    /** The puts of the key without a response, which may still arrive. */
+    int putsInDoubt;
+
+    /** Whether the request under way is one that a close has to wait for. */
+    boolean deciding;
+
+    long lastRunRevision;
+    long recordRevision;
+    long recordNanos;
+
+    Term(Lease lease) {
+      this.lease = lease;
+      view = new JobView(client, keys, lease, JobRunner.this::wake);
+      key = keys.queue() + Long.toHexString(lease.id()) + "-" + Long.toHexString(number);
     }
+  }
+
+  /**
+   * @param number tells this job's key from those of earlier ones with the same name and lease
+   */
+  JobRunner(JobHost host, JobSettings job, long number) {
+    this.host = host;
+    this.job = job;
+    this.number = number;
+    client = host.client;
+    environment = ClientEnvironment.of(client);
+    keys = job.keys();
+    reporter =
+        new RecipeReporter(environment, ScheduledJob.class, "job " + keys.name(), this::isClosing);
+    initial = job.times().following(job.times().startedAt());
+    published = JobSnapshot.unrecorded(keys, initial);
+    restores = new RestoreEvidence(client);
+    retryNanos = environment.nanoTime();
+  }
+
+  // --- For any thread. ---
+
+  private void wake() {
+    changed = true;
+    host.wakeup.wake();
+  }
+
+  boolean isClosing() {
+    return closing || client.isClosed();
+  }
+
+  JobStatus status() {
+    return new JobStatus(published, JobHost.now(environment));
+  }
+
+  boolean isLeader() {
+    return leading;
+  }
+
+  /** Interrupts a run under this lease at once, whatever the host's thread is doing. */
+  void leaseEnded(Lease lease) {
+    ActiveRun current = run;
+    if (current != null && current.lease.equals(lease)) {
+      current.cutShort();
+    }
+  }
+
+  boolean isCalledByTask() {
+    ActiveRun current = run;
+    return current != null && current.thread.isCurrent();
+  }
+
+  void shutdown() {
+    closing = true;
+    wake();
+  }
+
+  boolean close(Duration timeout) {
+    shutdown();
+    if (isCalledByTask()) {
+      return false;
+    }
+    boolean inTime = Wakeup.await(ended, TimeUnit.NANOSECONDS.convert(timeout));
+    aborted = true;
+    ActiveRun current = run;
+    if (current != null) {
+      current.cutShort();
+    }
+    wake();
+    return inTime;
+  }
+
+  // --- For the host's thread. ---
+
+  /** Whether the job is closing, and has nothing left to do but to give up its key. */
+  boolean isDrained() {
+    return isClosing() && run == null && (aborted || term == null || !term.deciding);
+  }
+
+  /** Whether the job has ended, and no key of it can be left in the queue. */
+  boolean isGone() {
+    return ended.isDone()
+        && (term == null
+            || (term.snapshot != null && !term.snapshot.has(term.key) && term.putsInDoubt == 0));
+  }
+
+  /** Whether the times up to this one have run, failed, or are not to be run. */
+  boolean isDoneUpTo(Instant time) {
+    if (isClosing() || job.task() == null) {
+      return true;
+    } else if (run != null || term == null || term.snapshot == null || initial != null) {
+      return false;
+    }
+    JobStatus status = new JobStatus(published, time);
+    return status.leader().isPresent()
+        && status.state() != JobStatus.State.RUNNING
+        && status.next().filter(next -> !next.isAfter(time)).isEmpty();
+  }
+
+  void clockAdvanced(Instant from) {
+    advancedFrom = advancedFrom == null ? from : advancedFrom;
+  }
+
+  /** Continues under another lease; null for none. */
+  void useLease(Lease lease) {
+    if (term != null && !term.lease.equals(lease)) {
+      leaseEnded(term.lease);
+      term.view.close();
+      term = null;
+      leading = false;
+      freeSince = null;
+      changed = true;
+    }
+    if (term == null && lease != null && !isClosing()) {
+      term = new Term(lease);
+      changed = true;
+    }
+  }
+
+  void end() {
+    if (!ended.isDone()) {
+      leading = false;
+      reporter.closed();
+      ended.complete(null);
+    }
+  }
+
+  /** Takes a step if one is due, and returns the nanoseconds until the next. */
+  long step(Instant now) {
+    if (changed || isClosing() || nanosToWait(now) <= 0) {
+      changed = false;
+      wakeAt = null;
+      wakeNanos = environment.nanoTime() + REREAD_NANOS;
+      if (!reporter.attempt(takeStep)) {
+        retryNanos = environment.nanoTime() + Wakeup.TICK_NANOS;
+        wakeNanos = retryNanos;
+        freeSince = null;
+      }
+    }
+    return nanosToWait(now);
+  }
+
+  private long nanosToWait(Instant now) {
+    long nanos = wakeNanos - environment.nanoTime();
+    return wakeAt == null
+        ? nanos
+        : Math.min(nanos, TimeUnit.NANOSECONDS.convert(Duration.between(now, wakeAt)));
+  }
+
+  private void takeStep() {
+    superviseRun();
+    if (isDrained()) {
+      endWhenLeft();
+    }
+    if (term == null) {
+      return;
+    } else if (environment.nanoTime() - retryNanos < 0) {
+      wakeNanos = retryNanos;
+      return;
+    }
+    if (environment.nanoTime() - term.readNanos >= REREAD_NANOS) {
+      term.readNanos = environment.nanoTime();
+      term.view.invalidate();
+    }
+    wakeNanos = term.readNanos + REREAD_NANOS;
+    boolean deciding = term.deciding;
+    term.deciding = false; // stays so if the request has failed
+    term.snapshot = null;
+    JobSnapshot snapshot = term.view.update();
+    if (snapshot == null) {
+      term.deciding = deciding;
+    } else {
+      term.snapshot = snapshot;
+      act(snapshot);
+    }
+  }
+
+  /** A close waits a tick for the key to be deleted; then that continues in the background. */
+  private void endWhenLeft() {
+    if (!leaving) {
+      leaving = true;
+      leaveByNanos = environment.nanoTime() + Wakeup.TICK_NANOS;
+    }
+    if (term == null || environment.nanoTime() - leaveByNanos >= 0) {
+      end();
+    }
+  }
+
+  private void superviseRun() {
+    ActiveRun current = run;
+    if (current != null
+        && !current.supervise(aborted || term == null || !term.lease.equals(current.lease))) {
+      dropRun();
+    }
+  }
+
+  private void dropRun() {
+    run = null;
+    freeSince = null;
+  }
+
+  private void act(JobSnapshot snapshot) {
+    Optional<KeyValue> own = snapshot.get(term.key);
+    leading = snapshot.isLeader(term.key) && !ended.isDone();
+    if (run != null && followRun(snapshot, own)) {
+      return;
+    } else if (leading && !leaving && hasBegun(snapshot)) {
+      startRun(snapshot);
+    } else if (isClosing()) {
+      endWhenLeft();
+      own.ifPresentOrElse(key -> write(Txn.of(Delete.key(term.key)), () -> {}), this::end);
+    } else if (!snapshot.has(keys.record())) {
+      register();
+    } else {
+      JobRecord record = snapshot.record(); // so that every instance reports a damaged one
+      publish(snapshot);
+      if (job.task() == null) {
+        markDisabled(snapshot);
+      } else if (own.isEmpty()) {
+        enqueue();
+      } else {
+        reporter.succeeded();
+        if (!record.isDue(host.now())) {
+          advancedFrom = null;
+        }
+        if (leading) {
+          lead(snapshot);
+        } else {
+          freeSince = null;
+        }
+      }
+    }
+  }
+
+  private void write(Txn change, Runnable onApplied) {
+    term.snapshot = null;
+    term.view.write(change, onApplied);
+  }
+
+  private void publish(JobSnapshot snapshot) {
+    published = snapshot;
     initial = null;
-    if (!registered.succeeded()) { // so that every instance reports a damaged record
-      registered.get(0).kvs().forEach(JobRecord::parse);
+    long revision = snapshot.modRevision(keys.record());
+    if (term.recordRevision != revision) {
+      term.recordRevision = revision;
+      term.recordNanos = environment.nanoTime();
     }
-    noteRestores();
-    thread.withLease(
-        ttl,
-        lease -> {
-          thread.succeeded();
-          new Term(thread.await(client.elections().campaign(election, lease, "")), lease).lead();
+    if (!term.checkedForRestore) {
+      restores.examine(snapshot, term.view.header(), host.now());
+      term.checkedForRestore = true;
+    }
+  }
+
+  private void register() {
+    if (job.task() == null) {
+      reporter.succeeded();
+      return;
+    }
+    boolean lost = initial == null;
+    JobRecord first = lost ? job.times().following(host.now()) : initial;
+    JobState state =
+        JobState.EMPTY
+            .with(Field.CLUSTER, Long.toHexString(term.view.header().clusterId()))
+            .with(Field.SCHEDULE, job.times().hash(first.after()));
+    write(
+        Txn.when(Compare.absent(keys.record()))
+            .then(Put.of(keys.record(), first.text()), Put.of(keys.state(), state.json())),
+        () -> {
+          if (lost) {
+            reporter.log(Level.WARNING, "has lost its record, and omits all times up to now", null);
+          }
         });
   }
 
-  private void noteRestores() {
-    if (restores != client.restoresDetected()) {
-      restoredAt = now();
-      restores = client.restoresDetected();
+  private void markDisabled(JobSnapshot snapshot) {
+    reporter.succeeded();
+    if (snapshot.queue.isEmpty() && !snapshot.has(keys.disabled())) {
+      Compare noCandidate = Compare.lease(KeyRange.prefix(keys.queue())).equalTo(0);
+      Compare sameRecord =
+          Compare.modRevision(keys.record()).equalTo(snapshot.modRevision(keys.record()));
+      write(Txn.when(noCandidate, sameRecord).then(Put.of(keys.disabled(), "")), () -> {});
     }
   }
 
-  /** One leadership of this instance. */
-  private final class Term {
-    private final Leadership leadership;
+  private void enqueue() {
+    Term current = term;
+    Put put = Put.of(current.key, job.instance()).withLease(current.lease);
+    freeSince = null;
+    current.snapshot = null;
+    current.putsInDoubt++;
+    current.view.writeOnce(
+        Txn.when(Compare.absent(current.key)).then(put), () -> current.putsInDoubt--);
+  }
 
-    /** Gives the leader's key the revision at which a run begins; see {@link Run#held}. */
-    private final Put rewriteKey;
+  private JobTurn turn(JobSnapshot snapshot) {
+    Instant now = host.now();
+    freeSince = freeSince == null ? now : freeSince;
+    Duration unchangedFor = Duration.ofNanos(environment.nanoTime() - term.recordNanos);
+    return new JobTurn(
+        job,
+        snapshot,
+        new JobTurn.Knowledge(
+            now,
+            advancedFrom == null ? freeSince : advancedFrom,
+            unchangedFor,
+            restores.restoredAt(now),
+            term.view.header().clusterId()));
+  }
 
-    /** The revision of the record when it was last read or written. */
-    private long revision;
-
-    /** Since when this instance has been free to run the job. */
-    private Instant idleSince = now();
-
-    private boolean scheduleChecked;
-    private boolean resigning;
-
-    Term(Leadership leadership, Lease lease) {
-      this.leadership = leadership;
-      rewriteKey = Put.of(leadership.key(), Bytes.of("")).withLease(lease);
+  private void lead(JobSnapshot snapshot) {
+    JobTurn.Action action = turn(snapshot).decide();
+    if (action instanceof JobTurn.Write write) {
+      carryOut(write);
+    } else if (action instanceof JobTurn.Wait wait) {
+      wakeAt = wait.until();
+      checkClock(snapshot.record());
     }
-
-    void lead() {
-      thread.wakeAfter(leadership.lost());
-      while (goesOn()) {
-        try {
-          step();
-        } catch (RetryLaterException | UnavailableException | OutcomeUnknownException e) {
-          thread.failed(e); // a new election would only add writes to a full or busy store
-          thread.pause();
-          idleSince = now();
-        }
-      }
-      if (isLost() && !thread.isClosing()) {
-        thread.log(Level.WARNING, "has lost its leadership, and campaigns again", null);
-      }
-    }
-
-    private boolean isLost() {
-      return leadership.lost().isDone();
-    }
-
-    private boolean goesOn() {
-      return !resigning && !isLost() && !thread.isClosing();
-    }
-
-    private void step() {
-      KeyValue stored = thread.await(client.kv().get(key)).orElse(null);
-      if (stored == null) {
-        resigning = true; // the next session creates it
-        return;
-      }
-      revision = stored.modRevision();
-      JobRecord record = JobRecord.parse(stored);
-      Instant now = now();
-      if (record.isDue(now)) {
-        catchUp(record, now);
-      } else if (!scheduleChecked) {
-        scheduleChecked = record.equals(following(record.after())) || reschedule(record, now);
-      } else {
-        thread.succeeded();
-        checkClock(record, now);
-        waitUntil(record.due(), REREAD_INTERVAL);
-      }
-    }
-
-    /** A changed schedule applies from now on: its earlier times were never due. */
-    private boolean reschedule(JobRecord record, Instant now) {
-      JobRecord changed = following(now.isAfter(record.after()) ? now : record.after());
-      boolean written = write(changed);
-      if (written && !Objects.equals(changed.due(), record.due())) {
-        thread.log(
-            Level.WARNING,
-            "has another schedule or time zone here, and is next due at %s instead of %s"
-                .formatted(changed.dueText(), record.dueText()),
-            null);
-      }
-      return written;
-    }
-
-    private void checkClock(JobRecord record, Instant now) {
-      if (record.after().isAfter(now.plus(MAX_CLOCK_SKEW))) {
-        thread.log(
-            Level.WARNING,
-            "is done up to %s, but the time here is %s. Correct the clocks; if one was ahead, delete the key %s"
-                .formatted(record.after(), now, key),
-            null);
-      }
-    }
-
-    /**
-     * @param time on the wall clock, which may jump; null for never
-     */
-    private void waitUntil(Instant time, Duration limit) {
-      long end = thread.environment.nanoTime() + limit.toNanos();
-      while (goesOn()) {
-        long left = end - thread.environment.nanoTime();
-        if (time != null) {
-          left = Math.min(left, TimeUnit.NANOSECONDS.convert(Duration.between(now(), time)));
-        }
-        if (left <= 0) {
-          return;
-        }
-        thread.park(left);
-      }
-    }
-
-    private void catchUp(JobRecord oldest, Instant now) {
-      JobRecord chosen = oldest;
-      JobRecord next = following(chosen.due());
-      boolean mayDrop = oldest.attempts() == 0 && missed != MissedRuns.ALL;
-      while (mayDrop && next.isDue(now) && goesOn()) {
-        chosen = next;
-        next = following(chosen.due());
-      }
-      if (!goesOn()) {
-        return;
-      }
-      if (mayDrop && missed == MissedRuns.SKIP && chosen.due().isBefore(idleSince.minus(GRACE))) {
-        if (write(next)) {
-          logSkipped(oldest, next);
-        }
-      } else if (write(chosen.begun())) {
-        logSkipped(oldest, chosen);
-        run(chosen.begun(), next);
-        idleSince = now();
-      }
-    }
-
-    private void logSkipped(JobRecord oldest, JobRecord kept) {
-      if (!kept.equals(oldest)) {
-        thread.log(
-            Level.INFO,
-            "skips the missed times from " + oldest.due() + " to " + kept.after(),
-            null);
-      }
-    }
-
-    private void run(JobRecord begun, JobRecord next) {
-      noteRestores();
-      Run run =
-          new Run(
-              leadership,
-              revision,
-              begun.due(),
-              begun.attempts() > 1 || !begun.due().isAfter(restoredAt));
-      CompletableFuture<Void> call = thread.warnIfSlow(() -> overrun(run, next));
-      Throwable failure = run.isHeld() ? thread.call(() -> task.run(run), this::isLost) : null;
-      call.complete(null);
-      boolean cutShort = run.over || isLost() || thread.isAborted();
-      run.over = true;
-      if (cutShort) {
-        thread.log(Level.WARNING, "was cut short, and will run again for " + run.due, failure);
-      } else if (failure == null) {
-        finish(next);
-        return;
-      } else {
-        thread.log(
-            Level.ERROR, "failed in attempt " + begun.attempts() + " for " + run.due, failure);
-        boolean mayGiveUp = missed != MissedRuns.ALL;
-        waitUntil(mayGiveUp ? next.due() : null, RecipeThread.backoff(begun.attempts()));
-        if (mayGiveUp && next.isDue(now()) && write(next)) {
-          thread.log(Level.ERROR, "gives up " + run.due + ", because the next time is due", null);
-        }
-      }
-      // This fences off the run's pending writes, and the next instance may be in better shape.
-      resigning = true;
-    }
-
-    private Optional<String> overrun(Run run, JobRecord next) {
-      return next.isDue(now())
-          ? Optional.of("is still running for " + run.due + ", although " + next.due() + " is due")
-          : Optional.empty();
-    }
-
-    /** Keeps trying, even while the job is closing, because the run would be repeated otherwise. */
-    private void finish(JobRecord next) {
-      while (!isLost() && !thread.isAborted() && !client.isClosed()) {
-        try {
-          write(next);
-          return;
-        } catch (BalsaException | OutOfMemoryError e) {
-          thread.failed(e);
-          thread.park(RecipeThread.TICK_NANOS);
-        }
-      }
-    }
-
-    /** Returns whether this instance still leads and the store now has this record. */
-    private boolean write(JobRecord record) {
-      String text = record.text();
-      Txn unchanged = Txn.when(Compare.modRevision(key).equalTo(revision));
-      Txn replace =
-          record.attempts() == 0
-              ? unchanged.then(Put.of(key, text))
-              : unchanged.then(Put.of(key, text), rewriteKey);
-      TxnResult result =
-          client
-              .kv()
-              .commit(Txn.when(leadership.held()).then(replace, Get.key(key)).idempotent())
-              .await();
-      if (!result.succeeded()) {
-        resigning = true;
-        return false;
-      }
-      thread.succeeded();
-      Optional<KeyValue> written = result.get(1).first().filter(kv -> kv.valueText().equals(text));
-      written.ifPresent(kv -> revision = kv.modRevision());
-      return written.isPresent();
+    if (snapshot.has(keys.paused())) {
+      freeSince = null;
+      advancedFrom = null;
     }
   }
 
-  private final class Run implements JobRun {
-    private final Leadership leadership;
-    private final long begunRevision;
-    private final Instant due;
-    private final boolean repeat;
-    private volatile boolean over;
+  private void carryOut(JobTurn.Write write) {
+    write(
+        write.change(),
+        () -> {
+          if (write.message() != null) {
+            reporter.log(write.level(), write.message(), null);
+          }
+        });
+    term.deciding = true;
+  }
 
-    Run(Leadership leadership, long begunRevision, Instant due, boolean repeat) {
-      this.leadership = leadership;
-      this.begunRevision = begunRevision;
-      this.due = due;
-      this.repeat = repeat;
+  private void checkClock(JobRecord record) {
+    Instant now = host.now();
+    if (record.after().isAfter(now.plus(MAX_CLOCK_SKEW))) {
+      reporter.log(
+          Level.WARNING,
+          "is done up to %s, but the time here is %s. Correct the clocks; if one was ahead, delete the key %s"
+              .formatted(record.after(), now, keys.record()),
+          null);
     }
+  }
 
-    @Override
-    public Instant due() {
-      return due;
-    }
+  /** Whether this leader has recorded the beginning of an attempt that it has not started yet. */
+  private boolean hasBegun(JobSnapshot snapshot) {
+    return snapshot.isRunning() && snapshot.modRevision(term.key) > term.lastRunRevision;
+  }
 
-    @Override
-    public boolean isRepeat() {
-      return repeat;
-    }
-
-    /**
-     * The leadership's own condition would be true during later runs, and in a backup from before
-     * this one.
-     */
-    @Override
-    public Compare held() {
-      return Compare.modRevision(KeyRange.key(leadership.key())).equalTo(begunRevision);
-    }
-
-    @Override
-    public long fence() {
-      return leadership.fence();
-    }
-
-    /** A lease recovers from a jump of the wall clock, but the task may have stopped by then. */
-    @Override
-    public boolean isHeld() {
-      if (!leadership.isHeld() || thread.isAborted()) {
-        over = true;
+  private void startRun(JobSnapshot snapshot) {
+    publish(snapshot);
+    ActiveRun fresh =
+        new ActiveRun(environment, reporter, job, term.lease, turn(snapshot), this::wake);
+    run = fresh;
+    try {
+      fresh.warnIfSlow();
+      fresh.thread.start(job.loader());
+      term.lastRunRevision = fresh.key.modRevision();
+    } finally {
+      if (term.lastRunRevision != fresh.key.modRevision()) { // there is no memory for a thread
+        dropRun();
       }
-      return !over;
     }
+    wake(); // a close may have timed out meanwhile
+  }
 
-    @Override
-    public String toString() {
-      return (repeat ? "repeated run for " : "run for ") + due;
+  /** Returns false if the run is over, and its outcome is recorded or cannot be. */
+  private boolean followRun(JobSnapshot snapshot, Optional<KeyValue> own) {
+    ActiveRun current = run;
+    boolean hasKey = own.equals(Optional.of(current.key));
+    boolean hasRecord = snapshot.modRevision(keys.record()) == current.key.modRevision();
+    if (!current.hasOutcome()) {
+      if (!hasKey) {
+        current.cutShort();
+      } else if (hasRecord) {
+        published = snapshot;
+      }
+      return true;
+    } else if (!leading || !hasKey || !hasRecord) {
+      dropRun();
+      return false;
     }
+    Throwable failure = current.thread.failure();
+    JobTurn turn = turn(snapshot);
+    carryOut(failure == null ? turn.succeeded() : turn.threw(failure));
+    return true;
   }
 }

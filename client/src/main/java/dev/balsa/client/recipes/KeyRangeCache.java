@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,6 +199,13 @@ public final class KeyRangeCache implements AutoCloseable {
     synchronized (notifyLock) {
       existing().forEach((key, kv) -> listener.changed(key, Optional.empty(), Optional.of(kv)));
       listeners.add(listener);
+    }
+  }
+
+  /** Reads what a listener has built while it has seen all changes of a revision, or none. */
+  <T> T betweenRevisions(Supplier<T> read) {
+    synchronized (notifyLock) {
+      return read.get();
     }
   }
 

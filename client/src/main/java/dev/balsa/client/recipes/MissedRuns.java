@@ -2,8 +2,8 @@ package dev.balsa.client.recipes;
 
 /**
  * What a {@link ScheduledJob} does with due times that passed while no instance could run it:
- * during a failover, an outage, or a long run of the same job. A run that was cut short is repeated
- * with each of these.
+ * during a failover, an outage, a pause, or a long run of the same job. A run that was cut short is
+ * repeated at least once with each of these.
  */
 public enum MissedRuns {
   /** Runs the job once, for the latest of the missed times. */

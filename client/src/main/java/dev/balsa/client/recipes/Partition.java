@@ -16,8 +16,8 @@ public interface Partition {
 
   /**
    * Returns whether this instance owns the partition, as far as the client knows. The answer comes
-   * from the clock, so it is false after a long pause even before the listener is told to stop.
-   * Once it has been false, it stays false, and the partition is stopped.
+   * from the clock, so it is false after a long pause even before the work is told to stop. Once it
+   * has been false, it stays false, and the partition is stopped.
    */
   boolean isHeld();
 }

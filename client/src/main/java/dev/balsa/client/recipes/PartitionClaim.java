@@ -3,28 +3,48 @@ package dev.balsa.client.recipes;
 import dev.balsa.client.Compare;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * A partition whose key this instance has, and the listener's calls for it. Used only by the
- * group's thread.
+ * A partition whose key this instance has, and the application's work on it. Used only by the
+ * group's thread, which it never blocks.
  */
 final class PartitionClaim {
+
+  /** After this long without an exception, a {@link PartitionGroup.Work} counts as running. */
+  private static final long RECOVERED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private enum Phase {
+    IDLE,
+    /** The listener's {@code start} is under way. */
+    STARTING,
+    /** The listener is due a call of {@code stop}. */
+    STARTED,
+    /** The listener's {@code stop} is under way. */
+    STOPPING,
+    /** The {@link PartitionGroup.Work} is under way. */
+    RUNNING
+  }
 
   final int number;
   final long fence;
   private final Compare held;
   private final BooleanSupplier isOwner;
-  private final RecipeThread thread;
-  private final PartitionGroup.Listener listener;
+  private final PartitionCalls calls;
+  private final PartitionFailures failures;
+  private final GroupThread thread;
 
-  /** Null unless the listener is due a call of {@code stop}. */
-  private Ownership started;
+  private Phase phase = Phase.IDLE;
+  private Ownership ownership;
+  private CallbackThread call;
 
+  /** The last call for which a warning is scheduled. */
+  private CallbackThread timed;
+
+  private long startedNanos;
+  private boolean failed;
   private boolean surrendered;
-  private int failures;
-  private long retryNanos;
 
   /**
    * @param isOwner whether the lease is alive and the key exists; called by any thread
@@ -34,80 +54,137 @@ final class PartitionClaim {
       long fence,
       Compare held,
       BooleanSupplier isOwner,
-      RecipeThread thread,
-      PartitionGroup.Listener listener) {
+      PartitionCalls calls,
+      PartitionFailures failures) {
     this.number = number;
     this.fence = fence;
     this.held = held;
     this.isOwner = isOwner;
-    this.thread = thread;
-    this.listener = listener;
+    this.calls = calls;
+    this.failures = failures;
+    thread = calls.thread;
   }
 
+  /** Whether the application may be at work, so that the key must stay. */
   boolean isStarted() {
-    return started != null;
+    return phase != Phase.IDLE;
+  }
+
+  /** Whether the work has started and not failed. */
+  boolean isWorking() {
+    return isStarted() && !failed;
   }
 
   /** Whether the application still works on a partition that it may no longer own. */
   boolean isLost() {
-    return started != null && !started.isHeld();
+    return isStarted() && !ownership.isHeld();
   }
 
-  /** Whether a request may delete the key at any time, so that this must never start again. */
+  /** Whether the work must end and never start again, so that the key can be deleted. */
   boolean isSurrendered() {
     return surrendered;
   }
 
   void surrender() {
-    stop();
     surrendered = true;
   }
 
-  /** Starts the partition, unless it runs, may not run, or has failed too recently. */
-  void startIfDue(BooleanSupplier leaseLost) {
-    if (started != null
-        || surrendered
-        || (failures > 0 && thread.environment.nanoTime() - retryNanos < 0)
-        || !isOwner.getAsBoolean()) {
-      return;
-    }
+  boolean needsStart() {
+    return !isStarted() && !surrendered && failures.mayStart(number) && isOwner.getAsBoolean();
+  }
+
+  boolean needsStop() {
+    return phase == Phase.STARTED && (surrendered || failed || isLost());
+  }
+
+  void start() {
     Ownership next = new Ownership();
-    RecipeThread.Callback start = () -> listener.start(next);
-    CompletableFuture<Void> call = warnIfSlow("start");
-    started = next;
-    Throwable failure = thread.call(start, leaseLost);
-    call.complete(null);
-    if (failure == null) {
-      failures = 0;
+    PartitionCalls.Target target = calls.target;
+    if (target.work() != null) {
+      call = calls.begin(number, () -> target.work().run(next), true);
+      phase = Phase.RUNNING;
     } else {
-      stop();
-      retryNanos = thread.environment.nanoTime() + RecipeThread.backoff(++failures).toNanos();
-      thread.log(Level.ERROR, "failed to start " + next + " in attempt " + failures, failure);
+      call = calls.begin(number, () -> target.listener().start(next), true);
+      phase = Phase.STARTING;
+    }
+    ownership = next;
+    failed = false;
+    startedNanos = thread.environment.nanoTime();
+    if (phase == Phase.STARTING) {
+      warnIfSlow("its listener to start");
     }
   }
 
   void stop() {
-    Ownership last = started;
-    if (last == null) {
+    Ownership last = ownership;
+    call = calls.begin(number, () -> calls.target.listener().stop(last), false);
+    phase = Phase.STOPPING;
+    warnIfSlow("its listener to stop");
+  }
+
+  /** Takes note of a call that has ended, and interrupts one that must. */
+  void update() {
+    if (call == null) {
       return;
+    } else if (call.hasEnded()) {
+      ended(call.failure());
+    } else if (phase != Phase.STOPPING && (isLost() || thread.isAborted())) {
+      call.abort();
+    } else if (phase == Phase.RUNNING && surrendered) {
+      call.askToEnd();
     }
-    RecipeThread.Callback stop = () -> listener.stop(last);
-    CompletableFuture<Void> call = warnIfSlow("stop");
-    Throwable failure = thread.call(stop, null);
-    last.over = true;
-    started = null;
-    call.complete(null);
-    if (failure != null) {
-      thread.log(Level.ERROR, "failed to stop " + last + ", which counts as stopped", failure);
+    if (phase == Phase.RUNNING) {
+      long nanos = thread.environment.nanoTime() - startedNanos;
+      if ((surrendered || isLost()) && !call.equals(timed)) {
+        warnIfSlow("the interrupted work on");
+      } else if (nanos > RecipeRules.MAX_BACKOFF.toNanos()) {
+        failures.clear(number);
+      } else if (nanos > RECOVERED_NANOS) {
+        failures.recovered(number);
+      }
     }
   }
 
-  private CompletableFuture<Void> warnIfSlow(String method) {
-    return thread.warnIfSlow(
+  private void ended(Throwable failure) {
+    Phase was = phase;
+    boolean wanted = !surrendered && !isLost() && !thread.isClosing();
+    calls.forget(call);
+    call = null;
+    phase = was == Phase.STARTING ? Phase.STARTED : Phase.IDLE;
+    if (phase == Phase.IDLE) {
+      ownership.over = true;
+    }
+    if (was == Phase.STARTING && failure == null) {
+      failures.clear(number);
+    } else if (was == Phase.STARTING) {
+      fail("failed to start " + ownership, failure);
+    } else if (was == Phase.RUNNING && wanted) {
+      String what = failure == null ? "has returned unasked from " : "failed on ";
+      fail(what + ownership, failure);
+    } else if (failure != null && !(was == Phase.RUNNING && isInterrupt(failure))) {
+      String message = "failed to stop " + ownership + ", which counts as stopped";
+      thread.reporter.log(Level.ERROR, message, failure);
+    }
+  }
+
+  private static boolean isInterrupt(Throwable failure) {
+    return failure instanceof InterruptedException
+        || failure.getCause() instanceof InterruptedException;
+  }
+
+  private void fail(String what, Throwable failure) {
+    failed = true;
+    thread.reporter.log(Level.ERROR, what + " in attempt " + failures.add(number), failure);
+  }
+
+  private void warnIfSlow(String what) {
+    timed = call;
+    thread.reporter.warnIfSlow(
+        call::hasEnded,
         () ->
             Optional.of(
-                "has waited %s s for its listener to %s partition %s; no other partition starts or stops here meanwhile"
-                    .formatted(RecipeThread.SLOW_CALL_SECONDS, method, number)));
+                "has waited %s s for %s partition %s"
+                    .formatted(RecipeReporter.SLOW_CALL_SECONDS, what, number)));
   }
 
   private final class Ownership implements Partition {

@@ -2,7 +2,9 @@ package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -14,25 +16,47 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * PartitionGroup mailboxes =
  *     PartitionGroup.builder(client, "groups/mailboxes", 64)
- *         .start(new PartitionGroup.Listener() {
- *           public void start(Partition partition) { use(partition); }
- *           public void stop(Partition partition) { stopWith(partition); }
+ *         .run(partition -> {
+ *           while (!Thread.interrupted()) {
+ *             use(partition);
+ *           }
  *         });
  * mailboxes.close();                                // and the other instances take over
  * }</pre>
  *
- * <p>An instance that loses its lease stops all of its partitions and joins again.
+ * <p>An instance that loses its lease stops all of its partitions and joins again. A partition
+ * whose work fails twice in a row moves to another instance. Use {@link PartitionGroups} to see the
+ * owners.
  */
 public final class PartitionGroup implements AutoCloseable {
 
   /** A single instance may own them all, and its lease must stay small enough to revoke. */
   private static final int MAX_PARTITIONS = 10_000;
 
-  private final RecipeThread thread;
+  private final GroupThread thread;
+  private final GroupKeys keys;
+
+  /** The work on a partition. */
+  @FunctionalInterface
+  public interface Work {
+
+    /**
+     * Works on a partition until the thread, which is its own, is interrupted. The next owner waits
+     * for the return, and writes under {@link Partition#held} succeed until then, so the work can
+     * save its position. If the lease is lost, the work on all partitions is interrupted at once,
+     * and {@link Partition#isHeld} is false.
+     *
+     * @throws Exception to have the work run again after a delay that doubles from 1 s to 5 min,
+     *     from the second failure on another instance. Returning unasked counts as a failure.
+     */
+    void run(Partition partition) throws Exception;
+  }
 
   /**
-   * Starts and stops the work on partitions. The group's own thread makes one call at a time, so a
-   * call that blocks delays all others on this instance.
+   * Starts and stops work that has threads of its own; {@link Work} is simpler. The group makes one
+   * call at a time, so a call that blocks delays all others on this instance. Only {@link #stop}
+   * for a partition that was lost does not wait for such a call, because its next owner may be at
+   * work.
    */
   public interface Listener {
 
@@ -41,7 +65,7 @@ public final class PartitionGroup implements AutoCloseable {
      * same object follows. The thread is interrupted if the lease is lost meanwhile.
      *
      * @throws Exception to have the partition stopped, and started again after a delay that doubles
-     *     from 1 s to 5 min
+     *     from 1 s to 5 min, from the second failure on another instance
      */
     void start(Partition partition) throws Exception;
 
@@ -55,8 +79,9 @@ public final class PartitionGroup implements AutoCloseable {
     void stop(Partition partition) throws Exception;
   }
 
-  private PartitionGroup(RecipeThread thread) {
+  private PartitionGroup(GroupThread thread, GroupKeys keys) {
     this.thread = thread;
+    this.keys = keys;
   }
 
   /**
@@ -75,7 +100,8 @@ public final class PartitionGroup implements AutoCloseable {
     private final BalsaClient client;
     private final String name;
     private final int partitions;
-    private Duration ttl = RecipeThread.DEFAULT_TTL;
+    private Duration ttl = RecipeRules.DEFAULT_TTL;
+    private @Nullable String instance;
 
     private Builder(BalsaClient client, String name, int partitions) {
       if (partitions < 1 || partitions > MAX_PARTITIONS) {
@@ -83,7 +109,7 @@ public final class PartitionGroup implements AutoCloseable {
             "a group has 1 to " + MAX_PARTITIONS + " partitions, not " + partitions);
       }
       this.client = Objects.requireNonNull(client, "client");
-      this.name = RecipeThread.checkName(name);
+      this.name = RecipeRules.checkName(name);
       this.partitions = partitions;
     }
 
@@ -94,8 +120,23 @@ public final class PartitionGroup implements AutoCloseable {
      * @throws IllegalArgumentException if the time is not positive
      */
     public Builder ttl(Duration ttl) {
-      this.ttl = RecipeThread.checkTtl(ttl);
+      this.ttl = RecipeRules.checkTtl(ttl);
       return this;
+    }
+
+    /**
+     * Sets the name of this instance in the group's status; by default {@code PID@HOST}.
+     *
+     * @throws IllegalArgumentException if the name is empty
+     */
+    public Builder instance(String instance) {
+      this.instance = RecipeRules.checkName(instance);
+      return this;
+    }
+
+    /** Joins the group, without waiting for the cluster, and runs the work for each partition. */
+    public PartitionGroup run(Work work) {
+      return join(new PartitionCalls.Target(Objects.requireNonNull(work, "work"), null));
     }
 
     /**
@@ -103,14 +144,35 @@ public final class PartitionGroup implements AutoCloseable {
      * returns.
      */
     public PartitionGroup start(Listener listener) {
-      Objects.requireNonNull(listener, "listener");
-      RecipeThread thread = new RecipeThread(client, PartitionGroup.class, "group " + name);
-      PartitionGroup group = new PartitionGroup(thread);
-      GroupKeys keys = new GroupKeys(name, partitions);
+      return join(new PartitionCalls.Target(null, Objects.requireNonNull(listener, "listener")));
+    }
+
+    private PartitionGroup join(PartitionCalls.Target target) {
+      GroupThread thread = new GroupThread(client, name);
+      GroupKeys keys =
+          new GroupKeys(
+              name, partitions, instance == null ? thread.environment.processName() : instance);
+      PartitionGroup group = new PartitionGroup(thread, keys);
       Duration leaseTtl = ttl;
-      thread.start(() -> GroupSession.run(thread, keys, leaseTtl, listener));
+      thread.start(() -> GroupSession.run(thread, keys, leaseTtl, target));
       return group;
     }
+  }
+
+  /**
+   * Returns the status as this instance sees it, without a request. While it has not joined, as in
+   * an outage, it knows of no owner.
+   */
+  public GroupStatus status() {
+    return Optional.ofNullable(thread.session())
+        .flatMap(GroupSession::status)
+        .orElseGet(() -> GroupStatus.withoutInstances(keys.name(), keys.partitions()));
+  }
+
+  /** Returns the partitions that this instance owns, as far as the client knows. */
+  public List<Integer> owned() {
+    GroupSession session = thread.session();
+    return session == null ? List.of() : session.owned();
   }
 
   /**
@@ -120,22 +182,30 @@ public final class PartitionGroup implements AutoCloseable {
    * is closed, and another call of this method waits for the next attempt.
    */
   public CompletionStage<@Nullable Void> ready() {
-    return thread.ready();
+    return thread.reporter.ready();
+  }
+
+  /** Begins to leave the group, without waiting. Call it on several before you close each. */
+  public void shutdown() {
+    thread.shutdown();
   }
 
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
-    thread.close();
+    if (!close(RecipeRules.CLOSE_TIMEOUT) && !thread.isCalledByWork()) {
+      String message = "is still at work, and is handed over when that has ended";
+      thread.reporter.log(System.Logger.Level.WARNING, message, null);
+    }
   }
 
   /**
-   * Leaves the group, and hands each partition over once the listener has stopped it. After the
-   * timeout, that continues in the background, and a {@link Listener#start} that has not returned
-   * is interrupted. An interrupt of the caller has the effect of the timeout. Close the group
-   * before its client.
+   * Leaves the group, and hands each partition over once its work has ended. After the timeout,
+   * that continues in the background, and a {@link Listener#start} that has not returned is
+   * interrupted. An interrupt of the caller has the effect of the timeout. Close the group before
+   * its client.
    *
-   * @return whether this instance has left; false, without waiting, if the listener calls this
+   * @return whether this instance has left; false, without waiting, if its own work calls this
    */
   public boolean close(Duration timeout) {
     return thread.close(timeout);

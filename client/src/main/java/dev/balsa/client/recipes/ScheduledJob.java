@@ -1,6 +1,7 @@
 package dev.balsa.client.recipes;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.env.ClientEnvironment;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -24,30 +25,32 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each job elects its own leader, which runs the due times one after another by its own clock. A
  * run counts as done once the task has returned and the leader has recorded that. Otherwise it is
- * {@linkplain JobRun#isRepeat repeated}, so the task must be safe to repeat.
+ * {@linkplain JobRun#isRepeat repeated}, so the task must be safe to repeat. The jobs of a client
+ * share one lease and one thread. Use {@link Jobs} to list and steer them.
  */
 public final class ScheduledJob implements AutoCloseable {
 
-  private final RecipeThread thread;
+  private final JobRunner runner;
 
   /** The work of a job. */
   @FunctionalInterface
   public interface Task {
 
     /**
-     * Does the work for one due time, on the job's own thread, which is interrupted if the
+     * Does the work for one due time, on a thread of its own, which is interrupted if the
      * leadership is lost. A pause of the process may delay the interrupt, so use {@link
      * JobRun#held} as a condition of every write.
      *
      * @throws Exception to have the run repeated by the next instance, after a delay that doubles
      *     from 1 s to 5 min. With {@link MissedRuns#ALL}, later times wait until it succeeds;
-     *     otherwise it is given up when the next time is due.
+     *     otherwise it is given up when the next time is due. From its second attempt, the same
+     *     applies to a run that is cut short, because it may be what kills its process.
      */
     void run(JobRun run) throws Exception;
   }
 
-  private ScheduledJob(RecipeThread thread) {
-    this.thread = thread;
+  private ScheduledJob(JobRunner runner) {
+    this.runner = runner;
   }
 
   /**
@@ -66,11 +69,12 @@ public final class ScheduledJob implements AutoCloseable {
     private final String name;
     private final JobSchedule schedule;
     private MissedRuns missed = MissedRuns.ONCE;
-    private Duration ttl = RecipeThread.DEFAULT_TTL;
+    private Duration ttl = RecipeRules.DEFAULT_TTL;
+    private @Nullable String instance;
 
     private Builder(BalsaClient client, String name, JobSchedule schedule) {
       this.client = Objects.requireNonNull(client, "client");
-      this.name = RecipeThread.checkName(name);
+      this.name = RecipeRules.checkName(name);
       this.schedule = Objects.requireNonNull(schedule, "schedule");
     }
 
@@ -87,7 +91,17 @@ public final class ScheduledJob implements AutoCloseable {
      * @throws IllegalArgumentException if the time is not positive
      */
     public Builder ttl(Duration ttl) {
-      this.ttl = RecipeThread.checkTtl(ttl);
+      this.ttl = RecipeRules.checkTtl(ttl);
+      return this;
+    }
+
+    /**
+     * Sets the name of this instance in the job's status; by default {@code PID@HOST}.
+     *
+     * @throws IllegalArgumentException if the name is empty
+     */
+    public Builder instance(String instance) {
+      this.instance = RecipeRules.checkName(instance);
       return this;
     }
 
@@ -99,12 +113,42 @@ public final class ScheduledJob implements AutoCloseable {
      *     argument
      */
     public ScheduledJob start(Task task) {
-      Objects.requireNonNull(task, "task");
-      RecipeThread thread = new RecipeThread(client, ScheduledJob.class, "job " + name);
-      ScheduledJob job = new ScheduledJob(thread);
-      thread.start(new JobRunner(thread, name, schedule, missed, ttl, task)::session);
-      return job;
+      return startWith(Objects.requireNonNull(task, "task"));
     }
+
+    /**
+     * Declares the job disabled on this instance, until the result is closed. Once no instance is
+     * left that runs the job, it does not count as late, and its due times do not count as missed.
+     */
+    public ScheduledJob disable() {
+      return startWith(null);
+    }
+
+    private ScheduledJob startWith(@Nullable Task task) {
+      ClientEnvironment environment = ClientEnvironment.of(client);
+      JobSettings settings =
+          new JobSettings(
+              new JobKeys(name),
+              new JobTimes(schedule, JobHost.now(environment)),
+              missed,
+              instance == null ? environment.processName() : instance,
+              task,
+              Thread.currentThread().getContextClassLoader());
+      return new ScheduledJob(JobHost.of(client, ttl).start(settings));
+    }
+  }
+
+  /**
+   * Returns the status as this instance last saw it, without a request. During an outage, the job
+   * keeps getting later.
+   */
+  public JobStatus status() {
+    return runner.status();
+  }
+
+  /** Returns whether this instance leads the job, as far as the client knows. */
+  public boolean isLeader() {
+    return runner.isLeader();
   }
 
   /**
@@ -113,13 +157,21 @@ public final class ScheduledJob implements AutoCloseable {
    * until it is closed, and another call of this method waits for the next attempt.
    */
   public CompletionStage<@Nullable Void> ready() {
-    return thread.ready();
+    return runner.reporter.ready();
+  }
+
+  /** Begins to close the job, without waiting. Call it on several jobs before you close each. */
+  public void shutdown() {
+    runner.shutdown();
   }
 
   /** Like {@link #close(Duration)}, with a timeout of 30 s. */
   @Override
   public void close() {
-    thread.close();
+    if (!close(RecipeRules.CLOSE_TIMEOUT) && !runner.isCalledByTask()) {
+      String message = "is still at work, and is handed over when that has ended";
+      runner.reporter.log(System.Logger.Level.WARNING, message, null);
+    }
   }
 
   /**
@@ -131,6 +183,6 @@ public final class ScheduledJob implements AutoCloseable {
    *     calls this
    */
   public boolean close(Duration timeout) {
-    return thread.close(timeout);
+    return runner.close(timeout);
   }
 }

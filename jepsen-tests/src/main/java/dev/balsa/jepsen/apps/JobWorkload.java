@@ -24,7 +24,7 @@ import java.util.TreeSet;
 /**
  * Applications start and close a {@link ScheduledJob} whose task ends with a fenced write. The
  * job's record may pass a due time only if that write is in the store, or the policy drops the
- * time.
+ * time. In some runs, one due time kills every application that runs it.
  */
 final class JobWorkload implements Workload {
 
@@ -43,13 +43,22 @@ final class JobWorkload implements Workload {
   private final Set<Instant> written = new TreeSet<>();
   private final Set<Instant> thrown = new TreeSet<>();
 
+  /** Whether each application has a second job, so that the lease outlasts this one. */
+  private final boolean sharesLease;
+
+  private final CrashingRun crashing;
+
   /** The applications that wait for the job to catch up with their clocks. */
   private final List<Application> waiting = new ArrayList<>();
 
-  private record Progress(Instant due, boolean running) {
+  private record Progress(Instant due, int attempts) {
+    boolean running() {
+      return attempts > 0;
+    }
+
     static Progress of(Stored record) {
       String[] fields = record.value().split("[ =]", -1);
-      return new Progress(Instant.parse(fields[3]), !fields[5].equals("0"));
+      return new Progress(Instant.parse(fields[3]), Integer.parseInt(fields[5]));
     }
   }
 
@@ -58,6 +67,8 @@ final class JobWorkload implements Workload {
     SimRandom random = SimRandom.of(run.seed, NAME);
     missed = random.nextBoolean() ? MissedRuns.ALL : random.pick(List.of(MissedRuns.values()));
     schedule = JobSchedule.every(Duration.ofSeconds(random.between(1, 4)));
+    sharesLease = random.nextBoolean();
+    crashing = new CrashingRun(run, missed, random.oneIn(3));
     holders = new Holders(run, NAME + "/#job/leader", 1);
     run.store.listen(this::changed);
   }
@@ -69,6 +80,10 @@ final class JobWorkload implements Workload {
 
   private void work(Actor actor) throws InterruptedException {
     var builder = ScheduledJob.builder(actor.client, NAME, schedule).missed(missed).ttl(run.ttl);
+    if (sharesLease) {
+      var other = ScheduledJob.builder(actor.client, "other", after -> null).ttl(run.ttl);
+      actor.blocking("start", () -> other.start(any -> {}));
+    }
     while (actor.goesOn()) {
       ScheduledJob job = actor.blocking("start", () -> builder.start(new Task(actor))).value();
       if (job != null) {
@@ -115,6 +130,7 @@ final class JobWorkload implements Workload {
       actor.note("begins the " + job);
       run.cluster.count(job.isRepeat() ? "runs repeated" : "runs");
       checkRepeat(job);
+      crashing.mayKill(actor.application, job);
       try {
         work(job);
       } catch (RuntimeException | InjectedError e) {
@@ -168,11 +184,12 @@ final class JobWorkload implements Workload {
       run.violated("job-order", "the record goes back from " + before + " to " + after);
     }
     for (Instant due = before.due(); due.isBefore(after.due()); due = schedule.next(due)) {
+      boolean failed = thrown.contains(due) || before.attempts() > 1;
       boolean mayDrop =
           switch (missed) {
             case ALL -> false;
-            case ONCE -> before.running() ? thrown.contains(due) : after.running();
-            case SKIP -> !before.running() || thrown.contains(due);
+            case ONCE -> before.running() ? failed : after.running();
+            case SKIP -> !before.running() || failed;
           };
       if (!mayDrop && !written.contains(due)) {
         run.violated("job-missed", "with " + missed + ", no run has finished for " + due);

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntSupplier;
 
 /**
  * Applications join and leave a {@link PartitionGroup}, now and then with a wrong number. In the
@@ -24,16 +27,27 @@ final class PartitionWorkload implements Workload {
   private static final String NAME = "partitions";
   private static final String KEYS = NAME + "/#group/";
 
+  /** The time in which the work on a lost partition must be told, whatever other calls do. */
+  private static final long TOLD_NANOS = 1_500 * MILLI;
+
+  /** The time in which healthy instances take over from one that cannot start anything. */
+  private static final long TAKEOVER_NANOS = 10 * SECOND;
+
   private final AppRun run;
   private final int count;
   private final List<Holders> holders = new ArrayList<>();
   private final List<Instance> open = new ArrayList<>();
+
+  /** Whether some instances use a function instead of a listener. */
+  private final boolean functions;
+
   private int starts;
   private int writes;
 
   PartitionWorkload(AppRun run) {
     this.run = run;
     count = (int) SimRandom.of(run.seed, NAME).between(1, 9);
+    functions = SimRandom.of(run.seed, "work functions").nextBoolean();
     for (int number = 0; number <= count; number++) {
       holders.add(new Holders(run, KEYS + number, 1));
     }
@@ -92,6 +106,10 @@ final class PartitionWorkload implements Workload {
     /** A listener that blocks learns late of a loss, so its application has to ask. */
     private final boolean blocks;
 
+    /** Since when each partition is lost whose work has not been told to stop. */
+    private final Map<Integer, Long> untold = new TreeMap<>();
+
+    private final Set<Integer> stopping = new TreeSet<>();
     private PartitionGroup group;
 
     Instance(Actor actor) {
@@ -101,8 +119,23 @@ final class PartitionWorkload implements Workload {
 
     boolean join(int partitions) {
       var builder = PartitionGroup.builder(actor.client, NAME, partitions).ttl(run.ttl);
-      group = actor.blocking("join", () -> builder.start(this)).value();
+      boolean function = functions && actor.random.nextBoolean();
+      group =
+          actor
+              .blocking("join", () -> function ? builder.run(this::work) : builder.start(this))
+              .value();
       return group != null && open.add(this);
+    }
+
+    private void work(Partition partition) throws InterruptedException {
+      try {
+        start(partition);
+        while (true) {
+          actor.sleep(3_600 * SECOND);
+        }
+      } finally {
+        stop(partition);
+      }
     }
 
     void leave() throws InterruptedException {
@@ -116,6 +149,7 @@ final class PartitionWorkload implements Workload {
 
     void workBriefly() throws InterruptedException {
       running.values().forEach(this::confirm);
+      running.values().forEach(this::checkTold);
       Partition some = running.get(actor.random.nextInt(4 * count));
       actor.sleep(actor.random.between(50, 400) * MILLI);
       if (some != null) {
@@ -123,6 +157,18 @@ final class PartitionWorkload implements Workload {
             Put.of(NAME + "/state/" + some.number(), Long.toString(run.plant.token(some.fence())));
         actor.call(
             "a fenced write", () -> actor.client.kv().commit(Txn.when(some.held()).then(put)));
+      }
+    }
+
+    private void checkTold(Partition partition) {
+      AppProcess process = actor.application.process;
+      if (blocks && !stopping.contains(partition.number()) && !partition.isHeld()) {
+        long nanos = run.now() - untold.computeIfAbsent(partition.number(), any -> run.now());
+        if (Math.min(nanos, process.undisturbedNanos()) > TOLD_NANOS) {
+          run.violated(
+              "partition-loss",
+              actor.name + " works on the lost " + partition + " for " + nanos / MILLI + " ms");
+        }
       }
     }
 
@@ -150,11 +196,23 @@ final class PartitionWorkload implements Workload {
     @Override
     public void stop(Partition partition) throws InterruptedException {
       require(partition.equals(running.get(partition.number())), "stops " + partition + " twice");
+      stopping.add(partition.number());
       try {
         behave(partition);
+        if (blocks) {
+          savePosition(partition);
+        }
       } finally {
         running.remove(partition.number());
+        stopping.remove(partition.number());
+        untold.remove(partition.number());
       }
+    }
+
+    /** Without contact, this waits for the request's timeout. */
+    private void savePosition(Partition partition) {
+      Put put = Put.of(NAME + "/position/" + partition.number(), "");
+      actor.client.kv().commit(Txn.when(partition.held()).then(put)).await();
     }
 
     private void behave(Partition partition) throws InterruptedException {
@@ -187,7 +245,8 @@ final class PartitionWorkload implements Workload {
             ? keys.isEmpty()
             : shares.getSum() == count
                 && shares.getMax() - shares.getMin() <= 1
-                && keys.size() == count + live.size()
+                && keys.stream().filter(key -> !key.key().contains("/names/")).count()
+                    == count + live.size()
                 && live.stream()
                     .flatMap(each -> each.running.values().stream())
                     .allMatch(this::isStored);
@@ -216,29 +275,71 @@ final class PartitionWorkload implements Workload {
 
   @Override
   public void checkWhenQuiet(Actor actor) throws InterruptedException {
+    awaitSettled(actor);
     int before = starts;
     Instance added = new Instance(actor);
     added.join(count);
-    awaitMoves(actor, before, count / live().size());
+    awaitMoves(actor, before, added.running::size);
 
     before = starts;
     Instance leaving = actor.random.pick(live());
     int share = live().size() == 1 ? 0 : leaving.running.size();
     leaving.group.close();
     open.remove(leaving);
-    awaitMoves(actor, before, share);
+    awaitMoves(actor, before, () -> share);
 
     before = writes;
     actor.sleep(3 * SECOND);
     if (writes != before) {
       run.violated("idle-writes", "a settled group has changed " + (writes - before) + " keys");
     }
+    checkBrokenInstance(actor);
   }
 
-  private void awaitMoves(Actor actor, int startsBefore, int needed) throws InterruptedException {
-    while (unmet().isPresent()) {
+  /** An instance that cannot start any partition must leave them to the others. */
+  private void checkBrokenInstance(Actor actor) throws InterruptedException {
+    List<Integer> failed = new ArrayList<>();
+    PartitionGroup.Listener broken =
+        new PartitionGroup.Listener() {
+          @Override
+          public void start(Partition partition) {
+            failed.add(partition.number());
+            throw new IllegalStateException("this instance is broken");
+          }
+
+          @Override
+          public void stop(Partition partition) {}
+        };
+    var builder = PartitionGroup.builder(actor.client, NAME, count).ttl(run.ttl);
+    PartitionGroup group = builder.start(broken);
+    long end = run.now() + TAKEOVER_NANOS;
+    while (run.now() < end && (failed.isEmpty() || runningCount() < count)) {
       actor.sleep(100 * MILLI);
     }
+    if (runningCount() < count) {
+      run.stuck("partition-unserved", "a broken instance keeps " + new TreeSet<>(failed));
+    }
+    group.close();
+    awaitSettled(actor);
+  }
+
+  private int runningCount() {
+    return live().stream().mapToInt(each -> each.running.size()).sum();
+  }
+
+  /** A small group may look balanced before its last move has begun. */
+  private void awaitSettled(Actor actor) throws InterruptedException {
+    int before;
+    do {
+      before = writes;
+      actor.sleep(SECOND);
+    } while (writes != before || unmet().isPresent());
+  }
+
+  private void awaitMoves(Actor actor, int startsBefore, IntSupplier share)
+      throws InterruptedException {
+    awaitSettled(actor);
+    int needed = share.getAsInt();
     if (starts - startsBefore != needed) {
       run.violated("partition-moves", (starts - startsBefore) + " have moved instead of " + needed);
     }

@@ -46,6 +46,11 @@ final class ProcessEnvironment implements ClientEnvironment {
   }
 
   @Override
+  public String processName() {
+    return process.name;
+  }
+
+  @Override
   public Deadline deadlineAfter(long nanos) {
     return Deadline.after(nanos, TimeUnit.NANOSECONDS, ticker);
   }

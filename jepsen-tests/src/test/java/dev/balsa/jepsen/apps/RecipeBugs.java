@@ -5,6 +5,7 @@ import dev.balsa.api.KeyValue;
 import dev.balsa.api.LeaseKeepAliveResponse;
 import dev.balsa.api.RangeResponse;
 import dev.balsa.api.TxnRequest;
+import dev.balsa.api.TxnResponse;
 import dev.balsa.api.WatchResponse;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -32,6 +33,12 @@ final class RecipeBugs {
         if (real instanceof RangeResponse range) {
           RangeResponse.Builder changed = range.toBuilder();
           changed.getKvsBuilderList().forEach(ifNamed);
+          return changed.build();
+        } else if (real instanceof TxnResponse txn) {
+          TxnResponse.Builder changed = txn.toBuilder();
+          changed.getResponsesBuilderList().stream()
+              .filter(each -> each.hasResponseRange())
+              .forEach(each -> each.getResponseRangeBuilder().getKvsBuilderList().forEach(ifNamed));
           return changed.build();
         } else if (real instanceof WatchResponse watch) {
           WatchResponse.Builder changed = watch.toBuilder();

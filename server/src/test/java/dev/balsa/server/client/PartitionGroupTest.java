@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -73,6 +74,21 @@ class PartitionGroupTest extends OnEachServer {
         .succeeded();
   }
 
+  /** Instances of all releases must agree on the ranking, so this repeats its function. */
+  private int shareOfNewest(int partitions) {
+    Get instances = Get.prefix("größe/#group/instances/").descending(Get.SortBy.CREATE_REVISION);
+    List<Long> weights =
+        client.kv().get(instances).await().kvs().stream()
+            .map(each -> splitMix(splitMix(each.lease()) + "größe".hashCode()))
+            .toList();
+    long rank = weights.stream().filter(each -> each > weights.get(0)).count();
+    return partitions / weights.size() + (rank < partitions % weights.size() ? 1 : 0);
+  }
+
+  private static long splitMix(long value) {
+    return new SplittableRandom(value - 0x9E3779B97F4A7C15L).nextLong();
+  }
+
   @Test
   void aJoinOrLeaveMovesOnlyTheShareOfThatInstance() throws Exception {
     long seed = System.nanoTime();
@@ -85,11 +101,13 @@ class PartitionGroupTest extends OnEachServer {
       if (live.size() < 2 || random.nextInt(5) < 3) {
         live.put("i" + i, join(partitions, "i" + i));
         live.get("i" + i).ready().toCompletableFuture().join();
-        moves += partitions / live.size();
+        moves += shareOfNewest(partitions);
+        owners.awaitStarts(moves);
       } else {
         String name = List.copyOf(live.keySet()).get(random.nextInt(live.size()));
         moves += owners.shareOf(name);
         live.remove(name).close();
+        owners.awaitStarts(moves);
       }
       owners.awaitBalance(partitions, live.size());
       assertEquals(moves, owners.starts(), "seed " + seed);

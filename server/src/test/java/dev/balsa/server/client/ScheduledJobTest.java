@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.LogRecord;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -187,8 +188,8 @@ class ScheduledJobTest extends OnEachServer {
     ScheduledJob behind = start(at("01:10", JobSchedule.every(Duration.ofMinutes(30))), run -> {});
     runsUntilDueAt("02:30");
     behind.close();
-    start(at("04:10").missed(MissedRuns.ALL), run -> {});
-    assertEquals(List.of("01:00", "02:00", "02:30", "03:00", "04:00"), runsUntilDueAt("05:00"));
+    start(at("03:40", JobSchedule.every(Duration.ofMinutes(30))).missed(MissedRuns.ALL), run -> {});
+    assertEquals(List.of("01:00", "02:00", "02:30", "03:00", "03:30"), runsUntilDueAt("04:00"));
   }
 
   @Test
@@ -323,14 +324,49 @@ class ScheduledJobTest extends OnEachServer {
   }
 
   @Test
-  void aRunThatKeepsThrowingIsGivenUpForTheNextTime() throws Exception {
+  void aRunThatThrewIsGivenUpForTheNextTimeAlsoAfterADowntime() throws Exception {
     ScheduledJob.Task task = run -> assertNotEquals(time("01:00"), run.due());
     ScheduledJob first = start(at("01:30"), task);
     runs.take();
     first.close();
     runs.clear();
-    start(at("02:30"), task);
-    assertEquals(List.of("01:00 again", "02:00"), runsUntilDueAt("03:00"));
+    start(at("02:30").missed(MissedRuns.SKIP), task);
+    assertEquals(List.of(), runsUntilDueAt("03:00"));
+    assertLogs("gives up %s", "01:00");
+  }
+
+  @Test
+  void aRunThatKeepsKillingItsInstanceIsLoggedAndGivenUpForTheNextTime() throws Exception {
+    String twoCrashes = "after=%s due=%s attempts=2".formatted(time("00:30"), time("01:00"));
+    client.kv().put(RECORD, twoCrashes).await();
+    start(at("02:30"), run -> {});
+    assertEquals(List.of("02:00"), runsUntilDueAt("03:00"));
+    assertLogs("failed in attempt 2 for %s", "01:00");
+  }
+
+  @Test
+  void aChangedScheduleHasNoTimesBeforeItsDeploymentEvenIfARecordedOneWasMissed() {
+    start(at("01:52", JobSchedule.every(Duration.ofMinutes(5))).missed(MissedRuns.ALL), run -> {});
+    assertEquals(List.of("01:00"), runsUntilDueAt("01:55"));
+  }
+
+  @Test
+  void aChangeIsNoticedEvenIfBothSchedulesHaveTheRecordedTime() {
+    start(at("02:40", JobSchedule.every(Duration.ofMinutes(30))).missed(MissedRuns.ALL), run -> {});
+    assertEquals(List.of("01:00"), runsUntilDueAt("03:00"));
+  }
+
+  @Test
+  void theLatestOfMillionsOfMissedTimesIsFoundInFewSteps() throws Exception {
+    AtomicInteger steps = new AtomicInteger();
+    JobSchedule often = JobSchedule.every(Duration.ofMillis(1));
+    JobSchedule counted = after -> steps.incrementAndGet() < 5_000 ? often.next(after) : null;
+    client.kv().delete(RECORD).await();
+    start(at("00:30", often), run -> {}).close();
+    runs.clear();
+    start(at("23:00", counted), run -> {});
+    Instant due = runs.take().due();
+    assertFalse(due.isBefore(time("22:59")), due::toString);
   }
 
   @Test

@@ -1,0 +1,32 @@
+package dev.balsa.client.recipes;
+
+import java.time.Duration;
+
+/** The defaults and limits that jobs and partition groups share. */
+final class RecipeRules {
+
+  static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+  static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+
+  private RecipeRules() {}
+
+  static String checkName(String name) {
+    if (name.isBlank()) {
+      throw new IllegalArgumentException("the name must not be empty");
+    }
+    return name;
+  }
+
+  static Duration checkTtl(Duration ttl) {
+    if (ttl.isNegative() || ttl.isZero()) {
+      throw new IllegalArgumentException("the time to live must be positive, not " + ttl);
+    }
+    return ttl;
+  }
+
+  /** The delay after the application's work has failed this many times in a row. */
+  static Duration backoff(int failures) {
+    return Duration.ofSeconds(Math.min(MAX_BACKOFF.toSeconds(), (long) Math.pow(2, failures - 1)));
+  }
+}
