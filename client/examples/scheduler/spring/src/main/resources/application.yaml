@@ -3,3 +3,7 @@ balsa.embedded:
   port: 7001
   directory: data
 spring.config.import: "balsa:settings/"
+server:
+  address: 127.0.0.1
+  port: 0
+management.endpoints.web.exposure.include: health, prometheus

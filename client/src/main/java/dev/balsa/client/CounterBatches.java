@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,6 +33,9 @@ final class CounterBatches {
 
   /** The number of idle counters whose cell is remembered. */
   private static final int MAX_REMEMBERED = 1_024;
+
+  /** Up to this time to live, a lease ends a counter noticeably late; see {@link #endOnTime}. */
+  private static final long MAX_TIMED_SECONDS = 10;
 
   /** The cell that this client wrote last, and all that it has to know about that. */
   private record LastWrite(int cell, List<KeyValue> state) {}
@@ -195,6 +199,8 @@ final class CounterBatches {
           } else if (failure != null) { // an interceptor has thrown, perhaps after sending
             batch.accept(failure);
           } else if (result.succeeded()) {
+            endOnTime(
+                prefix, additions.get(0).ttlSeconds(), result.get(1).kvs(), result.revision());
             if (succeed(additions, result.get(1).kvs())) {
               remember(prefix, cell, result.get(1).kvs());
             }
@@ -206,6 +212,26 @@ final class CounterBatches {
           }
         },
         batch);
+  }
+
+  /**
+   * Deletes a counter that this client has just created once its time is over. A server grants no
+   * lease below two seconds and ends one up to half a second late, which would stretch the windows
+   * of a rate limit. If the request fails, the lease still ends the counter.
+   */
+  private void endOnTime(Bytes prefix, long ttlSeconds, List<KeyValue> cells, long revision) {
+    if (ttlSeconds > 0
+        && ttlSeconds <= MAX_TIMED_SECONDS
+        && cells.size() == 1
+        && cells.get(0).createRevision() == revision) {
+      Compare same = Compare.createRevision(KeyRange.key(cells.get(0).key())).equalTo(revision);
+      Txn end = Txn.when(same).then(Delete.range(KeyRange.prefix(prefix))).idempotent();
+      Runnable send =
+          () -> {
+            var unused = kv.commitInline(end);
+          };
+      ClientTimer.Alarm ignored = calls.timer().after(TimeUnit.SECONDS.toNanos(ttlSeconds), send);
+    }
   }
 
   private Reply<TxnResult> commit(

@@ -182,8 +182,9 @@ public final class Kv {
    * Returns a counter that is deleted a time to live after its first addition, and then starts at 0
    * again. Later additions do not extend the time.
    *
-   * <p>Like every key, it may expire a few seconds late. For a rate limit with exact windows, put
-   * the window into the name: {@code counter("calls/ada/" + minute, Duration.ofMinutes(2))}.
+   * <p>The client that began it ends a counter of up to 10 s on time. Otherwise it may expire a few
+   * seconds late, like every key. For a rate limit with exact windows, put the window into the
+   * name: {@code counter("calls/ada/" + minute, Duration.ofMinutes(2))}.
    *
    * @param ttl as in {@link Put#withTtl}
    * @throws IllegalArgumentException if the name contains {@code #/}, or the time is not positive

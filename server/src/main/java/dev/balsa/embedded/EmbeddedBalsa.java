@@ -101,7 +101,9 @@ public final class EmbeddedBalsa implements AutoCloseable {
    * clients it builds.
    */
   public BalsaClient.Builder clientBuilder() {
-    return group.clientBuilder();
+    BalsaClient.Builder builder = group.clientBuilder();
+    group.faults().ifPresent(faults -> faults.shareClockWith(builder));
+    return builder;
   }
 
   /**

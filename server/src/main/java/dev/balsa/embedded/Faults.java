@@ -3,6 +3,8 @@ package dev.balsa.embedded;
 import com.google.protobuf.MessageLite;
 import dev.balsa.api.CompactionRequest;
 import dev.balsa.api.LeaseRevokeRequest;
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.env.ScheduleOffset;
 import dev.balsa.server.member.ReadReply;
 import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.apply.CommandKind;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Injects faults into the members of an {@link EmbeddedBalsa}, so that tests can check how an
@@ -25,14 +28,17 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>Thread-safe. These methods do not wait until the cluster has reacted, except {@link
- * #expireLease} and {@link #compact}, which need a leader.
+ * #expireLease} and {@link #compact}, which need a leader, and {@link #advanceClock}.
  */
 public final class Faults {
+
+  private static final long MAX_CATCH_UP_SECONDS = 30;
 
   private final EmbeddedSettings settings;
   private final List<EmbeddedMember> members;
   private final LocalNetwork network;
   private final ShiftedClock clock;
+  private final ScheduleOffset jobTime = new ScheduleOffset();
 
   Faults(
       EmbeddedSettings settings,
@@ -102,6 +108,10 @@ public final class Faults {
    * Advances the clock of all members at once, so that leases expire and timeouts elapse. Time
    * never goes back.
    *
+   * <p>The scheduled jobs of this cluster's own clients follow the clock. The method returns when
+   * the runs that have become due have succeeded or failed, but waits for 30 s at most. A run that
+   * was already under way loses its lease, and is repeated.
+   *
    * <p>A lease that a client keeps alive survives only if a keep-alive arrives before the leader
    * looks at its clock, which is a matter of chance. To end a lease for certain, use {@link
    * #expireLease}.
@@ -115,6 +125,12 @@ public final class Faults {
     }
     clock.advance(by.toNanos());
     members.forEach(member -> breakable(member).onClockChanged());
+    jobTime.advance(by).completeOnTimeout(null, MAX_CATCH_UP_SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  /** Lets the jobs of a client follow {@link #advanceClock}. */
+  void shareClockWith(BalsaClient.Builder client) {
+    jobTime.environment().applyTo(client);
   }
 
   /**

@@ -2,6 +2,7 @@ package example.scheduler;
 
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.MissedRuns;
+import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
 import dev.balsa.embedded.EmbeddedBalsa;
 import java.nio.file.Path;
@@ -30,6 +31,8 @@ public final class Main {
                 .directory(Path.of(args[2]))
                 .start();
         Scheduler scheduler = new Scheduler(balsa.client(), balsa.member(0).name());
+        PartitionGroup queues =
+            PartitionGroup.builder(balsa.client(), "queues", Scheduler.QUEUES).run(scheduler::work);
         ScheduledJob reports =
             ScheduledJob.builder(balsa.client(), "report", EVERY_FIVE_SECONDS)
                 .missed(MissedRuns.ALL)

@@ -10,7 +10,8 @@ import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.KeyRangeCache;
-import dev.balsa.client.recipes.PartitionGroup;
+import dev.balsa.client.recipes.Partition;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -19,24 +20,28 @@ import java.util.UUID;
  */
 public final class Scheduler implements AutoCloseable {
 
+  /** The number of queues, each of which is a partition. */
+  public static final int QUEUES = 12;
+
   private static final long DEFAULT_INTERVAL_MILLIS = 2_000;
-  private static final int QUEUES = 12;
 
   private final BalsaClient client;
   private final String instance;
   private final KeyRangeCache settings;
-  private final PartitionGroup queues;
   private volatile boolean closed;
 
-  /** Starts to follow the settings and joins the group that shares the queues. */
+  /** Starts to follow the settings. */
   public Scheduler(BalsaClient client, String instance) {
     this.client = client;
     this.instance = instance;
     settings = KeyRangeCache.follow(client, KeyRange.prefix("settings/"));
     settings.listen(
         (key, before, after) -> System.out.println("interval is " + interval() + " ms"));
-    Workers workers = new Workers(client, instance, this::interval);
-    queues = PartitionGroup.builder(client, "queues", QUEUES).start(workers);
+  }
+
+  /** Runs the jobs of a queue until the thread is interrupted. */
+  public void work(Partition queue) throws InterruptedException {
+    new Workers(client, instance, this::interval).work(queue);
   }
 
   private long interval() {
@@ -80,6 +85,10 @@ public final class Scheduler implements AutoCloseable {
 
   /** Records how many jobs have started. It runs on one instance for each due time. */
   public void report(JobRun run) {
+    Optional<KeyValue> error = client.kv().get("settings/report-error").await();
+    if (error.isPresent()) {
+      throw new IllegalStateException(error.get().valueText());
+    }
     String key = "reports/" + run.due();
     long started = client.kv().get(Get.prefix("started/").countOnly()).await().count();
     // A repeated run finds the report, if the earlier one got that far.
@@ -89,11 +98,9 @@ public final class Scheduler implements AutoCloseable {
     }
   }
 
-  /** Leaves the group, so that the other instances take its queues at once. */
   @Override
   public void close() {
     closed = true;
-    queues.close();
     settings.close();
   }
 }

@@ -9,58 +9,26 @@ import dev.balsa.client.KeyValue;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.Partition;
-import dev.balsa.client.recipes.PartitionGroup;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 
 /**
- * A thread for each queue that this instance owns. A job moves from {@code queue/} to {@code
- * started/} before it runs, so it never runs twice; one whose instance dies in between stays there
- * for an operator to see.
+ * The work on a queue that this instance owns. A job moves from {@code queue/} to {@code started/}
+ * before it runs, so it never runs twice; one whose instance dies in between stays there for an
+ * operator to see.
  */
-final class Workers implements PartitionGroup.Listener {
+record Workers(BalsaClient client, String instance, LongSupplier intervalMillis) {
 
-  private final BalsaClient client;
-  private final String instance;
-  private final LongSupplier intervalMillis;
-  private final Map<Integer, Worker> workers = new HashMap<>();
-
-  private record Worker(Thread thread, CountDownLatch stop) {}
-
-  Workers(BalsaClient client, String instance, LongSupplier intervalMillis) {
-    this.client = client;
-    this.instance = instance;
-    this.intervalMillis = intervalMillis;
-  }
-
-  @Override
-  public void start(Partition queue) {
-    CountDownLatch stop = new CountDownLatch(1);
-    Thread thread = new Thread(() -> work(queue, stop), "queue-" + queue.number());
-    workers.put(queue.number(), new Worker(thread, stop));
-    thread.start();
+  /** Runs on a thread of its own until that is interrupted. */
+  void work(Partition queue) throws InterruptedException {
     System.out.println("took queue " + queue.number());
-  }
-
-  /** It does not interrupt the thread, which may have just taken a job. */
-  @Override
-  public void stop(Partition queue) throws InterruptedException {
-    Worker worker = workers.remove(queue.number());
-    worker.stop().countDown();
-    worker.thread().join();
-    System.out.println("gave up queue " + queue.number());
-  }
-
-  private void work(Partition queue, CountDownLatch stop) {
     try {
-      do {
+      while (true) {
         runJobs(queue);
-      } while (!stop.await(intervalMillis.getAsLong(), TimeUnit.MILLISECONDS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+        Thread.sleep(intervalMillis.getAsLong());
+      }
+    } finally {
+      System.out.println("gave up queue " + queue.number());
     }
   }
 
@@ -68,16 +36,20 @@ final class Workers implements PartitionGroup.Listener {
     String prefix = "queue/" + queue.number() + "/";
     try {
       for (KeyValue queued : client.kv().get(Get.prefix(prefix).limit(100)).await().kvs()) {
+        if (Thread.currentThread().isInterrupted()) {
+          return;
+        }
         String job = queued.keyText().substring(prefix.length());
         // An owner that was paused and replaced fails the first condition.
         Txn start =
             Txn.when(queue.held(), Compare.exists(prefix + job))
                 .then(Delete.key(prefix + job), Put.of("started/" + job, instance));
-        if (client.kv().commit(start).await().succeeded()) {
+        // Unlike await, join outlasts an interrupt, so a hand-over drops no job that was taken.
+        if (client.kv().commit(start).join().succeeded()) {
           System.out.println("ran " + job);
         }
       }
-    } catch (BalsaException e) {
+    } catch (BalsaException | CompletionException e) {
       System.out.println("cannot work on queue " + queue.number() + ": " + e.getMessage());
     }
   }

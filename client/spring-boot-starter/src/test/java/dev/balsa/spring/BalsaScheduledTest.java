@@ -160,6 +160,15 @@ class BalsaScheduledTest {
   }
 
   @Test
+  void aZoneMayHaveAnyNameThatSpringAccepts() {
+    try (var context = application("--zone=PST", Billing.class)) {
+      context.refresh();
+      context.getBean(Billing.class).mayEnd.release();
+      assertTrue(context.isRunning());
+    }
+  }
+
+  @Test
   void aMistakeFailsTheStartAndIsNamed() {
     assertRefused("6 fields", "--cron=0 3 * * *", Billing.class);
     assertRefused("is never due", "--cron=0 0 0 30 2 *", Billing.class);

@@ -1,7 +1,5 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.Lease;
-import java.util.concurrent.CompletionException;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Bytes;
 import dev.balsa.client.CompactedException;
@@ -9,6 +7,7 @@ import dev.balsa.client.Get;
 import dev.balsa.client.GetResult;
 import dev.balsa.client.Header;
 import dev.balsa.client.KeyValue;
+import dev.balsa.client.Lease;
 import dev.balsa.client.Txn;
 import dev.balsa.client.TxnResult;
 import dev.balsa.client.Watch;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**

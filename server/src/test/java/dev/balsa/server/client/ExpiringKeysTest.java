@@ -12,6 +12,7 @@ import dev.balsa.client.Compare;
 import dev.balsa.client.Get;
 import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.KeyValue;
+import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
 import dev.balsa.client.Reply;
 import dev.balsa.client.Txn;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -293,5 +295,21 @@ class ExpiringKeysTest extends OnEachServer {
     assertEquals(0, tapped.kv().counter("calls", DAY).get().await());
     assertEquals(1, tapped.kv().counter("calls", DAY).incrementAndGet().await());
     assertNotEquals(0, client.kv().get(Get.prefix("calls#/")).await().kvs().get(0).lease());
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(60)
+  void aCounterOfOneSecondEndsBeforeTheShortestLeaseDoes() {
+    client.kv().counter("window", Duration.ofSeconds(1)).incrementAndGet().await();
+    // Keeps the lease alive, so that only the client can end the counter.
+    List<Lease> kept =
+        client.kv().get(Get.prefix("window#/")).await().kvs().stream()
+            .map(cell -> client.leases().keep(cell.lease()).await())
+            .toList();
+    var counter = client.kv().counter("window", Duration.ofSeconds(1));
+    assertEquals(
+        0, StoreChanges.await(client, "window#/", () -> counter.get().await(), sum -> sum == 0));
+    kept.forEach(Lease::close);
   }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Put;
+import dev.balsa.client.Txn;
 import dev.balsa.client.recipes.JobRun;
 import dev.balsa.client.recipes.JobSchedule;
 import dev.balsa.client.recipes.JobStatus;
@@ -117,7 +119,8 @@ class JobOperationsTest extends OnEachServer {
     assertEquals(State.NO_INSTANCE, Jobs.of(own).status("job").orElseThrow().state());
     start(own, JobOperationsTest::failAtOne);
 
-    JobStatus failing = await(own, job -> job.state() == State.FAILING && job.lastError().isPresent());
+    JobStatus failing =
+        await(own, job -> job.state() == State.FAILING && job.lastError().isPresent());
     assertEquals(Optional.of("a"), failing.leader());
     assertEquals(
         "java.io.IOException: no mail server; caused by java.lang.IllegalStateException: größe <b>",
@@ -139,9 +142,10 @@ class JobOperationsTest extends OnEachServer {
 
   @Test
   void aJobWhoseTimesAreGivenUpOneAfterAnotherKeepsGettingLater() {
-    ScheduledJob.Task failing = run -> {
- throw new IOException("thrown by the test");
-};
+    ScheduledJob.Task failing =
+        run -> {
+          throw new IOException("thrown by the test");
+        };
     ScheduledJob first = start(job(at("01:30"), "job"), failing);
     await(client, job -> job.lastError().isPresent());
     first.close();
@@ -205,6 +209,18 @@ class JobOperationsTest extends OnEachServer {
     start(at("04:30"), run -> {});
     awaitDue(own, "05:00");
     assertEquals(List.of(), ran());
+  }
+
+  @Test
+  void timesThatWereMissedSinceTheBackupOfAnotherClusterAreRepeats() {
+    String state = client.kv().get("job/#job/state").await().orElseThrow().valueText();
+    String record = client.kv().get(RECORD).await().orElseThrow().valueText();
+    Put ofBackup = Put.of("job/#job/state", state.replaceAll("(cluster\":\")\\w+", "$1abc"));
+    client.kv().commit(Txn.of(ofBackup, Put.of(RECORD, record))).await();
+    BalsaClient own = at("02:30");
+    start(own, run -> {});
+    awaitDue(own, "03:00");
+    assertEquals(List.of(true, true), runs.stream().map(JobRun::isRepeat).toList());
   }
 
   @Test

@@ -15,7 +15,8 @@ final class StoreChanges {
   /** Reads again after each change below a prefix, until the result is as wanted. */
   static <T> T await(BalsaClient client, String prefix, Supplier<T> read, Predicate<T> wanted) {
     Semaphore changed = new Semaphore(0);
-    try (Watcher watcher = client.watches().listen(Watch.prefix(prefix), any -> changed.release())) {
+    try (Watcher watcher =
+        client.watches().listen(Watch.prefix(prefix), any -> changed.release())) {
       watcher.started().await();
       T found = read.get();
       while (!wanted.test(found)) {

@@ -39,6 +39,8 @@ final class Commands {
           Map.entry("lease", LeaseCommand.class),
           Map.entry("lock", LockCommand.class),
           Map.entry("elect", ElectCommand.class),
+          Map.entry("job", JobCommand.class),
+          Map.entry("group", GroupCommand.class),
           Map.entry("cluster", ClusterCommand.class),
           Map.entry("member", MemberCommand.class),
           Map.entry("endpoint", EndpointCommand.class),

@@ -22,7 +22,8 @@ import java.lang.annotation.Target;
  *
  * <p>The method returns {@code void}, takes a {@link JobRun} or nothing, and has done its work when
  * it returns. If it throws or is cut short, it {@linkplain ScheduledJob.Task#run runs again}. Text
- * attributes may contain {@code ${...}} placeholders. {@code @EnableScheduling} is not needed.
+ * attributes may contain {@code ${...}} placeholders, and follow the live configuration.
+ * {@code @EnableScheduling} is not needed.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -34,7 +35,8 @@ public @interface BalsaScheduled {
 
   /**
    * The due times, in the syntax of {@code @Scheduled}; {@code "-"} disables the job on this
-   * instance. A time of day that daylight saving time skips is due when the clocks change, and one
+   * instance, and the times at which it is disabled on all live ones never run. A time of day that
+   * daylight saving time skips is due when the clocks change (several: one second apart), and one
    * that it repeats is due only the first time. A job that runs in every hour keeps its intervals.
    */
   String cron();

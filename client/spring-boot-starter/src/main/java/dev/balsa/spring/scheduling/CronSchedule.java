@@ -1,11 +1,13 @@
 package dev.balsa.spring.scheduling;
 
 import dev.balsa.client.recipes.JobSchedule;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.stream.IntStream;
 import org.springframework.scheduling.support.CronExpression;
@@ -13,7 +15,8 @@ import org.springframework.scheduling.support.CronExpression;
 /**
  * The due times of a cron expression. In a time zone, Spring omits a time of day that daylight
  * saving time skips, and returns a repeated one twice. A nightly job must run once every night, so
- * times of day are computed without the zone.
+ * times of day are computed without the zone. Skipped times are due when the clocks change, one
+ * second apart, because a job runs only once for each instant.
  */
 final class CronSchedule implements JobSchedule {
 
@@ -60,7 +63,29 @@ final class CronSchedule implements JobSchedule {
     while (next != null && !firstReached(next).isAfter(after)) {
       next = expression.next(next);
     }
-    return next == null ? null : firstReached(next);
+    Instant regular = next == null ? null : firstReached(next);
+    Instant displaced = nextDisplaced(after);
+    return displaced != null && (regular == null || displaced.isBefore(regular))
+        ? displaced
+        : regular;
+  }
+
+  /** The next of the seconds that the times up to the end of the last gap need; null if none. */
+  private Instant nextDisplaced(Instant after) {
+    ZoneOffsetTransition gap =
+        zone.getRules().previousTransition(after.plusSeconds(1).truncatedTo(ChronoUnit.SECONDS));
+    if (gap == null || !gap.isGap() || after.isAfter(gap.getInstant().plus(gap.getDuration()))) {
+      return null;
+    }
+    long position = Duration.between(gap.getInstant(), after).toSeconds() + 1;
+    LocalDateTime time = expression.next(gap.getDateTimeBefore().minusSeconds(1));
+    for (long i = 0; time != null && !time.isAfter(gap.getDateTimeAfter()); i++) {
+      if (i == position) {
+        return gap.getInstant().plusSeconds(position);
+      }
+      time = expression.next(time);
+    }
+    return null;
   }
 
   /** When the clocks of the zone first show this time or a later one. */

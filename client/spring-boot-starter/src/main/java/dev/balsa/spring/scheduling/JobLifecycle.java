@@ -1,100 +1,111 @@
 package dev.balsa.spring.scheduling;
 
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.recipes.PartitionGroup;
 import dev.balsa.client.recipes.ScheduledJob;
-import java.lang.reflect.Method;
+import dev.balsa.spring.config.ConfigurationChanged;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.scope.ScopedProxyUtils;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 
 /**
- * Finds the methods with {@link BalsaScheduled}, and runs their jobs while the application runs.
+ * Runs the annotated methods while the application runs. It has the last phase, so they start after
+ * everything that they may need, and stop before it. Beans that are jobs or groups stop with them.
  */
 final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
 
+  private static final System.Logger LOG = System.getLogger(JobLifecycle.class.getName());
+
+  /** Registers metrics, without a reference to Micrometer, which an application may lack. */
+  interface Meters {
+
+    /** Returns what removes the metrics of a job or group again. */
+    Runnable register(Object recipe);
+  }
+
+  /** What a method declares at present. */
+  private record Prepared(Declaration declaration, Supplier<RunningRecipe> start) {}
+
+  private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory beans;
   private final Duration stopTimeout;
-  private final Map<String, ScheduledMethod> methods = new TreeMap<>();
+  private final Meters meters;
 
-  /** Null while this is stopped. */
-  private List<ScheduledJob> jobs;
+  // Guarded by this.
+  private List<AnnotatedMethods.Found> methods = List.of();
+  private Map<AnnotatedMethods.Found, Prepared> prepared = Map.of();
+  private final Map<Declaration, RunningRecipe> started = new LinkedHashMap<>();
+  private final Map<Object, Runnable> meterRemovals = new HashMap<>();
 
-  private CompletableFuture<Void> stopping = new CompletableFuture<>();
+  /** Those that a change of the configuration has replaced, and that may still be at work. */
+  private final List<RunningRecipe> replaced = new ArrayList<>();
 
-  JobLifecycle(ConfigurableListableBeanFactory beans, Duration stopTimeout) {
-    this.beans = beans;
+  private boolean running;
+  private boolean contextCloses;
+
+  /** Null unless a thread keeps the JVM alive. */
+  private CompletableFuture<Void> keepAlive;
+
+  JobLifecycle(ConfigurableApplicationContext context, Duration stopTimeout, Meters meters) {
+    this.context = context;
     this.stopTimeout = stopTimeout;
+    this.meters = meters;
+    beans = context.getBeanFactory();
   }
 
-  /** Looks at types instead of instances, so that the job of a lazy bean runs, too. */
   @Override
   public synchronized void afterSingletonsInstantiated() {
-    for (String bean : beans.getBeanNamesForType(Object.class)) {
-      if (!ScopedProxyUtils.isScopedTarget(bean)) { // its proxy is a bean, too
-        annotatedMethods(bean).forEach((method, settings) -> add(bean, method, settings));
-      }
-    }
+    methods = new AnnotatedMethods(beans).find();
+    Map<AnnotatedMethods.Found, Prepared> all = new LinkedHashMap<>();
+    methods.forEach(each -> prepare(each, all));
+    prepared = all;
   }
 
-  private Map<Method, BalsaScheduled> annotatedMethods(String bean) {
-    MethodIntrospector.MetadataLookup<BalsaScheduled> lookup =
-        method -> AnnotatedElementUtils.findMergedAnnotation(method, BalsaScheduled.class);
+  /** Replaces what the method declares among the others, or throws. */
+  private void prepare(AnnotatedMethods.Found method, Map<AnnotatedMethods.Found, Prepared> all) {
     try {
-      String target = ScopedProxyUtils.getTargetBeanName(bean);
-      Class<?> type = targetClass(beans.containsBean(target) ? target : bean);
-      return type == null || !AnnotationUtils.isCandidateClass(type, BalsaScheduled.class)
-          ? Map.of()
-          : MethodIntrospector.selectMethods(type, lookup);
-    } catch (RuntimeException | LinkageError e) {
-      // A library's bean may refer to optional classes; Spring skips it for @EventListener, too.
-      System.getLogger(JobLifecycle.class.getName())
-          .log(System.Logger.Level.DEBUG, "cannot look for jobs in the bean " + bean, e);
-      return Map.of();
-    }
-  }
-
-  /** Only the instance knows the target of a proxy that the application has made itself. */
-  private Class<?> targetClass(String bean) {
-    return beans.containsSingleton(bean) && !beans.isFactoryBean(bean)
-        ? AopProxyUtils.ultimateTargetClass(beans.getSingleton(bean))
-        : AutoProxyUtils.determineTargetClass(beans, bean);
-  }
-
-  private void add(String bean, Method method, BalsaScheduled settings) {
-    try {
-      if (resolve(settings.cron()).equals(Scheduled.CRON_DISABLED)) {
+      Declaration declared =
+          Declaration.of(method.target(), method.annotation(), this::resolve).orElse(null);
+      if (declared == null
+          || (declared instanceof Declaration.Disabled
+              && beans.getBeanProvider(BalsaClient.class).getIfUnique() == null)) {
+        all.remove(method);
         return;
       }
-      if (!beans.isSingleton(bean)) {
-        throw new IllegalArgumentException("the bean " + bean + " must be a singleton");
-      }
-      String name = resolve(settings.name());
-      if (methods.containsKey(name)) {
-        throw new IllegalArgumentException(
-            "the name " + name + " is taken by " + methods.get(name).method());
-      }
-      BalsaClient client = beans.getBean(BalsaClient.class);
-      methods.put(
-          name, ScheduledMethod.of(beans.getBean(bean), method, settings, this::resolve, client));
+      all.forEach((other, taken) -> checkName(method, declared, other, taken.declaration()));
+      all.put(method, new Prepared(declared, declared.prepare(beans.getBean(BalsaClient.class))));
     } catch (RuntimeException e) {
-      throw new IllegalStateException(
-          "invalid @BalsaScheduled on " + method + ": " + e.getMessage(), e);
+      throw method.invalid(e);
+    }
+  }
+
+  private static void checkName(
+      AnnotatedMethods.Found method,
+      Declaration declared,
+      AnnotatedMethods.Found other,
+      Declaration taken) {
+    if (!(declared instanceof Declaration.Disabled)
+        && taken.subject().equals(declared.subject())
+        && !other.equals(method)) {
+      throw new IllegalArgumentException(
+          "the name of the " + taken.subject() + " is taken by " + other.target().method());
     }
   }
 
@@ -102,28 +113,104 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
     return Objects.toString(new EmbeddedValueResolver(beans).resolveStringValue(text), "").strip();
   }
 
+  /** Applies placeholders whose values have changed in the store. */
+  @EventListener(ConfigurationChanged.class)
+  synchronized void configurationChanged() {
+    Map<AnnotatedMethods.Found, Prepared> all = new LinkedHashMap<>(prepared);
+    for (AnnotatedMethods.Found method : methods) {
+      try {
+        prepare(method, all);
+      } catch (IllegalStateException e) {
+        LOG.log(Level.ERROR, e.getMessage() + ". It keeps its last valid settings.");
+      }
+    }
+    prepared = all;
+    if (running) {
+      retireOutdated();
+      startMissing();
+    }
+  }
+
+  /** A run may finish; the successor waits for it as another instance would. */
+  private void retireOutdated() {
+    List<Declaration> wanted = wanted().stream().map(Prepared::declaration).toList();
+    for (Declaration each : List.copyOf(started.keySet())) {
+      if (!wanted.contains(each)) {
+        LOG.log(Level.INFO, "the " + each.subject() + " gets new settings from the store");
+        RunningRecipe outdated = started.remove(each);
+        Objects.requireNonNullElse(meterRemovals.remove(outdated.measured()), () -> {}).run();
+        outdated.shutdown().run();
+        replaced.add(outdated);
+      }
+    }
+  }
+
   @Override
   public synchronized void start() {
-    if (jobs == null) {
-      jobs = new ArrayList<>();
-      methods.values().forEach(each -> jobs.add(each.start()));
-      if (!jobs.isEmpty()) {
+    running = true;
+    startMissing();
+    recipeBeans().forEach(this::measure);
+  }
+
+  private void startMissing() {
+    for (Prepared each : wanted()) {
+      measure(started.computeIfAbsent(each.declaration(), any -> each.start().get()));
+      if (keepAlive == null && !(each.declaration() instanceof Declaration.Disabled)) {
         keepJvmAlive();
       }
     }
   }
 
+  /** A job is not disabled if another method runs it. */
+  private List<Prepared> wanted() {
+    Set<Declaration> overruled = new HashSet<>();
+    for (Prepared each : prepared.values()) {
+      if (each.declaration() instanceof Declaration.Job job) {
+        overruled.add(new Declaration.Disabled(job.name()));
+      }
+    }
+    return prepared.values().stream()
+        .filter(each -> !overruled.contains(each.declaration()))
+        .toList();
+  }
+
+  private void measure(RunningRecipe recipe) {
+    if (recipe.measured() != null) {
+      meterRemovals.computeIfAbsent(recipe.measured(), meters::register);
+    }
+  }
+
+  /** Leaves out lazy beans that were never needed. */
+  private List<RunningRecipe> recipeBeans() {
+    List<RunningRecipe> found = new ArrayList<>();
+    for (String name : beans.getSingletonNames()) {
+      Object bean = beans.getSingleton(name);
+      if (bean instanceof ScheduledJob job) {
+        found.add(RunningRecipe.of(job));
+      } else if (bean instanceof PartitionGroup group) {
+        found.add(RunningRecipe.of(group));
+      }
+    }
+    return found;
+  }
+
   /** As with {@code @Scheduled}, an application that has nothing but jobs must keep running. */
   private void keepJvmAlive() {
-    stopping = new CompletableFuture<>();
-    Thread thread = new Thread(stopping::join, "balsa-jobs-keep-alive");
+    keepAlive = new CompletableFuture<>();
+    Thread thread = new Thread(keepAlive::join, "balsa-jobs-keep-alive");
     thread.setDaemon(false);
     thread.start();
   }
 
   @Override
   public synchronized boolean isRunning() {
-    return jobs != null;
+    return running;
+  }
+
+  /** A context that is merely stopped may start again, which its beans could not. */
+  @EventListener
+  synchronized void contextCloses(ContextClosedEvent event) {
+    contextCloses |= context.equals(event.getApplicationContext());
   }
 
   @Override
@@ -142,23 +229,21 @@ final class JobLifecycle implements SmartInitializingSingleton, SmartLifecycle, 
     stop();
   }
 
-  /** Closes the jobs side by side, so that none begins a run while another one finishes. */
   private synchronized CompletableFuture<Void> closeAll() {
-    List<ScheduledJob> open = jobs == null ? List.of() : jobs;
-    jobs = null;
-    stopping.complete(null);
-    return CompletableFuture.allOf(
-        open.stream()
-            .map(
-                job ->
-                    CompletableFuture.runAsync(
-                        () -> job.close(stopTimeout), JobLifecycle::onNewThread))
-            .toArray(CompletableFuture<?>[]::new));
-  }
-
-  private static void onNewThread(Runnable task) {
-    Thread thread = new Thread(task, "balsa-job-stop");
-    thread.setDaemon(true);
-    thread.start();
+    List<RunningRecipe> open = new ArrayList<>(started.values());
+    open.addAll(replaced);
+    if (running && contextCloses) {
+      open.addAll(recipeBeans());
+    }
+    running = false;
+    started.clear();
+    replaced.clear();
+    meterRemovals.values().forEach(Runnable::run);
+    meterRemovals.clear();
+    if (keepAlive != null) {
+      keepAlive.complete(null);
+      keepAlive = null;
+    }
+    return RunningRecipe.closeAll(open, stopTimeout);
   }
 }

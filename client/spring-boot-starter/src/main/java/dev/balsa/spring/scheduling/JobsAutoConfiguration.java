@@ -1,23 +1,48 @@
 package dev.balsa.spring.scheduling;
 
+import dev.balsa.client.recipes.PartitionGroup;
+import dev.balsa.client.recipes.ScheduledJob;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
-/** Auto-configuration of the methods with {@link BalsaScheduled}. */
+/** Auto-configuration of the methods with {@link BalsaScheduled} or {@link BalsaPartitioned}. */
 @AutoConfiguration
 public class JobsAutoConfiguration {
 
   private static final Duration SPRING_SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
 
   @Bean
-  JobLifecycle balsaJobLifecycle(ConfigurableApplicationContext context) {
+  JobLifecycle balsaJobLifecycle(
+      ConfigurableApplicationContext context, ObjectProvider<JobLifecycle.Meters> meters) {
     Duration stopTimeout =
         Binder.get(context.getEnvironment())
             .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
             .orElse(SPRING_SHUTDOWN_TIMEOUT);
-    return new JobLifecycle(context.getBeanFactory(), stopTimeout);
+    return new JobLifecycle(context, stopTimeout, meters.getIfAvailable(() -> recipe -> () -> {}));
+  }
+
+  /** The metrics of jobs and groups. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterRegistry.class)
+  static class Measured {
+
+    @Bean
+    JobLifecycle.Meters balsaJobMeters(ObjectProvider<MeterRegistry> registry) {
+      return recipe -> {
+        RecipeMetrics metrics =
+            recipe instanceof ScheduledJob job
+                ? RecipeMetrics.of(job)
+                : RecipeMetrics.of((PartitionGroup) recipe);
+        registry.ifUnique(metrics::bindTo);
+        return metrics::close;
+      };
+    }
   }
 }

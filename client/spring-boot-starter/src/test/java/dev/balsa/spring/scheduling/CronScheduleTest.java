@@ -39,7 +39,7 @@ class CronScheduleTest {
     "0 30 2 * * *, 2027-03-27T00:00Z, 27T02:30+01 28T03:00+02 29T02:30+02",
     "0 30 2 * * *, 2027-10-30T00:00Z, 30T02:30+02 31T02:30+02 01T02:30+01",
     "0 30 2 * * *, 2027-10-31T02:10+01:00, 01T02:30+01 02T02:30+01 03T02:30+01",
-    "0 */30 1-3 * * *, 2027-03-28T01:10+01:00, 28T01:30+01 28T03:00+02 28T03:30+02",
+    "0 */30 1-3 * * *, 2027-03-28T01:10+01:00, 28T01:30+01 28T03:00+02 28T03:00:01",
     "0 30 * * * *, 2027-03-28T01:10+01:00, 28T01:30+01 28T03:30+02 28T04:30+02",
     "@hourly, 2027-10-31T01:10+02:00, 31T02:00+02 31T02:00+01 31T03:00+01",
     "0 */30 * * * SUN, 2027-10-31T02:10+02:00, 31T02:30+02 31T02:00+01 31T02:30+01",
@@ -47,6 +47,16 @@ class CronScheduleTest {
   })
   void theTimesAroundAChangeAreAsDocumented(String cron, String after, String expected) {
     assertEquals(expected, inBerlin(new CronSchedule(cron, BERLIN), after));
+  }
+
+  @Test
+  void aSkippedTimeDoesNotSwallowTheOneAtWhichTheClocksChange() {
+    assertEquals(
+        "[2027-03-28T01:00:00Z, 2027-03-28T01:00:01Z, 2027-04-04T00:00:00Z]",
+        times(new CronSchedule("0 0 2,3 * * SUN", BERLIN), "2027-03-27T00:00Z")
+            .limit(3)
+            .toList()
+            .toString());
   }
 
   @Test

@@ -21,18 +21,18 @@ class JobsPageTest {
                 "java.time.*",
                 "java.util.*"),
             """
-            BalsaClient client; JobSchedule schedule; ScheduledJob.Task task;
-            void deliverUntilInterrupted(Partition partition) {} void serveUntilShutdown() {}
+            BalsaClient client; dev.balsa.embedded.Faults faults; void assertTrue(boolean is) {}
+            void deliverUntilInterrupted(Partition partition) {} void report(JobRun run) {}
+            void deliverNextMail(Partition partition) {}
             """);
     Path client = Examples.root().resolve("client");
     for (String section :
-        List.of(
-            "Scheduled jobs", "Jobs in Spring", "Partitions", "Starting, stopping and failures")) {
+List.of("Jobs in Spring", "Testing")) {
       examples.addBlocks(client.resolve("jobs-and-partitions.md"), section);
     }
     examples.addJavadocBelow(
         client.resolve("spring-boot-starter/src/main/java/dev/balsa/spring/scheduling"));
-    assertEquals(6, examples.size());
+    assertEquals(5, examples.size());
     assertEquals("", examples.mistakes());
   }
 }

@@ -22,6 +22,7 @@ const PAGES = [
   ['load', 'load', 'Load', 'd', () => import('./load.js')],
   ['leases', 'leases', 'Leases', 'e', () => import('./leases.js')],
   ['locks', 'locks', 'Locks', 'o', () => import('./locks.js')],
+  ['jobs', 'jobs', 'Jobs', 'j', () => import('./jobs.js')],
   ['access', 'access', 'Access', 'a', () => import('./access.js')],
 ];
 

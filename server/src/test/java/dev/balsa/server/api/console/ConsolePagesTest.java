@@ -458,6 +458,7 @@ class ConsolePagesTest extends ConsoleFixture {
               "load",
               "leases",
               "locks",
+              "jobs",
               "access")) {
         open(page);
         browser.see("main", "");

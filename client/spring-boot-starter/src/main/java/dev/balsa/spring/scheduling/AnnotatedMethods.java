@@ -1,0 +1,76 @@
+package dev.balsa.spring.scheduling;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+
+/** Finds the methods with {@link BalsaScheduled} or {@link BalsaPartitioned}. */
+final class AnnotatedMethods {
+
+  /** A method and one of its annotations. */
+  record Found(BeanMethod target, Annotation annotation) {
+
+    IllegalStateException invalid(RuntimeException cause) {
+      return new IllegalStateException(
+          "invalid @%s on %s: %s"
+              .formatted(
+                  annotation.annotationType().getSimpleName(), target.method(), cause.getMessage()),
+          cause);
+    }
+  }
+
+  private final ConfigurableListableBeanFactory beans;
+
+  AnnotatedMethods(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+  }
+
+  /** Looks at types instead of instances, so that the method of a lazy bean runs, too. */
+  List<Found> find() {
+    List<Found> found = new ArrayList<>();
+    for (String bean : beans.getBeanNamesForType(Object.class)) {
+      if (!ScopedProxyUtils.isScopedTarget(bean)) { // its proxy is a bean, too
+        for (var type : List.of(BalsaScheduled.class, BalsaPartitioned.class)) {
+          methodsOf(bean, type)
+              .forEach(
+                  (method, annotation) ->
+                      found.add(new Found(new BeanMethod(beans, bean, method), annotation)));
+        }
+      }
+    }
+    return found;
+  }
+
+  private Map<Method, Annotation> methodsOf(String bean, Class<? extends Annotation> annotation) {
+    MethodIntrospector.MetadataLookup<Annotation> lookup =
+        method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
+    try {
+      String target = ScopedProxyUtils.getTargetBeanName(bean);
+      Class<?> type = targetClass(beans.containsBean(target) ? target : bean);
+      return type == null || !AnnotationUtils.isCandidateClass(type, annotation)
+          ? Map.of()
+          : MethodIntrospector.selectMethods(type, lookup);
+    } catch (RuntimeException | LinkageError e) {
+      // A library's bean may refer to optional classes; Spring skips it for @EventListener, too.
+      System.getLogger(JobLifecycle.class.getName())
+          .log(System.Logger.Level.DEBUG, "cannot look for jobs in the bean " + bean, e);
+      return Map.of();
+    }
+  }
+
+  /** Only the instance knows the target of a proxy that the application has made itself. */
+  private Class<?> targetClass(String bean) {
+    return beans.containsSingleton(bean) && !beans.isFactoryBean(bean)
+        ? AopProxyUtils.ultimateTargetClass(beans.getSingleton(bean))
+        : AutoProxyUtils.determineTargetClass(beans, bean);
+  }
+}

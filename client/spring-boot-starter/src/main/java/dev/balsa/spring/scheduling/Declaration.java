@@ -1,0 +1,138 @@
+package dev.balsa.spring.scheduling;
+
+import dev.balsa.client.BalsaClient;
+import dev.balsa.client.recipes.JobRun;
+import dev.balsa.client.recipes.MissedRuns;
+import dev.balsa.client.recipes.Partition;
+import dev.balsa.client.recipes.PartitionGroup;
+import dev.balsa.client.recipes.ScheduledJob;
+import java.lang.annotation.Annotation;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.StringUtils;
+
+/** What an annotation declares, with the present values of its placeholders. */
+sealed interface Declaration {
+
+  /**
+   * Returns what an annotation declares; empty for a disabled job that has no name.
+   *
+   * @param resolver replaces placeholders
+   */
+  static Optional<Declaration> of(
+      BeanMethod target, Annotation annotation, UnaryOperator<String> resolver) {
+    if (annotation instanceof BalsaPartitioned group) {
+      return Optional.of(
+          new Group(
+              target,
+              resolver.apply(group.name()),
+              resolver.apply(group.partitions()),
+              resolver.apply(group.ttl())));
+    }
+    BalsaScheduled job = (BalsaScheduled) annotation;
+    String cron = resolver.apply(job.cron());
+    if (!cron.equals(Scheduled.CRON_DISABLED)) {
+      return Optional.of(
+          new Job(
+              target,
+              resolver.apply(job.name()),
+              cron,
+              resolver.apply(job.zone()),
+              job.missed(),
+              resolver.apply(job.ttl())));
+    }
+    try {
+      return Optional.of(resolver.apply(job.name()))
+          .filter(name -> !name.isEmpty())
+          .map(Disabled::new);
+    } catch (IllegalArgumentException unresolved) { // nothing about a disabled job is a mistake
+      return Optional.empty();
+    }
+  }
+
+  /** Names the job or group in messages; no two declarations may share it. */
+  String subject();
+
+  /** Checks the settings, and returns what starts the job or group. */
+  Supplier<RunningRecipe> prepare(BalsaClient client);
+
+  private static Duration duration(String ttl) {
+    return DurationStyle.detectAndParse(ttl, ChronoUnit.SECONDS);
+  }
+
+  /** A method with {@link BalsaScheduled}. */
+  record Job(
+      BeanMethod target, String name, String cron, String zone, MissedRuns missed, String ttl)
+      implements Declaration {
+
+    @Override
+    public String subject() {
+      return "job " + name;
+    }
+
+    @Override
+    public Supplier<RunningRecipe> prepare(BalsaClient client) {
+      BeanMethod.Invoker invoker = target.invoker(JobRun.class);
+      ScheduledJob.Builder job =
+          ScheduledJob.builder(client, name, new CronSchedule(cron, zoneId()))
+              .missed(missed)
+              .ttl(duration(ttl));
+      return () -> RunningRecipe.of(job.start(invoker::invoke));
+    }
+
+    /** {@code @Scheduled} also accepts the names of {@link java.util.TimeZone}, such as PST. */
+    private ZoneId zoneId() {
+      try {
+        return zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone);
+      } catch (DateTimeException e) {
+        return StringUtils.parseTimeZoneString(zone).toZoneId();
+      }
+    }
+  }
+
+  /** A method with {@link BalsaScheduled} whose cron expression is {@code -}. */
+  record Disabled(String name) implements Declaration {
+
+    @Override
+    public String subject() {
+      return "disabled job " + name;
+    }
+
+    @Override
+    public Supplier<RunningRecipe> prepare(BalsaClient client) {
+      return () -> {
+        ScheduledJob job = ScheduledJob.builder(client, name, after -> null).disable();
+        return new RunningRecipe(job::shutdown, job::close, null);
+      };
+    }
+  }
+
+  /** A method with {@link BalsaPartitioned}. */
+  record Group(BeanMethod target, String name, String partitions, String ttl)
+      implements Declaration {
+
+    @Override
+    public String subject() {
+      return "group " + name;
+    }
+
+    @Override
+    public Supplier<RunningRecipe> prepare(BalsaClient client) {
+      BeanMethod.Invoker invoker = target.invoker(Partition.class);
+      if (!partitions.matches("\\d{1,9}")) {
+        throw new IllegalArgumentException(
+            "partitions must be a number, not \"" + partitions + '"');
+      }
+      PartitionGroup.Builder group =
+          PartitionGroup.builder(client, name, Integer.parseInt(partitions)).ttl(duration(ttl));
+      return () -> RunningRecipe.of(group.run(invoker::invoke));
+    }
+  }
+}

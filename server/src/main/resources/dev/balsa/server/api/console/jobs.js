@@ -1,0 +1,153 @@
+// @ts-check
+/** Scheduled jobs and partition groups of the Java client: how they fare, and what an operator can ask of a job. */
+import { call } from './api.js';
+import { encode, fromField } from './bytes.js';
+import { ask, button, fill, h, icon, keyText, notify, refill, some, span, stamp, when } from './dom.js';
+import { GROUP, JOB, group, job, names } from './recipes.js';
+import { problem } from './trouble.js';
+
+/** @typedef {import('./recipes.js').Job} Job */
+
+const PAGE = 100;
+const AT_ONCE = 50;
+const REFRESH_MILLIS = 4000;
+
+/** How often the keys are searched for new jobs and groups. */
+const SEARCH_MILLIS = 60000;
+
+/** A job is always a little late while its leader records the run. */
+const LATE_MILLIS = 2000;
+
+/** @type {Record<string, string>} */
+const LOOKS = { failing: 'gone', 'no instance': 'gone', 'damaged record': 'gone', paused: 'warn', running: 'observer' };
+
+/** @param {Job} each */
+const isTroubled = each => LOOKS[each.state] === 'gone' || each.late > LATE_MILLIS;
+
+/** As in "0–3, 7". @param {number[]} numbers */
+const ranges = numbers => [...numbers].sort((a, b) => a - b).map((number, i, all) => {
+  const follows = all[i - 1] === number - 1;
+  return follows ? (all[i + 1] === number + 1 ? '' : '–' + number) : (i ? ', ' : '') + number;
+}).join('');
+
+/** @param {number} millis */
+function upcoming(millis) {
+  const seconds = (millis - Date.now()) / 1000;
+  const text = stamp(new Date(millis));
+  return h('time', { title: text }, seconds < 1 ? 'now' : seconds < 7200 ? 'in ' + span(seconds) : text);
+}
+
+/** @template T @param {string[]} all @param {(name: string) => Promise<T|null>} read @returns {Promise<T[]>} */
+async function readAll(all, read) {
+  const found = [];
+  for (let at = 0; at < all.length; at += AT_ONCE) found.push(...await Promise.all(all.slice(at, at + AT_ONCE).map(read)));
+  return found.flatMap(each => (each ? [each] : []));
+}
+
+/** @type {import('./app.js').MakePage} */
+export default function jobs(_, leaving) {
+  const options = { signal: leaving };
+  const summary = h('p');
+  const prefix = h('input', { type: 'search', placeholder: 'Names that begin with…', 'aria-label': 'Prefix of the names', onchange: () => begin() });
+  const trouble = h('div');
+  const jobList = h('div', { class: 'card scroll jobs' });
+  const more = h('div');
+  const groupList = h('div', { class: 'members' });
+  let known = [/** @type {string[]} */ ([]), /** @type {string[]} */ ([])];
+  let searched = 0;
+  let shown = PAGE;
+  let loads = 0;
+  let busy = false;
+
+  async function load() {
+    const turn = ++loads;
+    if (Date.now() - searched > SEARCH_MILLIS) {
+      const found = await Promise.all([JOB, GROUP].map(infix => names(infix, fromField(prefix.value), options)));
+      if (turn !== loads) return;
+      known = found;
+      searched = Date.now();
+    }
+    const [allJobs, groups] = await Promise.all([readAll(known[0], name => job(name, options)), readAll(known[1], name => group(name, options))]);
+    if (turn !== loads) return;
+    const troubled = allJobs.filter(isTroubled);
+    const listed = [...troubled, ...allJobs.filter(each => !isTroubled(each))].slice(0, shown);
+    fill(trouble);
+    fill(summary, `${some(allJobs.length, 'job')} and ${some(groups.length, 'partition group')}.`, !!troubled.length && ` Late or failing: ${troubled.length}.`);
+    refill(jobList, !!listed.length && h('table', null,
+      h('thead', null, h('tr', null, ['Job', 'State', 'Leader', 'Last success', 'Next', 'Late', ''].map(title => h('th', null, title)))), listed.map(rows)));
+    refill(more, allJobs.length > shown && button('Show more', () => {
+      shown += PAGE;
+      return load();
+    }, { kind: 'more' }));
+    refill(groupList, groups.map(card), !allJobs.length && !groups.length && h('div', { class: 'nothing' }, icon('jobs'), h('h3', null, 'No jobs or partition groups'),
+      h('p', null, 'Those of Java applications appear here. ', h('code', null, '@BalsaScheduled'))));
+  }
+
+  /** @param {Job} each @param {string} request @param {string} value */
+  const put = (each, request, value = '') => call('/v3/kv/put', { key: encode(each.name + JOB + request), value: encode(value) });
+
+  /** @param {Job} each @param {string} title @param {string} ok @param {string} effect @param {() => Promise<any>} act */
+  async function confirm(each, title, ok, effect, act) {
+    if (await ask(title, [h('p', null, keyText(each.name)), h('p', null, effect)], { ok, act })) {
+      notify('Requested');
+      await load();
+    }
+  }
+
+  /** @param {Job} each */
+  const actions = each => [
+    button('Run now…', () => confirm(each, 'Run this job now?', 'Run', 'It runs for the time that is due or failing, or else once in addition to its schedule.',
+      () => put(each, 'run')), { kind: 'writes' }),
+    each.skippable && each.state !== 'waiting' && button('Skip…', () => confirm(each, 'Skip the due time?', 'Skip', 'The run that is due or failing is given up for good, so that later ones can run.',
+      () => put(each, 'skip', Date.parse(each.due) <= Date.now() || each.attempts ? each.due : '')), { kind: 'danger writes' }),
+    each.paused
+      ? button('Resume', () => call('/v3/kv/deleterange', { key: encode(each.name + JOB + 'paused') }).then(load), { kind: 'writes' })
+      : button('Pause', () => put(each, 'paused').then(load), { kind: 'writes' }),
+  ];
+
+  /** @param {Job} each */
+  function rows(each) {
+    const none = () => h('span', { class: 'faint' }, '–');
+    const notes = [
+      each.error && h('div', { class: each.error.time <= each.success ? 'faint' : 'error' }, 'Last error ', when(each.error.time),
+        each.error.instance && ' on ' + each.error.instance, ': ', h('code', null, each.error.message)),
+      each.requested && h('div', { class: 'faint' }, 'A request waits for the leader.'),
+      !!each.older && h('div', { class: 'faint' }, `${some(each.older, 'instance')} with an older client, which ignores a pause and requests while it leads.`),
+    ].filter(Boolean);
+    // The due time is part of the markup, so that a refresh replaces buttons that would act on an earlier one.
+    return h('tbody', { 'data-due': each.due },
+      h('tr', null,
+        h('td', null, keyText(each.name)),
+        h('td', null, h('span', { class: 'role ' + (LOOKS[each.state] || '') }, each.state), !!each.attempts && h('small', null, ' attempt ' + each.attempts)),
+        h('td', null, each.leader || none()),
+        h('td', null, when(each.success) || none()),
+        h('td', null, each.next ? upcoming(each.next) : none()),
+        h('td', { class: 'error' }, each.late > LATE_MILLIS ? span(each.late / 1000) : none()),
+        h('td', null, actions(each))),
+      !!notes.length && h('tr', { class: 'notes' }, h('td', { colspan: 7 }, notes)));
+  }
+
+  /** @param {import('./recipes.js').Group} each */
+  const card = each => h('article', { class: 'card member owners' },
+    h('header', null, h('h2', null, keyText(each.name)), h('span', { class: 'role' }, some(each.partitions, 'partition'))),
+    !!each.idle.length && h('p', { class: 'note bad' }, 'Running nowhere: ' + ranges(each.idle)),
+    h('dl', null, each.instances.map(instance => [h('dt', null, instance.name),
+      h('dd', null, ranges(instance.owned) || 'none', !!instance.failing.length && h('span', { class: 'error' }, ' · fails on ' + ranges(instance.failing)))])));
+
+  /** @param {any} e */
+  const failed = e => leaving.aborted || fill(trouble, problem(e, begin));
+
+  function begin() {
+    searched = 0;
+    return load().catch(failed);
+  }
+
+  begin();
+  const timer = setInterval(() => {
+    if (busy || !searched || document.hidden || document.querySelector('dialog[open]')) return;
+    busy = true;
+    load().catch(failed).finally(() => { busy = false; });
+  }, REFRESH_MILLIS);
+  leaving.addEventListener('abort', () => clearInterval(timer));
+  return { element: h('div', { class: 'page' }, h('header', null, h('h1', null, 'Jobs and partitions'), summary, prefix), trouble, jobList, more, groupList) };
+}

@@ -1,0 +1,115 @@
+// @ts-check
+/** Finds scheduled jobs and partition groups and reads their keys, as JobStatus and GroupStatus of the Java client do. */
+import { call } from './api.js';
+import { decode, encode, prefixRange, toLooseText } from './bytes.js';
+
+/** @typedef {import('./bytes.js').Bytes} Bytes */
+/** @typedef {{signal: AbortSignal}} Options */
+/** @typedef {{time: number, instance: string, message: string}} Failure */
+/**
+ * Times are in milliseconds, and NaN if there is none.
+ *
+ * @typedef {{name: Bytes, state: string, paused: boolean, leader: string, older: number, due: string, attempts: number, next: number,
+ *   late: number, success: number, error: Failure|null, skippable: boolean, requested: boolean}} Job
+ * @typedef {{name: string, owned: number[], failing: number[]}} Instance
+ * @typedef {{name: Bytes, partitions: number, instances: Instance[], idle: number[]}} Group
+ */
+
+export const JOB = '/#job/';
+export const GROUP = '/#group/';
+
+/**
+ * The names of the jobs or groups below a prefix. The server scans the keys, so this is not for every refresh.
+ *
+ * @param {string} infix @param {Bytes} prefix @param {Options} options
+ */
+export async function names(infix, prefix, options) {
+  /** @type {Bytes[]} */
+  const found = [];
+  /** @type {string|undefined} */
+  let from = '';
+  while (from !== undefined) {
+    const page = await call('/balsa/tree', { prefix: encode(prefix), contains: encode(infix), from, limit: 1000 }, options);
+    found.push(...page.entries.map((/** @type {any} */ entry) => decode(entry.prefix))
+      .filter((/** @type {Bytes} */ branch) => branch.endsWith(infix)).map((/** @type {Bytes} */ branch) => branch.slice(0, -infix.length)));
+    from = page.next;
+  }
+  return found;
+}
+
+/**
+ * The keys below a prefix, each with the rest of its name, its value as text, and its lease in hexadecimal.
+ *
+ * @param {Bytes} prefix @param {Options} options
+ * @returns {Promise<{rest: string, text: string, lease: string, created: number, changed: string}[]>}
+ */
+async function read(prefix, options) {
+  const { kvs = [] } = await call('/v3/kv/range', { ...prefixRange(prefix), serializable: true }, options);
+  return kvs.map((/** @type {any} */ kv) => ({
+    rest: toLooseText(decode(kv.key).slice(prefix.length)),
+    text: toLooseText(decode(kv.value)),
+    lease: BigInt.asUintN(64, BigInt(kv.lease || 0)).toString(16),
+    created: Number(kv.create_revision),
+    changed: kv.mod_revision,
+  }));
+}
+
+/** @param {string|undefined} text @returns {Record<string, string>} */
+function parseState(text) {
+  try {
+    return { ...JSON.parse(text || '{}') };
+  } catch {
+    return {}; // The job's leader ignores a damaged state, too.
+  }
+}
+
+/** @param {Bytes} name @param {Options} options @returns {Promise<Job|null>} null if it has no record */
+export async function job(name, options) {
+  const keys = await read(name + JOB, options);
+  const key = (/** @type {string} */ rest) => keys.find(each => each.rest === rest);
+  const record = key('record');
+  if (!record) return null;
+  const [, due = '', tries = '0'] = /^after=\S+ due=(\S+) attempts=(\d+)/.exec(record.text) || [];
+  const attempts = Number(tries);
+  const noted = parseState(key('state')?.text);
+  // An older client changes the record alone.
+  const current = key('state')?.changed === record.changed ? noted : {};
+  const queue = keys.filter(each => each.lease !== '0' && each.rest.startsWith('leader/' + each.lease)).sort((a, b) => a.created - b.created);
+  const running = queue[0]?.changed === record.changed && !current.retryAt;
+  const paused = !!key('paused');
+  const state = !due ? 'damaged record' : running ? 'running' : paused ? 'paused' : !queue.length ? (key('disabled') ? 'disabled' : 'no instance')
+    : attempts || current.failingSince ? 'failing' : 'waiting';
+  const suspended = paused || state === 'disabled';
+  const since = Date.parse(current.failingSince || (running && attempts === 1 && current.then) || due);
+  return {
+    name, state, paused, due, attempts,
+    leader: queue.length ? queue[0].text || 'lease ' + queue[0].lease : '',
+    older: queue.filter(each => !each.text).length,
+    next: suspended ? NaN : Date.parse(running ? current.then : current.retryAt || due),
+    late: suspended || !(since < Date.now()) ? 0 : Date.now() - since,
+    success: Date.parse(noted.successAt),
+    error: noted.errorAt ? { time: Date.parse(noted.errorAt), instance: noted.errorInstance, message: noted.error } : null,
+    skippable: attempts > 0 || Date.parse(due) <= Date.now() || !!current.failingSince,
+    requested: !!(key('run') || key('skip')),
+  };
+}
+
+/** @param {Bytes} name @param {Options} options @returns {Promise<Group|null>} null if it has no live instance */
+export async function group(name, options) {
+  const keys = (await read(name + GROUP, options)).filter(each => each.lease !== '0' && each.rest.endsWith('/' + each.lease) && /^\d{1,5}$/.test(each.text));
+  /** @type {Map<string, Instance>} */
+  const byLease = new Map();
+  for (const { rest, lease } of keys) {
+    const instance = byLease.get(lease) || { name: 'lease ' + lease, owned: [], failing: [] };
+    byLease.set(lease, instance);
+    const [, owned, failing, named] = /^(?:(\d+)|failed\/(\d+)|names\/(.+))\/\w+$/s.exec(rest) || [];
+    if (owned) instance.owned.push(Number(owned));
+    if (failing) instance.failing.push(Number(failing));
+    if (named) instance.name = named;
+  }
+  if (!keys.length) return null;
+  const partitions = Number(keys[0].text);
+  const instances = [...byLease.values()].sort((a, b) => a.name.localeCompare(b.name));
+  const running = new Set(instances.flatMap(each => each.owned.filter(number => !each.failing.includes(number))));
+  return { name, partitions, instances, idle: [...Array(partitions).keys()].filter(number => !running.has(number)) };
+}

@@ -1,0 +1,194 @@
+package dev.balsa.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.balsa.client.recipes.JobStatus;
+import dev.balsa.client.recipes.Jobs;
+import dev.balsa.client.recipes.PartitionGroup;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Instances of this release and the previous one share a job and a group. {@code
+ * -Dbalsa.previous=DIRECTORY} names a built checkout of that release.
+ */
+@Tag("extended")
+@Timeout(180)
+class MixedRecipesTest extends OnEachServer {
+
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private ClassLoader previous;
+
+  // Guarded by this.
+  private final List<Instant> times = new ArrayList<>();
+  private final Map<Integer, String> owners = new TreeMap<>();
+  private final List<String> violations = new ArrayList<>();
+  private String lastRunner;
+
+  private static final class PreviousClient extends URLClassLoader {
+    PreviousClient(URL... classes) {
+      super(classes, OlderInstance.class.getClassLoader());
+    }
+
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve)
+        throws ClassNotFoundException {
+      if (!name.startsWith("dev.balsa.client.")
+          && !name.startsWith(OlderInstance.class.getName())) {
+        return super.loadClass(name, resolve);
+      }
+      Class<?> loaded = findLoadedClass(name);
+      return loaded == null ? findClass(name) : loaded;
+    }
+  }
+
+  @BeforeEach
+  synchronized void loadPreviousClient() throws IOException {
+    String checkout = System.getProperty("balsa.previous", "");
+    Path classes = Path.of(checkout, "client/target/classes");
+    assumeTrue(
+        !checkout.isEmpty()
+            && Files.exists(classes.resolve("dev/balsa/client/recipes/ScheduledJob.class")),
+        "set -Dbalsa.previous to a build of a release with jobs");
+    previous =
+        new PreviousClient(
+            classes.toUri().toURL(),
+            OlderInstance.class.getProtectionDomain().getCodeSource().getLocation());
+    times.clear();
+    violations.clear();
+  }
+
+  @AfterEach
+  void closeAll() throws Exception {
+    while (!opened.isEmpty()) {
+      opened.pop().close();
+    }
+  }
+
+  private AutoCloseable start(String name) throws ReflectiveOperationException {
+    ClassLoader loader = name.startsWith("old") ? previous : getClass().getClassLoader();
+    Consumer<Instant> ran = due -> ran(name, due);
+    BiConsumer<Integer, Boolean> owns = (partition, starts) -> owns(name, partition, starts);
+    Object instance =
+        loader
+            .loadClass(OlderInstance.class.getName())
+            .getConstructor(String.class, Consumer.class, BiConsumer.class)
+            .newInstance(server.endpoints()[0], ran, owns);
+    opened.push((AutoCloseable) instance);
+    return opened.peek();
+  }
+
+  private synchronized void ran(String name, Instant due) {
+    times.add(due);
+    lastRunner = name;
+    notifyAll();
+  }
+
+  private synchronized void owns(String name, int partition, boolean starts) {
+    if (starts ? owners.put(partition, name) != null : !owners.remove(partition, name)) {
+      violations.add(name + " shares partition " + partition);
+    }
+    notifyAll();
+  }
+
+  private synchronized void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      wait();
+    }
+    assertEquals(List.of(), violations);
+  }
+
+  private synchronized void awaitProgress(String... instances) throws InterruptedException {
+    int before = times.size();
+    int share = OlderInstance.PARTITIONS / instances.length;
+    await(
+        () ->
+            times.size() > before + 2
+                && owners.size() == OlderInstance.PARTITIONS
+                && Stream.of(instances)
+                    .map(each -> Collections.frequency(owners.values(), each))
+                    .allMatch(owned -> owned == share || owned == share + 1));
+  }
+
+  private JobStatus awaitStatus(Predicate<JobStatus> wanted) {
+    return StoreChanges.await(
+        client, "job/", () -> Jobs.of(client).status("job").orElseThrow(), wanted);
+  }
+
+  @Test
+  void anUpgradeAndARollbackRunEachTimeOnceAndKeepOneOwnerForEachPartition() throws Exception {
+    Deque<String> names = new ArrayDeque<>();
+    Deque<AutoCloseable> live = new ArrayDeque<>();
+    for (String name : List.of("old1", "old2", "new1", "new2", "new3", "old3", "old4")) {
+      names.add(name);
+      live.add(start(name));
+      awaitProgress(names.toArray(String[]::new));
+      if (live.size() == 3) {
+        names.remove();
+        live.remove().close();
+        awaitProgress(names.toArray(String[]::new));
+      }
+    }
+    closeAll();
+    assertEquals(
+        Stream.iterate(times.get(0), time -> time.plusMillis(OlderInstance.PERIOD_MILLIS))
+            .limit(times.size())
+            .toList(),
+        times);
+  }
+
+  @Test
+  void anOlderLeaderRunsAPausedJobAndTheStatusSaysWhy() throws Exception {
+    AutoCloseable old = start("old");
+    awaitProgress("old");
+    start("new");
+    Jobs.of(client).pause("job");
+    awaitProgress("old", "new");
+    assertEquals("old", lastRunner);
+    JobStatus mixed = awaitStatus(job -> job.instances().size() == 2);
+    assertEquals(1, mixed.olderInstances());
+    assertTrue(mixed.leader().orElseThrow().startsWith("lease "));
+
+    old.close();
+    Instant due = awaitStatus(job -> job.olderInstances() == 0).due().orElseThrow();
+    Jobs.of(client).runNow("job");
+    JobStatus paused = awaitStatus(job -> job.lastSuccess().isPresent());
+    assertEquals(JobStatus.State.PAUSED, paused.state());
+    assertEquals(due, times.get(times.size() - 1));
+  }
+
+  @Test
+  void anOlderInstanceTakesOverFromOneThatCannotStartAnything() throws Exception {
+    opened.push(
+        PartitionGroup.builder(client, "g", OlderInstance.PARTITIONS)
+            .run(
+                partition -> {
+                  throw new IOException("thrown by the test");
+                }));
+    start("old");
+    awaitProgress("old");
+  }
+}

@@ -1,0 +1,119 @@
+package dev.balsa.tools.balsactl;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.balsa.client.recipes.JobStatus;
+import dev.balsa.client.recipes.Jobs;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code balsactl job …}. */
+@Command(name = "job", description = "Shows and steers the scheduled jobs of Java applications.")
+final class JobCommand extends CtlCommand {
+
+  private static final String NAME = "The job's name, after the client's namespace if it has one.";
+
+  @Command(
+      name = "list",
+      description = "Prints the jobs. It reads all keys, so give a prefix in a large store.")
+  int list(
+      @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Of the jobs' names.")
+          String prefix) {
+    List<JobStatus> jobs = checked(() -> jobs().list(prefix == null ? "" : text(prefix)));
+    return print(
+        CommandOutput.of(
+                () -> {
+                  JsonArray all = new JsonArray();
+                  jobs.forEach(each -> all.add(new JobStatusView(each).json()));
+                  return all;
+                })
+            .simple(() -> JobStatusView.table(jobs).lines().stream().map(RawBytes::of).toList())
+            .table(() -> JobStatusView.table(jobs)));
+  }
+
+  @Command(
+      name = "status",
+      description = "Prints a job's leader, last success, last error, attempts and next time.")
+  int status(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+    JobStatusView view = new JobStatusView(existing(text(name)));
+    return print(
+        CommandOutput.of(view::json)
+            .simple(() -> view.lines().stream().map(RawBytes::of).toList()));
+  }
+
+  @Command(
+      name = "run",
+      description = "Runs a job now, even if it is paused: its due or failing time, or an extra run.")
+  int run(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return steer(
+        name,
+        job -> {
+          jobs().runNow(job);
+          return "Requested a run of " + job;
+        });
+  }
+
+  @Command(
+      name = "skip",
+      description = "Gives up a due time that keeps failing, so that later ones can run.")
+  int skip(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return steer(name, job -> "Requested that " + job + " skips " + jobs().skip(job));
+  }
+
+  @Command(name = "pause", description = "Keeps new runs from beginning; the current one finishes.")
+  int pause(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return steer(
+        name,
+        job -> {
+          jobs().pause(job);
+          return "Paused " + job;
+        });
+  }
+
+  @Command(name = "resume", description = "Ends a pause. Its times count as missed.")
+  int resume(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return steer(
+        name,
+        job -> {
+          jobs().resume(job);
+          return "Resumed " + job;
+        });
+  }
+
+  private int steer(String name, Function<String, String> action) {
+    JobStatus before = existing(text(name));
+    String done = checked(() -> action.apply(before.name()));
+    new JobStatusView(before).warning().ifPresent(terminal()::printError);
+    JsonObject json = new JsonObject();
+    json.addProperty("result", done);
+    return print(CommandOutput.of(() -> json).simple(RawBytes.escaped(RawBytes.of(done))));
+  }
+
+  private Jobs jobs() {
+    return Jobs.of(client());
+  }
+
+  private static String text(String argument) {
+    return bytes(argument).toStringUtf8();
+  }
+
+  private JobStatus existing(String name) {
+    return checked(() -> jobs().status(name))
+        .orElseThrow(
+            () ->
+                new UserError(
+                    UserError.FAILED, "there is no job " + name + "; see balsactl job list"));
+  }
+
+  private static <T> T checked(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (IllegalStateException | NoSuchElementException e) {
+      throw new UserError(UserError.FAILED, e.getMessage());
+    }
+  }
+}
