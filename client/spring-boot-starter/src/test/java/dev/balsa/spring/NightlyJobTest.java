@@ -1,5 +1,6 @@
 package dev.balsa.spring;
 
+import org.springframework.test.annotation.DirtiesContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.embedded.Faults;
@@ -17,6 +18,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 @SpringBootTest(classes = NightlyJobTest.Invoices.class)
 @ImportAutoConfiguration({BalsaAutoConfiguration.class, JobsAutoConfiguration.class})
 @WithBalsa
+@DirtiesContext // or its job keeps running beside other tests
 class NightlyJobTest {
 
   static class Invoices {

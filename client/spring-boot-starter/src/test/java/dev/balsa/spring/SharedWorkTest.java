@@ -95,7 +95,11 @@ class SharedWorkTest {
     final List<JobRun> runs = new CopyOnWriteArrayList<>();
     volatile boolean fails;
 
-    @BalsaScheduled(name = "billing", cron = "${cron:@daily}", zone = "UTC", missed = MissedRuns.ALL)
+    @BalsaScheduled(
+        name = "billing",
+        cron = "${cron:@daily}",
+        zone = "UTC",
+        missed = MissedRuns.ALL)
     void bill(JobRun run) throws IOException {
       runs.add(run);
       if (fails) {

@@ -1,5 +1,12 @@
 package dev.balsa.client.recipes;
 
+import dev.balsa.client.KeyValue;
+import dev.balsa.client.Delete;
+import dev.balsa.client.Compare;
+import dev.balsa.client.KeyRange;
+import dev.balsa.client.Put;
+import dev.balsa.client.Txn;
+
 /** The keys of a job. Those other than the record and the queue mean nothing to older releases. */
 record JobKeys(String name) {
 
@@ -45,5 +52,21 @@ record JobKeys(String name) {
   /** Exists from when only instances with a disabled job were left until another one leads. */
   String disabled() {
     return prefix() + "disabled";
+  }
+
+  Txn register(JobRecord first, JobState noted) {
+    return Txn.when(Compare.absent(record()))
+        .then(Put.of(record(), first.text()), Put.of(state(), noted.json()));
+  }
+
+  Txn resign(KeyValue candidate) {
+    return Txn.when(Compare.modRevision(candidate.keyText()).equalTo(candidate.modRevision()))
+        .then(Delete.key(candidate.key()));
+  }
+
+  Txn markDisabled(long recordRevision) {
+    Compare noCandidate = Compare.lease(KeyRange.prefix(queue())).equalTo(0);
+    return Txn.when(noCandidate, Compare.modRevision(record()).equalTo(recordRevision))
+        .then(Put.of(disabled(), ""));
   }
 }

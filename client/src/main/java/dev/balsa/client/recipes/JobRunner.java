@@ -3,7 +3,6 @@ package dev.balsa.client.recipes;
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Compare;
 import dev.balsa.client.Delete;
-import dev.balsa.client.KeyRange;
 import dev.balsa.client.KeyValue;
 import dev.balsa.client.Lease;
 import dev.balsa.client.Put;
@@ -359,8 +358,7 @@ final class JobRunner {
             .with(Field.CLUSTER, Long.toHexString(term.view.header().clusterId()))
             .with(Field.SCHEDULE, job.times().hash(first.after()));
     write(
-        Txn.when(Compare.absent(keys.record()))
-            .then(Put.of(keys.record(), first.text()), Put.of(keys.state(), state.json())),
+        keys.register(first, state),
         () -> {
           if (lost) {
             reporter.log(Level.WARNING, "has lost its record, and omits all times up to now", null);
@@ -371,10 +369,7 @@ final class JobRunner {
   private void markDisabled(JobSnapshot snapshot) {
     reporter.succeeded();
     if (snapshot.queue.isEmpty() && !snapshot.has(keys.disabled())) {
-      Compare noCandidate = Compare.lease(KeyRange.prefix(keys.queue())).equalTo(0);
-      Compare sameRecord =
-          Compare.modRevision(keys.record()).equalTo(snapshot.modRevision(keys.record()));
-      write(Txn.when(noCandidate, sameRecord).then(Put.of(keys.disabled(), "")), () -> {});
+      write(keys.markDisabled(snapshot.modRevision(keys.record())), () -> {});
     }
   }
 
@@ -404,7 +399,13 @@ final class JobRunner {
   }
 
   private void lead(JobSnapshot snapshot) {
-    JobTurn.Action action = turn(snapshot).decide();
+    JobTurn.Action action;
+    try {
+      action = turn(snapshot).decide();
+    } catch (RuntimeException e) { // the schedule of the next instance may work
+      write(keys.resign(snapshot.queue.get(0)), () -> {});
+      throw e;
+    }
     if (action instanceof JobTurn.Write write) {
       carryOut(write);
     } else if (action instanceof JobTurn.Wait wait) {

@@ -131,7 +131,7 @@ final class JobTurn {
 
   /** The instance then joins the end of the queue. */
   private Write resign() {
-    return new Write(ifUnchanged().then(Delete.key(own.key())), Level.DEBUG, null);
+    return new Write(keys.resign(own), Level.DEBUG, null);
   }
 
   // --- Ends of attempts. ---

@@ -224,6 +224,23 @@ class JobOperationsTest extends OnEachServer {
   }
 
   @Test
+  @Tag("extended")
+  void aLeaderWhoseScheduleThrowsLetsAnotherInstanceRunTheJob() {
+    JobSchedule broken =
+        after -> {
+          if (after.isBefore(time("01:20"))) {
+            throw new IllegalStateException("thrown by the test");
+          }
+          return HOURLY.next(after);
+        };
+    start(ScheduledJob.builder(at("01:30"), "job", broken), run -> {});
+    BalsaClient own = at("01:30");
+    start(own, run -> {});
+    awaitDue(own, "02:00");
+    assertEquals(List.of("01:00"), ran());
+  }
+
+  @Test
   void aJobThatIsClosedLeavesTheLeaseToTheOthers() {
     BalsaClient own = at("00:40");
     ScheduledJob other = start(job(own, "other"), run -> {});

@@ -47,7 +47,8 @@ final class JobCommand extends CtlCommand {
 
   @Command(
       name = "run",
-      description = "Runs a job now, even if it is paused: its due or failing time, or an extra run.")
+      description =
+          "Runs a job now, even if it is paused: its due or failing time, or an extra run.")
   int run(@Parameters(paramLabel = "NAME", description = NAME) String name) {
     return steer(
         name,

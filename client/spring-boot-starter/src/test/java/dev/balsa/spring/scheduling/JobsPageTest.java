@@ -26,8 +26,7 @@ class JobsPageTest {
             void deliverNextMail(Partition partition) {}
             """);
     Path client = Examples.root().resolve("client");
-    for (String section :
-List.of("Jobs in Spring", "Testing")) {
+    for (String section : List.of("Jobs in Spring", "Testing")) {
       examples.addBlocks(client.resolve("jobs-and-partitions.md"), section);
     }
     examples.addJavadocBelow(
