@@ -1,6 +1,5 @@
 package dev.balsa.spring;
 
-import org.springframework.test.annotation.DirtiesContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.balsa.embedded.Faults;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.test.annotation.DirtiesContext;
 
 /** An application's test runs its nightly job by advancing the clock. */
 @SpringBootTest(classes = NightlyJobTest.Invoices.class)

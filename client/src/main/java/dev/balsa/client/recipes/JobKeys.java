@@ -1,9 +1,9 @@
 package dev.balsa.client.recipes;
 
-import dev.balsa.client.KeyValue;
-import dev.balsa.client.Delete;
 import dev.balsa.client.Compare;
+import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
+import dev.balsa.client.KeyValue;
 import dev.balsa.client.Put;
 import dev.balsa.client.Txn;
 

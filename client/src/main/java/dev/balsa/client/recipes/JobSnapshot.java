@@ -4,7 +4,7 @@ import dev.balsa.client.Bytes;
 import dev.balsa.client.KeyValue;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +17,7 @@ final class JobSnapshot {
   /** The candidates, beginning with the leader. */
   final List<KeyValue> queue;
 
-  private final Map<String, KeyValue> byKey = new HashMap<>();
+  private final Map<String, KeyValue> byKey = new LinkedHashMap<>();
 
   JobSnapshot(JobKeys keys, Collection<KeyValue> found) {
     this.keys = keys;

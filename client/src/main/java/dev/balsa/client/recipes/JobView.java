@@ -16,7 +16,7 @@ import dev.balsa.client.WatchEvent;
 import dev.balsa.client.WatchListener;
 import dev.balsa.client.Watcher;
 import dev.balsa.client.env.Recovery;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -128,7 +128,7 @@ final class JobView implements AutoCloseable {
         throw end;
       }
     } else if (!changes.batches.isEmpty()) {
-      Map<Bytes, KeyValue> content = new HashMap<>();
+      Map<Bytes, KeyValue> content = new LinkedHashMap<>();
       snapshot.all().forEach(kv -> content.put(kv.key(), kv));
       snapshot = null; // stays so if there is no memory for the rest
       for (WatchBatch batch; (batch = changes.batches.poll()) != null; ) {

@@ -126,8 +126,8 @@ record ToolSteps(Dice dice, Keys keys, StoreModel model) {
         ctl("tree", group.prefix(), "--at", past),
         ctl("history", group.prefix(), "--prefix", "--limit", dice.of(List.of(5, 1_000))),
         ctl("history", "--pattern", "d/*/00000*"),
-        ctl("job", "list", group.prefix()),
-        ctl("group", "list", group.prefix()),
+        ctl("job list", group.prefix()),
+        ctl("group list", group.prefix()),
         ctl("diff", group.prefix(), "--prefix", "--from", past),
         ctl("undo", group.prefix(), "--prefix", "--to", past, "--dry-run"));
   }

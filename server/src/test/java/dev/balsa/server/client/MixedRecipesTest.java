@@ -1,5 +1,7 @@
 package dev.balsa.server.client;
 
+import dev.balsa.embedded.LastingLoader;
+import java.io.File;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -8,8 +10,6 @@ import dev.balsa.client.recipes.JobStatus;
 import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.PartitionGroup;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -48,35 +48,18 @@ class MixedRecipesTest extends OnEachServer {
   private final List<String> violations = new ArrayList<>();
   private String lastRunner;
 
-  private static final class PreviousClient extends URLClassLoader {
-    PreviousClient(URL... classes) {
-      super(classes, OlderInstance.class.getClassLoader());
-    }
-
-    @Override
-    protected synchronized Class<?> loadClass(String name, boolean resolve)
-        throws ClassNotFoundException {
-      if (!name.startsWith("dev.balsa.client.")
-          && !name.startsWith(OlderInstance.class.getName())) {
-        return super.loadClass(name, resolve);
-      }
-      Class<?> loaded = findLoadedClass(name);
-      return loaded == null ? findClass(name) : loaded;
-    }
-  }
-
   @BeforeEach
-  synchronized void loadPreviousClient() throws IOException {
+  synchronized void loadPreviousClient() {
     String checkout = System.getProperty("balsa.previous", "");
     Path classes = Path.of(checkout, "client/target/classes");
     assumeTrue(
         !checkout.isEmpty()
             && Files.exists(classes.resolve("dev/balsa/client/recipes/ScheduledJob.class")),
         "set -Dbalsa.previous to a build of a release with jobs");
-    previous =
-        new PreviousClient(
-            classes.toUri().toURL(),
-            OlderInstance.class.getProtectionDomain().getCodeSource().getLocation());
+    if (previous == null) {
+      previous =
+          new LastingLoader(classes + File.pathSeparator + System.getProperty("java.class.path"));
+    }
     times.clear();
     violations.clear();
   }

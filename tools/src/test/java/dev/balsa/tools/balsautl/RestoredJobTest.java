@@ -35,8 +35,12 @@ class RestoredJobTest {
     }
     Path restored = directory.resolve("b");
     String[] restore = {
-      "snapshot", "restore", backup.toString(), "--data-dir=" + restored,
-      "--bump-revision=1000000000", "--mark-compacted"
+      "snapshot",
+      "restore",
+      backup.toString(),
+      "--data-dir=" + restored,
+      "--bump-revision=1000000000",
+      "--mark-compacted"
     };
     assertEquals(0, BalsaUtl.commandLine().execute(restore));
     try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().directory(restored).start()) {
