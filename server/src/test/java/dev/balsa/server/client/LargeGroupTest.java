@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * 1,000 partitions on 50 instances, each with a client of its own. It prints the times for the
- * manual, and asserts only what does not depend on the machine.
+ * 1,000 partitions on 50 instances, each with a client of its own. It prints how long each step
+ * takes, and asserts only what does not depend on the machine.
  */
 @Tag("extended")
 @Timeout(300)

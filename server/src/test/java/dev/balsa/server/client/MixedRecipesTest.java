@@ -1,7 +1,5 @@
 package dev.balsa.server.client;
 
-import dev.balsa.embedded.LastingLoader;
-import java.io.File;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.balsa.client.recipes.JobStatus;
 import dev.balsa.client.recipes.Jobs;
 import dev.balsa.client.recipes.PartitionGroup;
+import dev.balsa.embedded.LastingLoader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -24,7 +24,11 @@ const LOOKS = { failing: 'gone', 'no instance': 'gone', 'damaged record': 'gone'
 /** @param {Job} each */
 const isTroubled = each => LOOKS[each.state] === 'gone' || each.late > LATE_MILLIS;
 
-/** As in "0–3, 7". @param {number[]} numbers */
+/**
+ * As in "0–3, 7".
+ *
+ * @param {number[]} numbers
+ */
 const ranges = numbers => [...numbers].sort((a, b) => a - b).map((number, i, all) => {
   const follows = all[i - 1] === number - 1;
   return follows ? (all[i + 1] === number + 1 ? '' : '–' + number) : (i ? ', ' : '') + number;

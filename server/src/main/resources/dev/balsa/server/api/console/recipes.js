@@ -29,6 +29,7 @@ export async function names(infix, prefix, options) {
   /** @type {string|undefined} */
   let from = '';
   while (from !== undefined) {
+    /** @type {{entries: any[], next?: string}} */
     const page = await call('/balsa/tree', { prefix: encode(prefix), contains: encode(infix), from, limit: 1000 }, options);
     found.push(...page.entries.map((/** @type {any} */ entry) => decode(entry.prefix))
       .filter((/** @type {Bytes} */ branch) => branch.endsWith(infix)).map((/** @type {Bytes} */ branch) => branch.slice(0, -infix.length)));
