@@ -190,7 +190,7 @@ class FullHeapTest {
     stop();
     start(SERVER, HEAP, KEEP_HISTORY);
     assertEquals(280 * PUTS_PER_TXN, keyCount());
-    assertThrows(RetryLaterException.class, () -> putLongKeys().await());
+    assertThrows(RetryLaterException.class, () -> repeat(1, n -> putLongKeys()));
     long revision = 0;
     for (int part = 0; part < 256; part++) {
       Delete some = Delete.prefix("k/%02x".formatted(part));
@@ -199,6 +199,26 @@ class FullHeapTest {
     assertEquals(0, keyCount());
     client.kv().compact(revision, true).await();
     eventually(() -> putLongKeys());
+  }
+
+  /** Without a share, as in a release that had none. */
+  @Test
+  void aStoreThatIsUpgradedBeyondItsShareKeepsItsHistoryAndAcceptsWritesAndLocks()
+      throws Exception {
+    start(SERVER, "-Xmx96m", "--balsa-heap-share-bytes=-1");
+    while (metric("balsa_heap_used_bytes") < 34 << 20) {
+      putLongKeys().await();
+      client.kv().delete(Delete.prefix("k/")).await();
+    }
+    server.terminate();
+    stop();
+    start(SERVER, "-Xmx96m");
+    for (int i = 0; i < 20; i++) {
+      putLongKeys().await();
+    }
+    locksAndElectionsWork(true);
+    assertTrue(server.awaitSaid("accepts writes while the heap has room", 60), server.log());
+    assertEquals(PUTS_PER_TXN, client.kv().get(Get.prefix("k/").atRevision(2)).await().count());
   }
 
   private static void saysItIsTooSmall(String log) {

@@ -25,7 +25,7 @@ final class ElasticShare {
   private volatile boolean learner;
 
   /** Stays set, because a store with a retention shrinks and grows again. */
-  private boolean oversized;
+  private volatile boolean oversized;
 
   private volatile boolean growing;
   private long retryNanos;
@@ -47,6 +47,10 @@ final class ElasticShare {
     starting = false;
   }
 
+  boolean isOversized() {
+    return oversized;
+  }
+
   boolean isGrowing() {
     return growing;
   }
@@ -59,7 +63,9 @@ final class ElasticShare {
    * @param wantedBytes the store, the watchers, and a write that was refused
    */
   void update(long storeBytes, long wantedBytes, long nowNanos) {
-    oversized |= (starting || unchecked) && storeBytes > configured.writeLimitBytes();
+    if ((starting || unchecked) && storeBytes > configured.writeLimitBytes()) {
+      oversized = true;
+    }
     if (!oversized && !learner) {
       current = configured;
       growing = false;

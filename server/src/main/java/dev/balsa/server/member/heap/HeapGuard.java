@@ -19,12 +19,12 @@ public final class HeapGuard {
   /**
    * Another voter's share, and what it had taken of it at its last report.
    *
-   * @param enlarged whether that share is larger than its configured one
+   * @param oversized whether it has started with more data than its share admits
    * @param growing whether it makes room for writes by growing on
    */
-  public record Voter(HeapShare share, long usedBytes, boolean enlarged, boolean growing) {
+  public record Voter(HeapShare share, long usedBytes, boolean oversized, boolean growing) {
     boolean fitsItsShare() {
-      return !enlarged && usedBytes <= share.bytes();
+      return !oversized && usedBytes <= share.bytes();
     }
   }
 

@@ -86,6 +86,11 @@ public final class HeapMeter implements Applier.DeletionCheck {
     limits.started();
   }
 
+  /** Whether the member has started with more data than its share admits. */
+  public boolean isOversized() {
+    return limits.isOversized();
+  }
+
   /** Whether {@link #limits} follow the data, because the heap had room when it was last asked. */
   public boolean isGrowing() {
     return limits.isGrowing();

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * hold:
  *
  * <ol>
- *   <li>Members without a vote change nothing.
+ *   <li>Members without a vote change nothing. Nor do the heaps of a minority of voters that has
+ *       started beyond its share, because they do not stop the cluster's writes.
  *   <li>On schedule, only history goes that the retention of every voter has released.
  *   <li>Other history goes only if no voter forbids it, and if that makes room on a voter whose
  *       writes are about to stop; the older half at a time.
@@ -33,11 +34,17 @@ final class CompactionPolicy {
   /**
    * What the leader knows about a member.
    *
+   * @param oversized whether it has started with more data than its share of the heap admits
    * @param released the revision before which its retention needs no history; empty without one
    * @param rooms empty if it is away
    */
   record Participant(
-      String name, boolean votes, Consent consent, OptionalLong released, List<Room> rooms) {}
+      String name,
+      boolean votes,
+      boolean oversized,
+      Consent consent,
+      OptionalLong released,
+      List<Room> rooms) {}
 
   /**
    * What the leader knows about the cluster.
@@ -78,7 +85,11 @@ final class CompactionPolicy {
     if (Math.min(released, state.revision()) > compacted) {
       return new Scheduled(Math.min(released, state.revision()));
     }
-    List<Need> needs = voters.stream().flatMap(voter -> needs(voter, state)).toList();
+    boolean minority = 2 * voters.stream().filter(Participant::oversized).count() < voters.size();
+    List<Need> needs =
+        voters.stream()
+            .flatMap(voter -> needs(voter, state, !(minority && voter.oversized())))
+            .toList();
     Optional<Need> pressing =
         needs.stream()
             .filter(need -> need.room.needsCompaction() && state.revision() > compacted)
@@ -102,8 +113,9 @@ final class CompactionPolicy {
   }
 
   /** A write that no compaction could admit must not hide the need of smaller ones. */
-  private static Stream<Need> needs(Participant voter, HistoryState state) {
+  private static Stream<Need> needs(Participant voter, HistoryState state, boolean heapCounts) {
     return voter.rooms().stream()
+        .filter(room -> heapCounts || room.resource() != Room.Resource.HEAP)
         .filter(room -> room.compactedRevision() == state.compactedRevision())
         .flatMap(room -> Stream.of(room, room.after(state.refusedBytes())))
         .map(room -> new Need(voter.name(), room));

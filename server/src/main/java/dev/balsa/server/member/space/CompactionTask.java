@@ -86,6 +86,7 @@ public final class CompactionTask implements PeriodicTask {
           new Participant(
               member.label(),
               !member.learner(),
+              report.getSpace().getOversized(),
               retentions.consentOf(member.id()),
               retentions.releasedBy(member.id()),
               report.hasSpace() ? rooms(report.getHeap(), report.getSpace()) : List.of()));

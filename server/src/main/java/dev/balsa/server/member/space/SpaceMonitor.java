@@ -67,7 +67,7 @@ public final class SpaceMonitor implements PeriodicTask {
                     new HeapShare(
                         voter.getHeap().getShareBytes(), voter.getHeap().getCeilingBytes()),
                     voter.getHeap().getUsedBytes(),
-                    voter.getSpace().getEnlarged(),
+                    voter.getSpace().getOversized(),
                     voter.getSpace().getGrowing()))
         .toList();
   }
@@ -94,7 +94,7 @@ public final class SpaceMonitor implements PeriodicTask {
     disk.measured().ifPresent(space::setDisk);
     long usedBytes = meter.totalBytes(); // first, because the share grows before the count does
     HeapShare limits = meter.limits();
-    space.setEnlarged(!limits.equals(meter.share())).setGrowing(meter.isGrowing());
+    space.setOversized(meter.isOversized()).setGrowing(meter.isGrowing());
     HealthReport.Heap.Builder heap =
         HealthReport.Heap.newBuilder()
             .setShareBytes(limits.bytes())

@@ -37,6 +37,7 @@ class CompactionPolicyTest {
     NEARLY_FULL_OF_HISTORY(10, 300, 100),
     NEARLY_FULL_OF_KEYS(10, 2, 0),
     FULL_OF_HISTORY(-20, 300, 0),
+    FULL_OF_HISTORY_SINCE_ITS_START(-300, 600, 0),
     FULL_OF_KEYS(-20, 15, 0),
     FULL_OF_WATCHERS(0, 5, 480),
     FULL_BEFORE_THE_LAST_COMPACTION(-20, 300, 0),
@@ -56,7 +57,7 @@ class CompactionPolicyTest {
 
     boolean historyStopsWrites(boolean large) {
       return this == NEARLY_FULL_OF_HISTORY
-          || this == FULL_OF_HISTORY
+          || name().startsWith("FULL_OF_HISTORY")
           || this == QUOTA_HALF_FULL_OF_HISTORY
           || (large && this == ROOM_FOR_SMALL_WRITES);
     }
@@ -80,8 +81,12 @@ class CompactionPolicyTest {
 
   private record Node(
       String name, boolean votes, Consent consent, OptionalLong released, Fill fill) {
+    boolean isOversized() {
+      return fill == Fill.FULL_OF_HISTORY_SINCE_ITS_START;
+    }
+
     Participant at(long compacted) {
-      return new Participant(name, votes, consent, released, fill.rooms(compacted));
+      return new Participant(name, votes, isOversized(), consent, released, fill.rooms(compacted));
     }
   }
 
@@ -133,9 +138,11 @@ class CompactionPolicyTest {
     Verdict verdict = decide(nodes, compacted, large);
     List<Node> voters = nodes.stream().filter(Node::votes).toList();
     boolean consent = voters.stream().allMatch(voter -> voter.consent == Consent.GIVEN);
+    List<Node> fitting = voters.stream().filter(voter -> !voter.isOversized()).toList();
+    List<Node> limiting = 2 * fitting.size() > voters.size() ? fitting : voters;
     boolean helps =
-        compacted < REVISION && voters.stream().anyMatch(v -> v.fill.historyStopsWrites(large));
-    boolean full = voters.stream().anyMatch(voter -> voter.fill.refusesWrites(large));
+        compacted < REVISION && limiting.stream().anyMatch(v -> v.fill.historyStopsWrites(large));
+    boolean full = limiting.stream().anyMatch(voter -> voter.fill.refusesWrites(large));
     List<Long> released =
         voters.stream().flatMap(voter -> voter.released.stream().boxed()).sorted().toList();
     boolean due =
