@@ -203,6 +203,7 @@ class FullHeapTest {
 
   /** Without a share, as in a release that had none. */
   @Test
+  @Needs(Program.ETCDCTL)
   void aStoreThatIsUpgradedBeyondItsShareKeepsItsHistoryAndAcceptsWritesAndLocks()
       throws Exception {
     start(SERVER, "-Xmx96m", "--balsa-heap-share-bytes=-1");

@@ -15,7 +15,7 @@ import dev.balsa.server.state.command.HealthProto.HealthReport;
 import dev.balsa.server.state.command.HealthProto.HealthReport.Retention;
 import dev.balsa.server.state.history.HistoryAge;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -50,7 +50,7 @@ public final class Retentions implements PeriodicTask {
   private final Map<Long, Retention> known = new TreeMap<>();
 
   /** Shared by members with the same retention, which would otherwise compact once each. */
-  private final Map<AutoCompaction, Progress> progress = new HashMap<>();
+  private final Map<AutoCompaction, Progress> progress = new LinkedHashMap<>();
 
   /** Starts now. */
   public Retentions(MemberApi api, NodeConfig config, Clock clock) {
