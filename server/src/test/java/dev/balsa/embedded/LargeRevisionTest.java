@@ -1,16 +1,24 @@
 package dev.balsa.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.BalsaClient;
 import dev.balsa.client.Delete;
+import dev.balsa.client.InvalidRequestException;
 import dev.balsa.client.Watch;
 import dev.balsa.client.WatchBatch;
+import dev.balsa.client.Watcher;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +58,52 @@ class LargeRevisionTest {
         assertEquals(revision + 1, batches.take().revision());
       }
       assertEquals(revision + 1, puts.take().revision());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(600)
+  void aRevisionThatIsTooLargeForTheHostEndsOnlyItsWatch(@TempDir Path directory) throws Exception {
+    Process host =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SmallHost.class.getName(),
+                directory.toString())
+            .redirectErrorStream(true)
+            .start();
+    try {
+      String output = new String(host.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertEquals(0, host.waitFor(), output);
+    } finally {
+      host.destroyForcibly();
+    }
+  }
+
+  /** Watches the deletion of more values than its heap holds. */
+  static final class SmallHost {
+    private SmallHost() {}
+
+    public static void main(String[] args) throws InterruptedException {
+      try (EmbeddedBalsa balsa = EmbeddedBalsa.builder().directory(Path.of(args[0])).start()) {
+        BalsaClient client = balsa.client();
+        for (int i = 0; i < 1_500; i++) {
+          client.kv().put("d/" + i, VALUE).await();
+        }
+        Watcher large = client.watches().listen(Watch.prefix("d/").withPrevious(), batch -> {});
+        large.started().await();
+        BlockingQueue<WatchBatch> keys = listen(client, Watch.prefix("d/"));
+        client.kv().delete(Delete.prefix("d/")).await();
+        String reason =
+            assertThrows(InvalidRequestException.class, large.ended()::await).getMessage();
+        assertTrue(reason.contains("watch without previous values"), reason);
+        assertEquals(1_500, keys.take().events().size());
+      }
     }
   }
 
