@@ -10,6 +10,8 @@ import dev.balsa.api.LeaseGrpc;
 import dev.balsa.api.LeaseTimeToLiveRequest;
 import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutRequest;
+import dev.balsa.jepsen.requests.Connection.Protocol;
+import dev.balsa.jepsen.requests.Connection.User;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -53,11 +55,12 @@ record BurstSteps(Dice dice, Keys keys, StoreModel model, Setup setup) {
 
   /** A client sends the same request many times, and gives up without reading the responses. */
   private Step unread(Call put, Request request) {
+    Protocol protocol = dice.of(List.of(Protocol.values()));
     return new Step(
         List.of(request, put),
         session -> {
           session.check(put);
-          Route shared = session.rootRoute();
+          Route shared = session.route(protocol, User.ROOT);
           List<Runnable> cancellations = new ArrayList<>();
           try (Connection own = session.members.another(shared.member())) {
             for (int i = 0; i < 2 * count(); i++) {

@@ -205,6 +205,36 @@ record KvSteps(Dice dice, Keys keys, StoreModel model) {
     }
   }
 
+  /** A response that gRPC cannot carry is refused; a write beside its reads takes effect. */
+  Step oversize() {
+    long copies = Integer.MAX_VALUE / Math.max(1, model.valueBytes()) + 1;
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addAllSuccess(
+        Collections.nCopies((int) Math.min(copies, RequestRules.MAX_OPS), op(Span.ALL.range())));
+    Call put = Call.of(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(Span.ZERO));
+    boolean writes = dice.oneIn(2);
+    Call call =
+        Call.of(
+            KVGrpc.getTxnMethod(), writes ? txn.addSuccess(op(put.request().toBuilder())) : txn);
+    if (copies >= RequestRules.MAX_OPS) {
+      return Step.checking(put);
+    }
+    return new Step(
+        List.of(call),
+        session -> {
+          Route route = session.route();
+          Answer answer = route.send(call);
+          boolean applied =
+              session.hasTakenEffect(Route.plain(route.member()), writes ? put : call);
+          Violation.require(
+              answer.isTemporary()
+                  || (applied == writes && answer.toString().contains("larger than max")),
+              "applied: %s, answer: %s",
+              applied,
+              answer);
+        });
+  }
+
   /** Several clients read whole groups at once. */
   Step crowd() {
     List<Call> reads =

@@ -115,7 +115,8 @@ final class Round {
     if (failure.isPresent()) {
       throw failure.get();
     }
-    trace.accept("%6d ms  %s".formatted((System.nanoTime() - start) / 1_000_000, current));
+    long millis = (System.nanoTime() - start) / 1_000_000;
+    trace.accept("%6d ms  %s  %s".formatted(millis, current, session.lastRoute()));
   }
 
   private static <T> T await(Future<T> task, Members members, long start)

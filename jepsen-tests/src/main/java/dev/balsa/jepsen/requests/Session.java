@@ -66,12 +66,14 @@ final class Session {
 
   /** A random route, as a user who may use all keys, to a member that is up to date. */
   Route route() throws InterruptedException {
+    return route(
+        dice.oneIn(4) ? dice.of(List.of(Protocol.HTTP_1_1, Protocol.HTTP_2)) : Protocol.GRPC,
+        dice.oneIn(2) ? User.ROOT : User.APP);
+  }
+
+  Route route(Protocol protocol, User user) throws InterruptedException {
     Route route =
-        new Route(
-            members.connection(dice.of(members.running())),
-            dice.oneIn(4) ? dice.of(List.of(Protocol.HTTP_1_1, Protocol.HTTP_2)) : Protocol.GRPC,
-            dice.oneIn(2) ? User.ROOT : User.APP,
-            dice.below(2));
+        new Route(members.connection(dice.of(members.running())), protocol, user, dice.below(2));
     lastRoute = route.toString();
     requireCurrent(route.member());
     return route;

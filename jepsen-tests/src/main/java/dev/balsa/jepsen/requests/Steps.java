@@ -53,6 +53,7 @@ final class Steps {
         new Kind("write", 4, kv::restock),
         new Kind("txn", 400, () -> Step.checking(kv.txn())),
         new Kind("heavy", 16, () -> Step.checking(kv.heavy())),
+        new Kind("oversize", 1, kv::oversize),
         new Kind("stall", 5, kv::stall),
         new Kind("burst", 4, new BurstSteps(dice, keys, model, setup)::any),
         new Kind("compact", 25, this::compact),
