@@ -12,6 +12,7 @@ import dev.balsa.api.MaintenanceGrpc;
 import dev.balsa.api.PutRequest;
 import dev.balsa.jepsen.requests.Connection.Protocol;
 import dev.balsa.jepsen.requests.Connection.User;
+import io.grpc.ManagedChannel;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ record BurstSteps(Dice dice, Keys keys, StoreModel model, Setup setup) {
   /** A client sends the same request many times, and gives up without reading the responses. */
   private Step unread(Call put, Request request) {
     Protocol protocol = dice.of(List.of(Protocol.values()));
+    boolean ownChannels = dice.oneIn(2);
     return new Step(
         List.of(request, put),
         session -> {
@@ -64,7 +66,13 @@ record BurstSteps(Dice dice, Keys keys, StoreModel model, Setup setup) {
           List<Runnable> cancellations = new ArrayList<>();
           try (Connection own = session.members.another(shared.member())) {
             for (int i = 0; i < 2 * count(); i++) {
-              cancellations.add(start(shared.at(own), request));
+              if (ownChannels && protocol == Protocol.GRPC && request instanceof Call call) {
+                ManagedChannel channel = own.newChannel();
+                cancellations.add(channel::shutdownNow);
+                cancellations.add(new GrpcExchange(channel, call, own.token(User.ROOT))::close);
+              } else {
+                cancellations.add(start(shared.at(own), request));
+              }
             }
             Thread.sleep(UNREAD_MILLIS);
             session.check(shared, put);

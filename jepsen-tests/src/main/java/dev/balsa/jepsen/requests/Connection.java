@@ -118,7 +118,8 @@ final class Connection implements AutoCloseable {
     return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofInputStream());
   }
 
-  private String token(User user) throws InterruptedException {
+  /** Logs in if necessary; empty if the user needs no token. */
+  String token(User user) throws InterruptedException {
     if (!hasUsers || user == User.NONE) {
       return "";
     } else if (!tokens.containsKey(user)) {

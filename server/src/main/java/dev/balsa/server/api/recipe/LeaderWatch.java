@@ -13,6 +13,7 @@ import dev.balsa.watch.WatchSink;
 import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -44,6 +45,9 @@ public final class LeaderWatch implements AutoCloseable {
   private final byte[] prefix;
   private final BooleanSupplier transportReady;
   private final Listener listener;
+
+  /** Whether the leader has to be read again, because the transport had no room for it. */
+  private final AtomicBoolean readPending = new AtomicBoolean();
 
   /** Guarded by this: cancels the current wait. */
   private Runnable stopWaiting = () -> {};
@@ -77,11 +81,20 @@ public final class LeaderWatch implements AutoCloseable {
         found -> {
           if (found.kvs().isEmpty()) {
             awaitCandidate(found);
+          } else if (!transportReady.getAsBoolean()) {
+            readWhenDrained(); // the value is dropped: there may be thousands of observers
           } else {
             listener.leader(found.kvs().get(0), found.revision());
             follow(found.kvs().get(0).key(), found.revision() + 1);
           }
         });
+  }
+
+  private void readWhenDrained() {
+    readPending.set(true);
+    if (transportReady.getAsBoolean()) {
+      drained();
+    }
   }
 
   private void awaitCandidate(OpResult.RangeResult found) {
@@ -133,6 +146,10 @@ public final class LeaderWatch implements AutoCloseable {
 
   /** Called when the transport can take messages again. */
   public void drained() {
+    if (readPending.getAndSet(false)) {
+      readLeader();
+      return;
+    }
     WatchSession current;
     synchronized (this) {
       current = session;
