@@ -163,6 +163,7 @@ public final class Member implements AutoCloseable {
             state.store(),
             state.leases()::heapBytes,
             state.watchers()::heapBytes,
+            () -> state.authority().snapshot().heapBytes(),
             environment.clock());
     heapGuard = new HeapGuard(heap, state.store()::view);
     machine =

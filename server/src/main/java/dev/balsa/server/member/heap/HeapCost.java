@@ -51,6 +51,11 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
 
   private static final int LEASE_BYTES = 200;
 
+  private static final int ACCOUNT_BYTES = 200;
+
+  /** An operator can still add a user or a permission of this size to a full cluster. */
+  private static final int USUAL_ACCOUNT_BYTES = 1 << 10;
+
   /** Sessions of locks are short, and short leases free the reserve by themselves. */
   private static final long SHORT_LEASE_SECONDS = 600;
 
@@ -85,6 +90,16 @@ record HeapCost(long addedBytes, Priority priority, long deletionBytes, long rev
                   RequestParser.parse(LeaseRevokeRequest.parser(), body).getID());
           yield new HeapCost(0, Priority.LOCK, Math.min(bytes, maxDeletionBytes), 0);
         }
+        case AUTH_USER_ADD,
+            AUTH_USER_CHANGE_PASSWORD,
+            AUTH_USER_GRANT_ROLE,
+            AUTH_ROLE_ADD,
+            AUTH_ROLE_GRANT_PERMISSION ->
+            new HeapCost(
+                ACCOUNT_BYTES + 2L * body.length,
+                body.length <= USUAL_ACCOUNT_BYTES ? Priority.COMPACTOR : Priority.ORDINARY,
+                0,
+                0);
         default -> NONE;
       };
     } catch (InvalidProtocolBufferException e) {

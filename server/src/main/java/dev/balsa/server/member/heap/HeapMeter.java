@@ -34,6 +34,7 @@ public final class HeapMeter implements Applier.DeletionCheck {
   private final Store store;
   private final LongSupplier expiryTables;
   private final LongSupplier watchers;
+  private final LongSupplier accounts;
 
   /** The size of the store when this minute began, and when the one before it did. */
   private long minuteBytes;
@@ -57,9 +58,16 @@ public final class HeapMeter implements Applier.DeletionCheck {
   /**
    * @param expiryTables the bytes that the member keeps for leases outside the store
    * @param watchers the bytes of all watchers and their streams
+   * @param accounts the bytes of users and roles, which count as keys
    */
   public HeapMeter(
-      HeapShare share, Store store, LongSupplier expiryTables, LongSupplier watchers, Clock clock) {
+      HeapShare share,
+      Store store,
+      LongSupplier expiryTables,
+      LongSupplier watchers,
+      LongSupplier accounts,
+      Clock clock) {
+    this.accounts = accounts;
     this.share = share;
     this.store = store;
     this.expiryTables = expiryTables;
@@ -110,9 +118,10 @@ public final class HeapMeter implements Applier.DeletionCheck {
       residueBytes = 0;
     }
     watcherBytes = watchers.getAsLong();
-    long counted = usage.indexBytes() + leases - residueBytes;
+    long keys = usage.indexBytes() + accounts.getAsLong();
+    long counted = keys + leases - residueBytes;
     limits.update(counted, counted + watcherBytes + refusedBytes(), clock.nanoTime());
-    keyBytes = usage.indexBytes();
+    keyBytes = keys;
     leaseBytes = leases;
     historyBytes = Math.max(0, history - residueBytes);
     compactedRevision = removed ? compacted : compactedRevision; // last: it dates the others

@@ -1,6 +1,7 @@
 package dev.balsa.server.state.auth;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.balsa.api.Permission;
 import dev.balsa.api.Role;
 import dev.balsa.api.User;
@@ -31,6 +32,10 @@ public final class AuthSnapshot {
           Arrays.compareUnsigned(
               a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 
+  /** The objects of a user, a role, a granted role or a permission. */
+  private static final long RECORD_BYTES = 200;
+
+  private final long heapBytes;
   private final boolean enabled;
   private final long revision;
   private final Map<String, User> users;
@@ -48,6 +53,21 @@ public final class AuthSnapshot {
     this.revision = revision;
     this.users = new TreeMap<>(users);
     this.roles = new TreeMap<>(roles);
+    this.heapBytes =
+        users.values().stream().mapToLong(user -> heapBytes(user, user.getRolesCount())).sum()
+            + roles.values().stream()
+                .mapToLong(role -> heapBytes(role, role.getKeyPermissionCount()))
+                .sum();
+  }
+
+  /** A name is kept twice: in its record, and as its key. */
+  private static long heapBytes(MessageLite record, int parts) {
+    return RECORD_BYTES * (1 + parts) + 2L * record.getSerializedSize();
+  }
+
+  /** An estimate of the heap that the users and roles take. */
+  public long heapBytes() {
+    return heapBytes;
   }
 
   /** Whether authentication is enabled. */
