@@ -21,12 +21,17 @@ import dev.balsa.api.AuthUserRevokeRoleRequest;
 import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.api.Permission;
+import dev.balsa.api.PutRequest;
+import dev.balsa.api.TxnRequest;
 import dev.balsa.jepsen.requests.Connection.User;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Requests to the Auth service, and requests without a token. */
 record AuthSteps(Dice dice, Keys keys, boolean hasUsers) {
+  private static final int LONG_NAME_BYTES = 1_000_000;
+
   /** A bcrypt hash in base64, as etcd's API takes it. */
   private static final String HASH =
       Json.base64(ByteString.copyFromUtf8("$2a$04$" + "a".repeat(53)));
@@ -85,6 +90,47 @@ record AuthSteps(Dice dice, Keys keys, boolean hasUsers) {
       case 1, 2 -> hasUsers ? withoutToken() : account();
       default -> account();
     };
+  }
+
+  /** Roles with long names are refused before they fill the heap. */
+  Step longNames(long heapBytes) {
+    List<String> names =
+        IntStream.range(0, (int) (heapBytes / LONG_NAME_BYTES)).mapToObj(i -> "long" + i).toList();
+    String padding = "-".repeat(LONG_NAME_BYTES);
+    return new Step(
+        List.of(),
+        session -> {
+          Route route = Route.plain(session.route().member());
+          int added = 0;
+          for (boolean fits = true; fits && added < names.size(); added++) {
+            Answer answer = route.ask(addRole(names.get(added) + padding));
+            answer.requireOkOr(EtcdError.HEAP_SHARE_EXCEEDED, EtcdError.ROLE_ALREADY_EXIST);
+            fits = !answer.is(EtcdError.HEAP_SHARE_EXCEEDED);
+          }
+          for (String name : names.subList(0, added)) {
+            AuthRoleDeleteRequest.Builder delete =
+                AuthRoleDeleteRequest.newBuilder().setRole(name + padding);
+            route
+                .ask(Call.of(AuthGrpc.getRoleDeleteMethod(), delete))
+                .requireOkOr(EtcdError.ROLE_NOT_FOUND);
+          }
+          // Each member learns from reports that the others have room again.
+          Call probe =
+              Call.of(
+                  KVGrpc.getTxnMethod(),
+                  TxnRequest.newBuilder()
+                      .addFailure(
+                          KvSteps.op(
+                              PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(padding)))));
+          for (int member : session.members.running()) {
+            while (route
+                .at(session.members.connection(member))
+                .ask(probe)
+                .is(EtcdError.HEAP_SHARE_EXCEEDED)) {
+              Session.pause();
+            }
+          }
+        });
   }
 
   private Step withoutToken() {

@@ -55,7 +55,7 @@ record ConsoleSteps(Dice dice, Keys keys, StoreModel model) {
       try (InputStream in = response.body()) {
         body = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       }
-      if (response.statusCode() == 401) {
+      if (response.statusCode() == 401 || response.statusCode() == 429) {
         route.member().forgetTokens();
         throw new Unanswered(body);
       }

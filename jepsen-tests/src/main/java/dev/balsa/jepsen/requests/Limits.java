@@ -2,6 +2,7 @@ package dev.balsa.jepsen.requests;
 
 import com.google.protobuf.Message;
 import dev.balsa.api.DeleteRangeRequest;
+import dev.balsa.api.PutRequest;
 import dev.balsa.server.platform.errors.EtcdError;
 import java.time.Duration;
 import java.util.List;
@@ -19,16 +20,18 @@ final class Limits {
 
   /** Whether the answer is such a refusal, and the request is large enough for it. */
   static boolean explain(Call call, Answer answer, StoreModel model) {
-    return answer.is(EtcdError.DELETION_TOO_LARGE)
+    return (answer.is(EtcdError.DELETION_TOO_LARGE) || answer.is(EtcdError.KEPT_VALUES_TOO_LARGE))
         && deletionBytes(call.request(), model) > MIN_DELETION_BYTES;
   }
 
-  /** The heap that the deletes of a request take, according to the manual. */
+  /** The heap that the deletes of a request take, according to the manual, and its kept values. */
   private static long deletionBytes(Message request, StoreModel model) {
     if (request instanceof DeleteRangeRequest delete) {
       return model.read(new Span(delete.getKey(), delete.getRangeEnd())).stream()
           .mapToLong(kv -> 256 + 5L * kv.getKey().size())
           .sum();
+    } else if (request instanceof PutRequest put && put.getIgnoreValue()) {
+      return model.get(put.getKey()).map(kv -> Values.sizeOf(kv.getValue())).orElse(0);
     }
     return request.getAllFields().values().stream()
         .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))

@@ -44,6 +44,7 @@ final class Steps {
     LeaseSteps leases = new LeaseSteps(dice, keys, model);
     WatchSteps watches = new WatchSteps(dice, keys, model, kv);
     RecipeSteps recipes = new RecipeSteps(dice, keys, model);
+    AuthSteps auth = new AuthSteps(dice, keys, setup.has(Feature.USERS));
     FaultSteps faults = new FaultSteps(dice, kv);
     return List.of(
         new Kind("range", 400, () -> Step.checking(kv.range())),
@@ -64,7 +65,8 @@ final class Steps {
         new Kind("streams", 2, watches::idleStreams),
         new Kind("recipe", 40, recipes::any),
         new Kind("locks", 1, () -> faults.away(recipes.manyLocks())),
-        new Kind("auth", 25, new AuthSteps(dice, keys, setup.has(Feature.USERS))::any),
+        new Kind("auth", 25, auth::any),
+        new Kind("long-names", 1, () -> auth.longNames(setup.heapBytes())),
         new Kind("admin", 40, admin::any),
         new Kind("scan", 5, admin::wholeStore),
         new Kind("console", 100, new ConsoleSteps(dice, keys, model)::any),

@@ -4,7 +4,9 @@ import io.grpc.Attributes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -18,8 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * put costs nothing here; they are bounded by the number of streams on a connection.
  *
  * <p>There are two limits: one for all connections together, and half of it for each connection, so
- * that no single client uses up what others need. A response to a connection without unread
- * responses is always accepted, however large, so that large responses get through one by one.
+ * that no single client uses up what others need. A connection without unread responses may exceed
+ * both with one response, so that large ones get through one by one. All such responses share a
+ * reserve of half the first limit, because there may be thousands of connections.
  *
  * <p>Reads whose responses have no room wait, and so do all requests that arrive while the
  * connection is at its limit. A write that is under way cannot wait or be repeated, so its response
@@ -33,6 +36,9 @@ public final class UnreadResponseLimit {
 
   /** Smaller responses are not counted. */
   static final int COUNTED_BYTES = 4 << 10;
+
+  /** A connection without unread responses gets one of this size even if the reserve is used up. */
+  public static final int GUARANTEED_BYTES = 64 << 10;
 
   /** The estimated memory of a waiting call without its request. */
   private static final int CALL_BYTES = 2 << 10;
@@ -50,6 +56,11 @@ public final class UnreadResponseLimit {
 
     /** The memory of all waiting calls, which has the same limits. */
     private final AtomicLong waitingBytes = new AtomicLong();
+
+    private final AtomicLong reserveBytes = new AtomicLong();
+
+    /** The connections that wait for the reserve, in the order of their arrival. */
+    private final Queue<UnreadResponseLimit> starved = new ConcurrentLinkedQueue<>();
 
     /**
      * @param maxBytes how much all clients together may leave unread
@@ -117,6 +128,8 @@ public final class UnreadResponseLimit {
   private final Set<Waiter> requests = new LinkedHashSet<>();
   private final Set<Waiter> reads = new LinkedHashSet<>();
   private long waitingBytes;
+  private long fromReserve;
+  private boolean isStarved;
 
   public UnreadResponseLimit(Total total) {
     this.total = total;
@@ -147,21 +160,37 @@ public final class UnreadResponseLimit {
   }
 
   /** Counts the response of a read; false if it has no room, or earlier reads wait for room. */
-  synchronized boolean add(long responseBytes) {
+  public synchronized boolean add(long responseBytes) {
     return reads.isEmpty() && reserve(responseBytes);
   }
 
   private boolean reserve(long responseBytes) {
-    boolean fits = total.tryAdd(total.bytes, bytes.get(), responseBytes);
+    boolean fits =
+        !lacksReserve(responseBytes) && total.tryAdd(total.bytes, bytes.get(), responseBytes);
     if (fits) {
       bytes.addAndGet(responseBytes);
     }
     return fits;
   }
 
+  /** Takes the connection's only response from the reserve if necessary; true if that fails. */
+  private boolean lacksReserve(long responseBytes) {
+    if (bytes.get() > 0 || responseBytes <= Math.max(GUARANTEED_BYTES, roomOfAll())) {
+      return false;
+    }
+    long others = total.reserveBytes.getAndAdd(responseBytes);
+    if (others > 0 && others + responseBytes > total.maxBytes / 2) {
+      total.reserveBytes.addAndGet(-responseBytes);
+      return true;
+    }
+    fromReserve = responseBytes;
+    return false;
+  }
+
   /** Counts the response of a request that cannot be repeated; false if it has to be dropped. */
   synchronized boolean addExecuted(long responseBytes) {
-    if (bytes.get() > total.maxBytes / SMALL_SHARE && total.bytes() / 2 > total.maxBytes) {
+    if (lacksReserve(responseBytes)
+        || (bytes.get() > total.maxBytes / SMALL_SHARE && total.bytes() / 2 > total.maxBytes)) {
       return false;
     }
     bytes.addAndGet(responseBytes);
@@ -186,6 +215,7 @@ public final class UnreadResponseLimit {
   void cancel(Waiter call) {
     if (dequeue(call)) {
       resumeWaiters(); // smaller responses behind it may fit
+      resumeStarved();
     }
   }
 
@@ -199,8 +229,8 @@ public final class UnreadResponseLimit {
   }
 
   /**
-   * A call waits only while its own connection has unread responses, so the end of one of those
-   * always follows, and other connections need not wake it.
+   * A call waits for the end of a response of its own connection. If that has none, the call waits
+   * for the reserve, and other connections wake it.
    */
   private void resumeWaiters() {
     for (Waiter call : takeResumable()) {
@@ -209,6 +239,8 @@ public final class UnreadResponseLimit {
   }
 
   private synchronized List<Waiter> takeResumable() {
+    // Before the attempt, so that no release after it is missed.
+    setStarved(bytes.get() == 0 && !reads.isEmpty());
     if (waitingBytes == 0) {
       return List.of();
     }
@@ -220,16 +252,42 @@ public final class UnreadResponseLimit {
       resumable.add(read);
     }
     resumable.forEach(this::dequeue);
+    setStarved(bytes.get() == 0 && !reads.isEmpty());
     return resumable;
   }
 
+  private void setStarved(boolean starved) {
+    if (starved && !isStarved) {
+      total.starved.add(this);
+    } else if (!starved && isStarved) {
+      total.starved.remove(this);
+    }
+    isStarved = starved;
+  }
+
+  /** Resumes the calls of connections that wait for the reserve, as far as it has room. */
+  @SuppressWarnings("ReferenceEquality")
+  private void resumeStarved() {
+    UnreadResponseLimit tried = null;
+    for (var next = total.starved.peek();
+        next != null && next != tried;
+        next = total.starved.peek()) {
+      next.resumeWaiters();
+      tried = next;
+    }
+  }
+
   /** The response was sent or dropped. */
-  void remove(long responseBytes) {
+  public void remove(long responseBytes) {
     progressed();
     synchronized (this) {
-      bytes.addAndGet(-responseBytes);
+      if (bytes.addAndGet(-responseBytes) == 0 && fromReserve > 0) {
+        total.reserveBytes.addAndGet(-fromReserve);
+        fromReserve = 0;
+      }
       total.bytes.addAndGet(-responseBytes);
     }
+    resumeStarved();
     resumeWaiters();
     Waiting next = waiting.get();
     if (next != null && isEndOf(next)) {

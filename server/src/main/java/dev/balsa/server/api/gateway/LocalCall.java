@@ -1,5 +1,6 @@
 package dev.balsa.server.api.gateway;
 
+import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.wire.PieceSink;
 import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -15,8 +16,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -221,12 +224,36 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   @Override
   public void sendMessage(A message) {
-    inFlight.incrementAndGet();
-    inOrder(() -> send(message));
+    Runnable sent = hold(message instanceof WireMessage wire ? wire.size() : 0);
+    if (sent != null) {
+      inFlight.incrementAndGet();
+      inOrder(() -> send(message, sent));
+    }
+  }
+
+  /**
+   * Counts a large message of a stream as unread; a unary call counts its own.
+   *
+   * @return to be run when it has left; null if it has no room, and the call ends
+   */
+  private Runnable hold(long bytes) {
+    UnreadResponseLimit unread = connection.get(UnreadResponseLimit.ATTRIBUTE);
+    if (unread == null || !route.answersMany() || bytes <= Gateway.LARGE_BYTES) {
+      return () -> {};
+    } else if (unread.add(bytes)) {
+      return () -> unread.remove(bytes);
+    }
+    inOrder(() -> stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status()));
+    return null;
   }
 
   @Override
   public void sendPiece(WireMessage piece, long offset, long size, Runnable sent) {
+    Runnable release = hold(piece.size());
+    if (release == null) {
+      inOrder(sent);
+      return;
+    }
     if (offset == 0) {
       transcoder =
           new JsonTranscoder(route.response().getDescriptorForType(), size, route.answersMany());
@@ -239,7 +266,13 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     inOrder(
         () -> {
           printing = true;
-          write(unwritten, completes, sent);
+          write(
+              unwritten,
+              completes,
+              () -> {
+                release.run();
+                sent.run();
+              });
         });
   }
 
@@ -292,31 +325,44 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
             });
   }
 
-  private void send(A message) {
+  private void send(A message, Runnable sent) {
     InputStream in = method.getMethodDescriptor().getResponseMarshaller().stream(message);
     if (ended || sizeOf(in) <= Gateway.LARGE_BYTES) {
       send(ended ? "" : print(in));
+      sent.run();
       return;
     }
     printing = true;
-    Runnable task = () -> printInBackground(in);
+    Runnable task = () -> printInBackground(in, sent);
     if (!background.test(task)) {
       printing = false;
+      sent.run();
       stop(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
     }
   }
 
-  private void printInBackground(InputStream in) {
+  /** The call goes on when the JSON is written, so the message counts as unread until then. */
+  private void printInBackground(InputStream in, Runnable sent) {
     Runnable next;
     try {
-      String json = print(in);
-      next = () -> send(json);
+      byte[] json = print(in).getBytes(StandardCharsets.UTF_8);
+      ArrayDeque<byte[]> parts = new ArrayDeque<>();
+      for (int at = 0; at < json.length; at += Gateway.LARGE_BYTES) {
+        parts.add(Arrays.copyOfRange(json, at, Math.min(json.length, at + Gateway.LARGE_BYTES)));
+      }
+      next =
+          () -> {
+            unsentPieces.incrementAndGet();
+            inFlight.decrementAndGet();
+            write(parts, true, sent);
+          };
     } catch (RuntimeException e) { // the client waits for the end
       LOG.error("failed to encode response as JSON", e);
-      next = () -> stop(Status.INTERNAL.withDescription("failed to encode response as JSON: " + e));
+      Status failed = Status.INTERNAL.withDescription("failed to encode response as JSON: " + e);
+      sent.run();
+      next = () -> printed(() -> stop(failed));
     }
-    Runnable step = next;
-    reply.executor().execute(() -> printed(step));
+    reply.executor().execute(next);
   }
 
   private void printed(Runnable step) {

@@ -63,8 +63,10 @@ record ConnectionSecurity(SSLSession session, String caller) {
   }
 
   /** The attributes of requests that are not gRPC, which the certificate does not authenticate. */
-  Attributes httpAttributes(Channel channel) {
-    Attributes.Builder attributes = Attributes.newBuilder();
+  Attributes httpAttributes(Http1Settings http, Channel channel) {
+    Attributes.Builder attributes =
+        Attributes.newBuilder()
+            .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(http.unread()));
     if (channel.remoteAddress() != null) {
       attributes.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress());
     }

@@ -88,7 +88,9 @@ final class GrpcServerFactory {
             : new FastMethodRegistry(
                 api.services(), api.metadataRead(), api.settings().maxReceiveBytes());
     this.http =
-        pages == null ? null : Http1Settings.of(HttpPolicy.of(settings.config()), api, pages);
+        pages == null
+            ? null
+            : Http1Settings.of(HttpPolicy.of(settings.config()), api, pages, unread);
   }
 
   /**

@@ -1,22 +1,32 @@
 package dev.balsa.server.api.transport;
 
+import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.gateway.Gateway;
+import dev.balsa.server.api.gateway.JsonMessages;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.pages.HttpRequestIn;
 import dev.balsa.server.api.pages.PageResponse;
 import dev.balsa.server.api.services.ApiServices;
+import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
 
 /**
  * The handlers and limits for HTTP requests that are not gRPC.
  *
  * @param gateway null if it is disabled
  * @param maxBodyBytes the largest body of a request
+ * @param unread the unread responses of all clients; each HTTP request counts as a connection
  */
-record Http1Settings(HttpPages pages, Gateway gateway, HttpPolicy policy, int maxBodyBytes) {
+record Http1Settings(
+    HttpPages pages,
+    Gateway gateway,
+    HttpPolicy policy,
+    int maxBodyBytes,
+    UnreadResponseLimit.Total unread) {
 
   /**
    * Converts the size limit of a request to JSON: base64 adds a third, and a transaction of many
@@ -25,6 +35,8 @@ record Http1Settings(HttpPages pages, Gateway gateway, HttpPolicy policy, int ma
   private static final int BODY_FACTOR = 4;
 
   private static final int MISDIRECTED = 421;
+
+  private static final String CONSOLE_CALLS = "/balsa/";
 
   /** What the decoder puts in the place of bytes that are not UTF-8. */
   private static final char REPLACEMENT = '\ufffd';
@@ -35,12 +47,14 @@ record Http1Settings(HttpPages pages, Gateway gateway, HttpPolicy policy, int ma
           + " expected";
 
   /** The pages, and the gateway if it is enabled. */
-  static Http1Settings of(HttpPolicy policy, ApiServices api, HttpPages pages) {
+  static Http1Settings of(
+      HttpPolicy policy, ApiServices api, HttpPages pages, UnreadResponseLimit.Total unread) {
     return new Http1Settings(
         pages,
         policy.gateway() ? new Gateway(api) : null,
         policy,
-        bodyLimit(api.settings().maxReceiveBytes()));
+        bodyLimit(api.settings().maxReceiveBytes()),
+        unread);
   }
 
   private static int bodyLimit(int maxReceiveBytes) {
@@ -52,6 +66,32 @@ record Http1Settings(HttpPages pages, Gateway gateway, HttpPolicy policy, int ma
     String text = body.toString(StandardCharsets.UTF_8);
     boolean suspicious = text.indexOf(REPLACEMENT) >= 0;
     return suspicious && !ByteBufUtil.isText(body, StandardCharsets.UTF_8) ? null : text;
+  }
+
+  /**
+   * Serves a page, or a call of the console, whose large response is refused if it has no room.
+   *
+   * @param write called once, on any thread; runs its task when the response has left
+   */
+  void servePage(HttpRequestIn request, BiConsumer<PageResponse, Runnable> write) {
+    UnreadResponseLimit limit = new UnreadResponseLimit(unread);
+    pages.serve(
+        request,
+        answer -> {
+          int bytes = answer.content().length;
+          if (bytes <= UnreadResponseLimit.GUARANTEED_BYTES
+              || !request.query().path().startsWith(CONSOLE_CALLS)) {
+            write.accept(answer, () -> {});
+          } else if (limit.add(bytes)) {
+            write.accept(answer, () -> limit.remove(bytes));
+          } else {
+            String json = JsonMessages.error(EtcdError.REQUEST_TOO_MANY_REQUESTS.status());
+            write.accept(
+                new PageResponse(
+                    429, PageResponse.JSON, json.getBytes(StandardCharsets.UTF_8), null),
+                () -> {});
+          }
+        });
   }
 
   boolean ownsPath(String path) {

@@ -105,7 +105,7 @@ final class Http2Exchange implements GatewayReply {
             false,
             security.isSecure(),
             http.policy().allowedOrigin(headers.get(HttpHeaderNames.ORIGIN)),
-            security.httpAttributes(ctx.channel()));
+            security.httpAttributes(http, ctx.channel()));
     PageResponse atOnce = http.answerAtOnce(request, security);
     if (atOnce != null) {
       request = atOnce.isError() ? request.ungranted() : request;
@@ -116,11 +116,15 @@ final class Http2Exchange implements GatewayReply {
           entry -> lowered.put(entry.getKey().toLowerCase(Locale.ROOT), entry.getValue()));
       call = http.gateway().open(query.method(), query.path(), lowered, request.body(), this);
     } else {
-      http.pages().serve(request, answer -> ctx.executor().execute(() -> write(answer)));
+      http.servePage(request, (answer, sent) -> ctx.executor().execute(() -> write(answer, sent)));
     }
   }
 
   private void write(PageResponse answer) {
+    write(answer, () -> {});
+  }
+
+  private void write(PageResponse answer, Runnable sent) {
     request = answer.headers().isEmpty() ? request : request.ungranted();
     Http2Headers head = head(answer.status(), answer.contentType());
     answer.headers().forEach((name, value) -> head.set(name.toLowerCase(Locale.ROOT), value));
@@ -130,9 +134,10 @@ final class Http2Exchange implements GatewayReply {
     }
     if (query.method().equals("HEAD")) {
       writeHeadAlone(head);
+      sent.run();
     } else {
       writeHead(head);
-      data(answer.content(), true);
+      data(answer.content(), true, sent);
     }
   }
 

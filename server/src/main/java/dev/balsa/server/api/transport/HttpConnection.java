@@ -8,6 +8,7 @@ import dev.balsa.server.platform.logging.Log;
 import io.grpc.Attributes;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
@@ -65,7 +66,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     } else if (mayUpgrade(query, message)) {
       new WebSocketUpgrade(http, timeouts, security).accept(ctx, message, query.path());
     } else {
-      waiting.add(requestOf(query, message, security.httpAttributes(ctx.channel())));
+      waiting.add(requestOf(query, message, security.httpAttributes(http, ctx.channel())));
       answerNext(ctx);
     }
   }
@@ -142,15 +143,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       exchange.start(http.gateway());
     } else {
       ctx.channel().config().setAutoRead(false);
-      http.pages().serve(next, answer -> ctx.executor().execute(() -> finish(ctx, answer, next)));
+      http.servePage(
+          next,
+          (answer, sent) ->
+              ctx.executor()
+                  .execute(() -> finish(ctx, answer, next).addListener(written -> sent.run())));
     }
   }
 
-  private void finish(ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
-    send(ctx, answer, request);
+  private ChannelFuture finish(
+      ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
+    ChannelFuture written = send(ctx, answer, request);
     if (request.keepAlive() && ctx.channel().isActive()) {
       ended(ctx);
     }
+    return written;
   }
 
   private void ended(ChannelHandlerContext ctx, HttpRequestIn request) {
@@ -185,7 +192,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     return response;
   }
 
-  private void send(ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
+  private ChannelFuture send(
+      ChannelHandlerContext ctx, PageResponse answer, HttpRequestIn request) {
     FullHttpResponse response = responseOf(answer);
     if (answer.headers().isEmpty()) {
       request.grantOrigin(response.headers());
@@ -194,11 +202,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       if (request.http10()) {
         response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
       }
-      ctx.writeAndFlush(response);
+      return ctx.writeAndFlush(response);
     } else {
       response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
       timeouts.mayClose();
-      ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+      return ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.balsa.server.api.transport;
 
 import dev.balsa.raft.node.CloseSteps;
+import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.pages.HttpPages;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.platform.env.ChannelTypes;
@@ -53,7 +54,12 @@ public final class HttpPort implements AutoCloseable {
     return open(
         listeners,
         tls,
-        new Http1Settings(pages, null, HttpPolicy.DEFAULT, MAX_PROBE_BODY_BYTES),
+        new Http1Settings(
+            pages,
+            null,
+            HttpPolicy.DEFAULT,
+            MAX_PROBE_BODY_BYTES,
+            UnreadResponseLimit.Total.forThisJvm()),
         new Connections(null));
   }
 
@@ -69,7 +75,8 @@ public final class HttpPort implements AutoCloseable {
     return open(
         listeners,
         template.tls(),
-        Http1Settings.of(HttpPolicy.of(template.config()), api, pages),
+        Http1Settings.of(
+            HttpPolicy.of(template.config()), api, pages, UnreadResponseLimit.Total.forThisJvm()),
         new Connections(api.authorizer()));
   }
 

@@ -74,7 +74,7 @@ final class WebSocketUpgrade {
     }
     handshaker.handshake(from.channel(), request);
     WebSocketConversation conversation =
-        new WebSocketConversation(from, security.httpAttributes(from.channel()), admission);
+        new WebSocketConversation(from, security.httpAttributes(http, from.channel()), admission);
     from.pipeline().addLast(new WebSocketFrameAggregator(http.maxBodyBytes()), conversation);
     from.pipeline().remove(timeouts);
     conversation.start(http.gateway(), path, headers);
