@@ -32,7 +32,7 @@ final class ErrorBoundaries implements Rule {
           // cannot.
           "Recovery ClientRuntime Endpoint CallAttempt DirectCall Reply QueueEntry",
           // The threads of recipes, and callers of an application's code.
-          "RecipeThread JobRunner LeaderWork KeyRangeCache MemberStates",
+          "RecipeReporter Wakeup LeaderWork KeyRangeCache MemberStates",
           "LeaderElection BeanRebinder StoreConfigAutoConfiguration ReadyPublisher");
 
   /** The classes that may catch an error only to clean up, and then throw it. */
