@@ -22,6 +22,7 @@ final class Steps {
   private final KvSteps kv;
   private final AdminSteps admin;
   private final List<Kind> kinds;
+  private int drawn;
 
   /**
    * @param names the kinds to draw from; all if it is empty
@@ -85,8 +86,12 @@ final class Steps {
     return kinds.stream().map(Kind::name).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Draws a kind of step, and then the step. */
+  /** Draws a step, with the name of its kind. The first ones are one of each kind. */
   Map.Entry<String, Step> next() {
+    if (drawn < kinds.size()) {
+      Kind kind = kinds.get(drawn++);
+      return Map.entry(kind.name(), kind.draw().get());
+    }
     int left = dice.below(kinds.stream().mapToInt(Kind::weight).sum());
     for (Kind kind : kinds) {
       left -= kind.weight();

@@ -2,9 +2,11 @@ package dev.balsa.jepsen.requests;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import dev.balsa.jepsen.requests.Setup.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +16,14 @@ class RequestsTest {
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
   @TempDir Path directory;
+
+  @Test
+  void noRequestStopsAMemberWhoseStoreIsLargerThanItsHeap() {
+    String kinds =
+        "range,write,txn,heavy,stall,compact,lease,watch,large-watch,recipe,auth,admin,console";
+    Setup setup = new Setup(CHECKOUT, 1, 64, 1.1, Set.of(Feature.USERS));
+    run(setup, 1, List.of(kinds.split(",")), 100);
+  }
 
   @Test
   @Tag("extended")
