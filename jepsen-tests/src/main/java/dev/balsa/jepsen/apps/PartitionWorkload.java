@@ -209,8 +209,11 @@ final class PartitionWorkload implements Workload {
       }
     }
 
-    /** Without contact, this waits for the request's timeout. */
-    private void savePosition(Partition partition) {
+    /** Without contact, this waits for the timeouts of the store and of another system. */
+    private void savePosition(Partition partition) throws InterruptedException {
+      if (!partition.isHeld()) {
+        actor.sleep(actor.random.between(0, 3_000) * MILLI);
+      }
       Put put = Put.of(NAME + "/position/" + partition.number(), "");
       actor.client.kv().commit(Txn.when(partition.held()).then(put)).await();
     }
@@ -276,6 +279,7 @@ final class PartitionWorkload implements Workload {
   @Override
   public void checkWhenQuiet(Actor actor) throws InterruptedException {
     awaitSettled(actor);
+    checkIdle(actor);
     int before = starts;
     Instance added = new Instance(actor);
     added.join(count);
@@ -287,13 +291,16 @@ final class PartitionWorkload implements Workload {
     leaving.group.close();
     open.remove(leaving);
     awaitMoves(actor, before, () -> share);
+    checkIdle(actor);
+    checkBrokenInstance(actor);
+  }
 
-    before = writes;
+  private void checkIdle(Actor actor) throws InterruptedException {
+    int before = writes;
     actor.sleep(3 * SECOND);
     if (writes != before) {
       run.violated("idle-writes", "a settled group has changed " + (writes - before) + " keys");
     }
-    checkBrokenInstance(actor);
   }
 
   /** An instance that cannot start any partition must leave them to the others. */

@@ -52,14 +52,14 @@ enum ClientBug {
   LEASE_LEAKED("ownerless-lease", WorkloadKind.REGISTRATION, ClientBug::leakedLease),
   CACHE_HEARS_NOTHING("cache-differs", WorkloadKind.CACHE, ClientBug::lostEvents),
   ENDPOINT_WITHOUT_LEASE("registration", WorkloadKind.REGISTRATION, ClientBug::leaseNotSent),
-  TWO_JOB_LEADERS("job-repeat", WorkloadKind.JOB, ClientBug::unseenHolders),
+  YOUNGEST_CANDIDATE_LEADS("token-order", WorkloadKind.JOB, RecipeBugs::candidatesReversed),
   ATTEMPTS_FORGOTTEN("job-repeat", WorkloadKind.JOB, RecipeBugs::attemptsForgotten),
   RECORD_AHEAD("job-missed", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(12)),
   RECORD_BEHIND("job-order", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(-12)),
-  JOB_NEVER_DUE("job-stalled", WorkloadKind.JOB, () -> RecipeBugs.recordShifted(3_600)),
+  JOB_NEVER_DUE("job-stalled", WorkloadKind.JOB, RecipeBugs::pauseImagined),
   OWNER_OUTSTAYS_LEASE("two-holders", WorkloadKind.PARTITIONS, ClientBug::longRenewals),
   GROUP_HEARS_NOTHING("partition-balance", WorkloadKind.PARTITIONS, ClientBug::lostEvents),
-  AGES_REVERSED("partition-moves", WorkloadKind.PARTITIONS, RecipeBugs::agesReversed),
+  PHANTOM_INSTANCE("partition-moves", WorkloadKind.PARTITIONS, RecipeBugs::phantomInstance),
   NUMBER_UNCHECKED("partition-count", WorkloadKind.PARTITIONS, RecipeBugs::numberUnchecked),
   RESTLESS_GROUP("idle-writes", WorkloadKind.PARTITIONS, RecipeBugs::leasesDroppedWhenQuiet);
 

@@ -1,6 +1,7 @@
 package dev.balsa.jepsen.apps;
 
 import com.google.protobuf.ByteString;
+import dev.balsa.api.Event;
 import dev.balsa.api.KeyValue;
 import dev.balsa.api.LeaseKeepAliveResponse;
 import dev.balsa.api.RangeResponse;
@@ -67,9 +68,39 @@ final class RecipeBugs {
                 .replaceAll(time -> Instant.parse(time.group()).plusSeconds(seconds).toString()));
   }
 
-  /** The youngest instances get the larger shares. */
-  static Plant agesReversed() {
-    return keys("/instances/", kv -> kv.setCreateRevision(1_000_000 - kv.getCreateRevision()));
+  /** The job's state looks like the key of a pause. */
+  static Plant pauseImagined() {
+    return keys("job/#job/state", kv -> kv.setKey(ByteString.copyFromUtf8("job/#job/paused")));
+  }
+
+  /** The youngest candidate leads, while the one before it is still at work. */
+  static Plant candidatesReversed() {
+    return keys("/leader/", kv -> kv.setCreateRevision(1_000_000 - kv.getCreateRevision()));
+  }
+
+  /** With each join, the instances see one more, until the next change. */
+  static Plant phantomInstance() {
+    return new Tampering() {
+      @Override
+      Object response(AppRun run, Object real) {
+        if (!run.isQuiet()
+            || !(real instanceof WatchResponse watch)
+            || watch.getEventsCount() == 0) {
+          return real;
+        }
+        Event last = watch.getEvents(watch.getEventsCount() - 1);
+        boolean joins =
+            last.getKv().getLease() != 0
+                && last.getKv().getKey().toStringUtf8().contains("/instances/");
+        KeyValue.Builder phantom =
+            last.getKv().toBuilder()
+                .setKey(ByteString.copyFromUtf8("partitions/#group/instances/f"))
+                .setLease(0xf)
+                .setCreateRevision(1);
+        Event.EventType type = joins ? Event.EventType.PUT : Event.EventType.DELETE;
+        return watch.toBuilder().addEvents(Event.newBuilder().setType(type).setKv(phantom)).build();
+      }
+    };
   }
 
   static Plant numberUnchecked() {
