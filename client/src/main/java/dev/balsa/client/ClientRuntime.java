@@ -1,11 +1,5 @@
 package dev.balsa.client;
 
-import dev.balsa.api.DeleteRangeRequest;
-import dev.balsa.api.LeaseGrantRequest;
-import dev.balsa.api.PutRequest;
-import dev.balsa.api.RangeRequest;
-import dev.balsa.api.StalenessBound;
-import dev.balsa.api.TxnRequest;
 import dev.balsa.client.env.ClientEnvironment;
 import dev.balsa.client.env.Recovery;
 import io.grpc.Context;
@@ -272,33 +266,6 @@ final class ClientRuntime {
     return outage != null && outage.permanent() && outage.fallback().isEmpty()
         ? new UnavailableException(outage.reason(), outage.cause().orElse(null))
         : null;
-  }
-
-  /**
-   * Returns the exception for a request that is not worth sending, or null: if the server in this
-   * JVM is down for good, or has been without the quorum that the request needs for longer than the
-   * request would wait. Callers' threads would otherwise pile up for as long as the outage lasts.
-   */
-  UnavailableException refusal(Object request, RetrySafety safety, long timeoutNanos) {
-    UnavailableException outage = permanentOutage();
-    if (outage != null || local == null) {
-      return outage;
-    }
-    return local
-        .missingQuorum(Duration.ofNanos(timeoutNanos))
-        .filter(reason -> needsQuorum(request, safety))
-        .map(reason -> new UnavailableException(reason, null))
-        .orElse(null);
-  }
-
-  /** False if in doubt: a transaction that only reads may be serializable. */
-  private static boolean needsQuorum(Object request, RetrySafety safety) {
-    return request instanceof RangeRequest range
-        ? !range.getSerializable() && StalenessBound.nanosOf(range) <= 0
-        : request instanceof PutRequest
-            || request instanceof DeleteRangeRequest
-            || request instanceof LeaseGrantRequest
-            || (request instanceof TxnRequest && safety != RetrySafety.READ);
   }
 
   boolean isClosed() {

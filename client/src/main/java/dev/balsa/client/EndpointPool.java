@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -200,7 +199,7 @@ final class EndpointPool {
 
   /** Describes the cluster if it seems to have no quorum; otherwise empty. */
   Optional<String> missingQuorum() {
-    Optional<String> known = settings.local().flatMap(local -> local.missingQuorum(Duration.ZERO));
+    Optional<String> known = settings.local().flatMap(LocalChannelFactory::missingQuorum);
     List<Endpoint> connected = ready();
     if (known.isPresent()
         || connected.isEmpty()
@@ -212,6 +211,7 @@ final class EndpointPool {
             .map(
                 each ->
                     each.name() + (connected.contains(each) ? " has no leader" : " is unreachable"))
+            .sorted()
             .collect(Collectors.joining(", ", "no quorum: ", "")));
   }
 

@@ -1,6 +1,5 @@
 package dev.balsa.client;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,11 +28,8 @@ public interface LocalChannelFactory extends ChannelFactory {
   /** Returns the current outage; empty while the server is running. Does not block. */
   Optional<Outage> outage();
 
-  /**
-   * Says which members are missing if the running server has had no quorum for this long; otherwise
-   * empty. Does not block.
-   */
-  default Optional<String> missingQuorum(Duration forAtLeast) {
+  /** Says which members are missing if the running server has no quorum. Does not block. */
+  default Optional<String> missingQuorum() {
     return Optional.empty();
   }
 

@@ -222,7 +222,7 @@ final class RetryingCall<Q, A, R> implements RequestQueue.QueuedRequest {
       return;
     }
     long leftNanos = endNanos - calls.nanoTime();
-    UnavailableException outage = calls.refusal(request, safety, timeoutNanos);
+    UnavailableException outage = calls.permanentOutage();
     if (calls.isClosed()) {
       fail(new ClientClosedException("the client is closed", failure));
     } else if (outage != null) {

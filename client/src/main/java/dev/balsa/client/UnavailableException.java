@@ -1,9 +1,6 @@
 package dev.balsa.client;
 
-/**
- * Thrown when a request had no effect because no server could be reached before the timeout, or
- * because an embedded member has had no quorum for longer than that.
- */
+/** Thrown when a request had no effect because no server could be reached before the timeout. */
 public final class UnavailableException extends BalsaException {
 
   private static final long serialVersionUID = 1L;

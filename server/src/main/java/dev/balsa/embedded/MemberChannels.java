@@ -2,7 +2,6 @@ package dev.balsa.embedded;
 
 import dev.balsa.client.LocalChannelFactory;
 import io.grpc.ManagedChannelBuilder;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,8 +37,8 @@ record MemberChannels(EmbeddedSettings settings, List<EmbeddedMember> members, M
   }
 
   @Override
-  public Optional<String> missingQuorum(Duration forAtLeast) {
-    return members.get(0).quorum().lossFor(forAtLeast);
+  public Optional<String> missingQuorum() {
+    return members.get(0).quorum().loss();
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.balsa.server.state.command.ClusterStatusProto.ClusterStatus;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -44,11 +45,10 @@ final class QuorumMonitor {
     Optional<ClusterStatus> status = member.localStatus();
     Optional<String> loss = status.flatMap(QuorumMonitor::describeLoss);
     if (loss.isPresent()) {
-      lostAtNanos =
-          lostAtNanos == null
-              ? Long.valueOf(SystemEnvironment.SYSTEM_CLOCK.nanoTime())
-              : lostAtNanos;
-      if (!reported && isLostFor(GRACE)) {
+      long now = SystemEnvironment.SYSTEM_CLOCK.nanoTime();
+      long since = Objects.requireNonNullElse(lostAtNanos, now);
+      lostAtNanos = since;
+      if (!reported && now - since >= GRACE.toNanos()) {
         reported = true;
         Log.write(
             settings.log(), Level.ERROR, loss.get() + "; writes, locks and consistent reads fail");
@@ -62,16 +62,11 @@ final class QuorumMonitor {
     }
   }
 
-  private boolean isLostFor(Duration time) {
-    Long since = lostAtNanos;
-    return since != null && SystemEnvironment.SYSTEM_CLOCK.nanoTime() - since >= time.toNanos();
-  }
-
-  /** Describes the loss of the quorum if it has lasted this long; cheap while there is none. */
-  Optional<String> lossFor(Duration atLeast) {
-    return isLostFor(atLeast) && (atLeast.isZero() || isLostFor(GRACE))
-        ? member.localStatus().flatMap(QuorumMonitor::describeLoss)
-        : Optional.empty();
+  /** Describes the loss of the quorum; cheap while there is none. */
+  Optional<String> loss() {
+    return lostAtNanos == null
+        ? Optional.empty()
+        : member.localStatus().flatMap(QuorumMonitor::describeLoss);
   }
 
   /** A member that reaches only the leader has a quorum through it. */

@@ -9,7 +9,6 @@ import dev.balsa.client.BalsaClient;
 import dev.balsa.client.BalsaException;
 import dev.balsa.client.Get;
 import dev.balsa.client.Put;
-import dev.balsa.client.UnavailableException;
 import dev.balsa.programs.Ports;
 import dev.balsa.server.BalsaServer;
 import java.io.IOException;
@@ -18,8 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,13 +90,15 @@ class LostQuorumTest {
     other.stop();
     await(() -> !linesWith(lossOf(1), log).isEmpty());
     try (BalsaClient client = survivor.clientBuilder().requestTimeout(TIMEOUT).build()) {
-      // A write that had been sent would have an unknown outcome.
+      // However long the outage has lasted, a request waits for its end.
       assertEquals(
-          lossOf(1),
-          assertThrows(UnavailableException.class, client.kv().put("stock", "9")::await)
-              .getMessage());
+          Optional.empty(),
+          client.locks().tryAcquire("job", Duration.ofSeconds(10), TIMEOUT.dividedBy(2)).await());
+      String written =
+          assertThrows(BalsaException.class, client.kv().put("stock", "9")::await).getMessage();
+      assertTrue(written.endsWith(lossOf(1)) && !written.contains(".balsa"), written);
       String waited =
-          assertThrows(BalsaException.class, client.kv().compact(1)::await).getMessage();
+          assertThrows(BalsaException.class, client.kv().get("stock")::await).getMessage();
       assertTrue(waited.endsWith(lossOf(1)) && !waited.contains(".balsa"), waited);
     }
     assertEquals(1, survivor.client().kv().get(Get.key("stock").serializable()).await().count());
@@ -140,10 +144,11 @@ class LostQuorumTest {
             .build()) {
       String message =
           assertThrows(BalsaException.class, client.kv().put("a", "1")::await).getMessage();
-      assertTrue(
-          message.endsWith(
-              "no quorum: %s has no leader, %s is unreachable".formatted(urls.get(0), urls.get(1))),
-          message);
+      String servers =
+          Stream.of(urls.get(0) + " has no leader", urls.get(1) + " is unreachable")
+              .sorted()
+              .collect(Collectors.joining(", "));
+      assertTrue(message.endsWith("no quorum: " + servers), message);
     }
   }
 }
