@@ -155,13 +155,20 @@ public class InvalidConfigurationTest {
     }
   }
 
-  private void correctWhileTheStartWaits(LocalInstances instances, String key, String value)
-      throws Exception {
-    CompletableFuture<Object> start = new CompletableFuture<>();
-    Thread main = new Thread(() -> start.complete(run(instances)));
+  /** Returns when the start has ended, or waits for a correction. */
+  private Thread startInBackground(
+      LocalInstances instances, CompletableFuture<Object> start, String... more) throws Exception {
+    Thread main = new Thread(() -> start.complete(run(instances, more)));
     main.setUncaughtExceptionHandler((thread, failure) -> start.completeExceptionally(failure));
     main.start();
     await("runUntil", () -> start.isDone() ? "runUntil" : List.of(main.getStackTrace()).toString());
+    return main;
+  }
+
+  private void correctWhileTheStartWaits(LocalInstances instances, String key, String value)
+      throws Exception {
+    CompletableFuture<Object> start = new CompletableFuture<>();
+    Thread main = startInBackground(instances, start);
     assertFalse(start.isDone(), start::toString);
     try (BalsaClient operator = BalsaClient.connect(socket())) {
       operator.kv().put("unrelated", "write").await();
@@ -195,6 +202,36 @@ public class InvalidConfigurationTest {
       assertEquals(
           valid, peer.client().kv().get("config/" + key).await().orElseThrow().valueText());
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void aStoreThatWasNeverWrittenDoesNotHoldUpAFailedStart() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 1)) {
+      assertFailsWithoutWaiting(instances, "--motto=${missing}");
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void anEmptyStoredValueIsNotBlamedForAnArgument() throws Exception {
+    try (LocalInstances instances = new LocalInstances(directory, 1)) {
+      try (var app = run(instances)) {
+        put(app, "motto", "");
+      }
+      assertFailsWithoutWaiting(instances, "--retries=many");
+    }
+  }
+
+  private void assertFailsWithoutWaiting(LocalInstances instances, String mistake)
+      throws Exception {
+    CompletableFuture<Object> start = new CompletableFuture<>();
+    Thread main = startInBackground(instances, start, mistake);
+    boolean waits = !start.isDone();
+    main.interrupt();
+    main.join();
+    assertFalse(waits, "the start waits for a correction");
+    assertThrows(CompletionException.class, start::join);
   }
 
   @Test

@@ -38,7 +38,7 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
     List<Throwable> causes =
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
     Throwable reason = causes.stream().filter(this::mayBeStored).findFirst().orElse(null);
-    if (reason == null || sources.isEmpty()) {
+    if (reason == null || sources.stream().allMatch(CorrectionWait::wasNeverWritten)) {
       return;
     }
     CompletableFuture<Void> changed = new CompletableFuture<>();
@@ -56,6 +56,13 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
     } finally {
       clients.forEach(BalsaClient::close);
     }
+  }
+
+  /**
+   * Such a store, as in a test or at a first deployment, is not the cause and has nothing to lose.
+   */
+  private static boolean wasNeverWritten(StorePropertySource source) {
+    return source.firstRevision() == 1;
   }
 
   private String message(Throwable reason) {
@@ -109,9 +116,12 @@ record CorrectionWait(MemberHolder member, List<StorePropertySource> sources) {
             .flatMap(
                 source ->
                     Arrays.stream(source.getPropertyNames())
-                        .filter(
-                            name ->
-                                text.toString().contains(String.valueOf(source.getProperty(name)))))
+                        .filter(name -> isPartOf(source.getProperty(name), text.toString())))
             .toList();
+  }
+
+  private static boolean isPartOf(Object stored, String text) {
+    String part = String.valueOf(stored);
+    return part.isEmpty() ? text.isEmpty() : text.contains(part);
   }
 }

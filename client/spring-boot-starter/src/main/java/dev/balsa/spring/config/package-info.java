@@ -21,6 +21,7 @@
  * setter.
  *
  * <p>If the start fails on a stored value or a missing property, an embedded member runs on until a
- * key of the import changes, or {@code balsa.embedded.start-timeout} has passed.
+ * key of the import changes, or {@code balsa.embedded.start-timeout} has passed; not if the store
+ * has never been written.
  */
 package dev.balsa.spring.config;
