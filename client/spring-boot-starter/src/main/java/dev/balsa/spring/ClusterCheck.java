@@ -58,12 +58,22 @@ record ClusterCheck(Map<String, Object> details, Exception failure) {
                 all.put(detail, names);
               }
             });
+    return new ClusterCheck(all, failure != null ? failure : defaultsIn(imports));
+  }
+
+  /** Returns why the instance runs on defaults; null if it does not. */
+  private static Exception defaultsIn(ImportStatus imports) {
     List<String> unread = imports.unread();
-    return new ClusterCheck(
-        all,
-        failure != null || unread.isEmpty()
-            ? failure
-            : new IllegalStateException("the configuration has not been read yet: " + unread));
+    if (!unread.isEmpty()) {
+      return new IllegalStateException("the configuration has not been read yet: " + unread);
+    }
+    List<String> kept = imports.keptDefaults();
+    return kept.isEmpty()
+        ? null
+        : new IllegalStateException(
+            "the application needs a restart: it started before its configuration could be read,"
+                + " and keeps the defaults of "
+                + kept);
   }
 
   private static ClusterCheck of(BalsaClient client) {

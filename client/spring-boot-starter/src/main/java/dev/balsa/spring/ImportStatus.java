@@ -12,6 +12,9 @@ public interface ImportStatus {
   /** Completes when all imports have been read, and the beans have their values. */
   CompletableFuture<?> read();
 
+  /** Returns the properties whose defaults beans keep, because an import was read too late. */
+  List<String> keptDefaults();
+
   /** Returns the properties and keys whose values would fail the next start. */
   List<String> rejected();
 

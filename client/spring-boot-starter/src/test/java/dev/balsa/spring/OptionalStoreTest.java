@@ -27,9 +27,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -39,11 +41,20 @@ import org.springframework.context.event.EventListener;
 @BalsaTest
 class OptionalStoreTest {
 
+  @ConfigurationProperties("pool")
+  record Pool(int size, int spare) {}
+
   @Configuration
-  @EnableConfigurationProperties
+  @EnableConfigurationProperties(Pool.class)
   @ImportAutoConfiguration(StoreConfigAutoConfiguration.class)
   static class App {
     private final BlockingQueue<Set<String>> changes = new LinkedBlockingQueue<>();
+
+    @Value("${retries:3}")
+    int retries;
+
+    @Value("${delay:1}")
+    int delay;
 
     @EventListener
     void hear(ConfigurationChanged event) {
@@ -96,6 +107,30 @@ class OptionalStoreTest {
       imports.read().get(60, TimeUnit.SECONDS);
       assertEquals(Set.of("limit"), app.getBean(App.class).changes.poll());
       assertNull(cluster.with(imports).failure());
+    }
+  }
+
+  @Test
+  void anInstanceStaysDownWhileItsBeansKeepDefaultsThatTheStoreReplaces(EmbeddedBalsa balsa)
+      throws Exception {
+    Map.of("pool/size", "8", "retries", "5", "delay", "1")
+        .forEach((key, value) -> balsa.client().kv().put("config/" + key, value).await());
+    Refusals refusals = new Refusals();
+    try (var app =
+        run(() -> balsa.clientBuilder().interceptors(refusals), "optional:balsa:config/")) {
+      ImportStatus imports = app.getBean(ImportStatus.class);
+      ClusterCheck cluster = ClusterCheck.of(balsa.client(), Map.of());
+      refusals.active = false;
+      imports.read().get(60, TimeUnit.SECONDS);
+      assertEquals(
+          "the application needs a restart: it started before its configuration could be read, and keeps the defaults of [${retries:3}, pool.size]",
+          String.valueOf(cluster.with(imports).failure()).replaceFirst(".*?: ", ""));
+
+      // A later change reaches all instances together, so it must not take them down.
+      balsa.client().kv().put("config/delay", "2").await();
+      balsa.client().kv().delete("config/pool/size").await();
+      balsa.client().kv().delete("config/retries").await();
+      LocalInstances.await("null", () -> String.valueOf(cluster.with(imports).failure()));
     }
   }
 

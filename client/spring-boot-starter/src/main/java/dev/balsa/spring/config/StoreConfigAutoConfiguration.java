@@ -32,7 +32,8 @@ public class StoreConfigAutoConfiguration {
       ConfigurableApplicationContext context,
       ConfigurationPropertiesBindingPostProcessor binder,
       LenientBinding lenient) {
-    return new Follower(context, new BeanRebinder(context, binder, lenient));
+    BeanRebinder beans = new BeanRebinder(context, binder, lenient);
+    return new Follower(context, beans, new KeptDefaults(context, beans));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -49,7 +50,7 @@ public class StoreConfigAutoConfiguration {
   }
 
   /** Rebinds beans after changes, and publishes the event. */
-  record Follower(ConfigurableApplicationContext context, BeanRebinder beans)
+  record Follower(ConfigurableApplicationContext context, BeanRebinder beans, KeptDefaults defaults)
       implements ImportStatus, SmartInitializingSingleton, DisposableBean {
 
     private static final System.Logger LOG = System.getLogger(Follower.class.getName());
@@ -57,7 +58,14 @@ public class StoreConfigAutoConfiguration {
     @Override
     public void afterSingletonsInstantiated() {
       OpenSources.in(context.getEnvironment()).ifPresent(open -> open.started(this::changed));
+      List<StorePropertySource> late = sources().filter(Follower::isLate).toList();
+      attempt("failed to find the uses of @Value", () -> defaults.beforeFollowing(late));
       sources().forEach(store -> store.follow(this::changed));
+      defaults.afterFollowing(late);
+    }
+
+    private static boolean isLate(StorePropertySource store) {
+      return store.firstRevision() == 0;
     }
 
     private Stream<StorePropertySource> sources() {
@@ -69,15 +77,19 @@ public class StoreConfigAutoConfiguration {
     @Override
     public List<String> unread() {
       return sources()
-          .filter(store -> !store.read().isDone())
+          .filter(store -> !store.read().isDone() || (isLate(store) && !defaults.known().isDone()))
           .map(PropertySource::getName)
           .toList();
     }
 
     @Override
     public CompletableFuture<?> read() {
-      return CompletableFuture.allOf(
-          sources().map(StorePropertySource::read).toArray(CompletableFuture<?>[]::new));
+      return defaults.known();
+    }
+
+    @Override
+    public List<String> keptDefaults() {
+      return defaults.names();
     }
 
     @Override

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -25,19 +28,37 @@ record ValueCheck(ConfigurableListableBeanFactory factory) {
   /** Returns the reason for each failure, by the text of the annotation. */
   Map<String, String> failures() {
     Map<String, String> failures = new TreeMap<>();
+    forEachValue(
+        (text, resolution) -> {
+          try {
+            resolution.run();
+          } catch (BeansException | IllegalArgumentException e) {
+            failures.put(text, NestedExceptionUtils.getMostSpecificCause(e).toString());
+          }
+        });
+    return failures;
+  }
+
+  /** Returns the texts of the annotations. */
+  Set<String> texts() {
+    Set<String> texts = new TreeSet<>();
+    forEachValue((text, resolution) -> texts.add(text));
+    return texts;
+  }
+
+  private void forEachValue(BiConsumer<String, Runnable> action) {
     for (String bean : factory.getBeanDefinitionNames()) {
       for (DependencyDescriptor point : injectionPoints(bean)) {
         Value value = point.getAnnotation(Value.class);
         if (value != null && !value.value().contains("#{")) { // expressions may have side effects
-          try {
-            Object unused = factory.resolveDependency(point, bean);
-          } catch (BeansException | IllegalArgumentException e) {
-            failures.put(value.value(), NestedExceptionUtils.getMostSpecificCause(e).toString());
-          }
+          action.accept(
+              value.value(),
+              () -> {
+                Object unused = factory.resolveDependency(point, bean);
+              });
         }
       }
     }
-    return failures;
   }
 
   private List<DependencyDescriptor> injectionPoints(String bean) {

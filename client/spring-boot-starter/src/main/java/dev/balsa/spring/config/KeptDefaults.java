@@ -1,0 +1,79 @@
+package dev.balsa.spring.config;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * The defaults that beans keep although an optional import has been read after their creation.
+ * Later changes never count, because they reach all instances together. Thread-safe.
+ */
+final class KeptDefaults {
+
+  private final ConfigurableApplicationContext context;
+  private final BeanRebinder beans;
+
+  /** What each {@code @Value} resolved to at the start, by its text. */
+  private volatile Map<String, String> injected = Map.of();
+
+  private final CompletableFuture<Set<String>> atFirstRead = new CompletableFuture<>();
+
+  KeptDefaults(ConfigurableApplicationContext context, BeanRebinder beans) {
+    this.context = context;
+    this.beans = beans;
+  }
+
+  /** Call it when the beans exist, before they follow the imports that the start could not read. */
+  void beforeFollowing(List<StorePropertySource> late) {
+    if (!late.isEmpty()) {
+      Map<String, String> values = new HashMap<>();
+      new ValueCheck(context.getBeanFactory())
+          .texts()
+          .forEach(text -> values.put(text, resolve(text)));
+      injected = Map.copyOf(values);
+    }
+  }
+
+  /** Call it when the beans follow those imports. */
+  void afterFollowing(List<StorePropertySource> late) {
+    var unused =
+        CompletableFuture.allOf(
+                late.stream().map(StorePropertySource::read).toArray(CompletableFuture<?>[]::new))
+            .thenRun(
+                () ->
+                    atFirstRead.complete(
+                        late.isEmpty() ? Set.of() : outdated().collect(Collectors.toSet())));
+  }
+
+  /** Completes when all imports have been read, and {@link #names} is known. */
+  CompletableFuture<?> known() {
+    return atFirstRead;
+  }
+
+  /** The properties that the beans did not take at the first read, and still have not. */
+  List<String> names() {
+    Set<String> kept = atFirstRead.getNow(Set.of());
+    return kept.isEmpty()
+        ? List.of()
+        : outdated().filter(kept::contains).distinct().sorted().toList();
+  }
+
+  private Stream<String> outdated() {
+    return Stream.concat(
+        Stream.concat(beans.pendingRestart(), beans.rejected()),
+        injected.keySet().stream().filter(text -> !resolve(text).equals(injected.get(text))));
+  }
+
+  private String resolve(String text) {
+    try {
+      return context.getEnvironment().resolvePlaceholders(text);
+    } catch (IllegalArgumentException circular) { // ValueCheck reports it
+      return text;
+    }
+  }
+}
