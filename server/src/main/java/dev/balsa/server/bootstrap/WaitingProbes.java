@@ -5,9 +5,11 @@ import dev.balsa.server.api.transport.HttpPort;
 import dev.balsa.server.api.transport.Listener;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.JoinSettings;
+import dev.balsa.server.platform.env.ChannelTypes;
 import dev.balsa.server.platform.metrics.Metrics;
 import dev.balsa.server.platform.tls.TlsServer;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -44,8 +46,18 @@ final class WaitingProbes implements AutoCloseable {
   void answer(Supplier<String> reason) throws IOException {
     waitingFor = reason;
     if (port == null && !listeners.isEmpty()) {
-      port = HttpPort.forMonitoring(listeners, tls, pages);
+      try {
+        port = HttpPort.forMonitoring(listeners, tls, pages);
+      } catch (IOException e) {
+        throw ListenAddresses.cannotListen(suspect(), e);
+      }
     }
+  }
+
+  /** TCP addresses have been tried before, socket files have not. */
+  private SocketAddress suspect() {
+    List<SocketAddress> addresses = listeners.stream().map(Listener::address).toList();
+    return addresses.stream().filter(ChannelTypes::isFile).findFirst().orElse(addresses.get(0));
   }
 
   /** Returns what the member waits for; empty if it does not wait. Any thread. */
