@@ -334,13 +334,15 @@ final class PartitionWorkload implements Workload {
     return live().stream().mapToInt(each -> each.running.size()).sum();
   }
 
-  /** A small group may look balanced before its last move has begun. */
+  /** A small group may look balanced before its last move has begun, or during a slow stop. */
   private void awaitSettled(Actor actor) throws InterruptedException {
     int before;
     do {
       before = writes;
       actor.sleep(SECOND);
-    } while (writes != before || unmet().isPresent());
+    } while (writes != before
+        || unmet().isPresent()
+        || live().stream().anyMatch(each -> !each.stopping.isEmpty()));
   }
 
   private void awaitMoves(Actor actor, int startsBefore, IntSupplier share)
