@@ -32,6 +32,20 @@ class RequestsTest {
     run(new Setup(CHECKOUT, 3, 96, 2.5, Setup.featuresOf(seed)), seed, List.of(), 1_000);
   }
 
+  @Test
+  @Tag("extended")
+  void archivingTheLogFitsTheSmallestHeap() {
+    Setup setup = new Setup(CHECKOUT, 1, 64, 1.25, Set.of(Feature.EMBEDDED, Feature.BACKUPS));
+    run(setup, 1, List.of("write"), 0);
+  }
+
+  @Test
+  @Tag("extended")
+  void unreadResponsesAndLongNamesStopNoMember() {
+    Setup setup = new Setup(CHECKOUT, 1, 96, 0.2, Set.of(Feature.TLS));
+    run(setup, 3, List.of("burst", "long-names"), 40);
+  }
+
   private void run(Setup setup, long seed, List<String> kinds, int steps) {
     System.out.println("requests --seed " + seed + " " + setup);
     Round round = new Round(setup, seed, kinds, line -> {});

@@ -18,7 +18,7 @@ import java.util.List;
 final class LogSegmentMerger {
 
   /** Maximum size of a merged file, which is held in memory while it is written. */
-  static final long MAX_BYTES = 16L << 20;
+  static final long MAX_BYTES = 2 * MemberLogReader.MAX_BYTES;
 
   private static final Log LOG = Log.of(LogSegmentMerger.class);
 

@@ -21,8 +21,11 @@ import java.util.zip.CRC32C;
  */
 final class MemberLogReader implements Closeable {
 
-  /** Maximum size of entries read ahead; may be exceeded by one entry. */
-  static final int MAX_BYTES = 8 << 20;
+  /**
+   * Maximum size of entries read ahead; may be exceeded by one entry. Making a chunk of them takes
+   * about five times as much heap.
+   */
+  static final long MAX_BYTES = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 96);
 
   private final Disk disk;
   private final Path directory;
