@@ -140,8 +140,13 @@ final class LongReads {
       }
       workers++;
     }
-    if (!offerWork()) {
-      noWorker().forEach(read -> read.refuse().run());
+    boolean started = false;
+    try {
+      started = offerWork();
+    } finally { // an error on a connection's event loop does not end the member
+      if (!started) {
+        noWorker().forEach(read -> read.refuse().run());
+      }
     }
   }
 

@@ -81,7 +81,7 @@ public final class Gateway {
       beginning(call, route, body, metadata).run();
       return call;
     }
-    Runnable reading = () -> reply.executor().execute(beginning(call, route, body, metadata));
+    Runnable reading = () -> call.execute(beginning(call, route, body, metadata));
     if (!background.test(reading)) {
       call.refuse(EtcdError.REQUEST_TOO_MANY_REQUESTS.status()); // ends its timeout, too
     }

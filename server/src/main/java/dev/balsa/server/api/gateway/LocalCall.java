@@ -180,13 +180,11 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   @Override
   public void request(int count) {
-    reply
-        .executor()
-        .execute(
-            () -> {
-              demand = (int) Math.min(Integer.MAX_VALUE, (long) demand + count);
-              deliver();
-            });
+    execute(
+        () -> {
+          demand = (int) Math.min(Integer.MAX_VALUE, (long) demand + count);
+          deliver();
+        });
   }
 
   /**
@@ -288,10 +286,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
     started = true;
     inMessage = !completes || !parts.isEmpty();
     reply.part(
-        part,
-        !inMessage,
-        route.answersMany(),
-        () -> reply.executor().execute(() -> write(parts, completes, sent)));
+        part, !inMessage, route.answersMany(), () -> execute(() -> write(parts, completes, sent)));
   }
 
   @Override
@@ -301,28 +296,43 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
 
   @Override
   public void reset() {
+    execute(
+        () -> {
+          if (!ended) {
+            cancelled();
+            reply.abort();
+          }
+        });
+  }
+
+  /** Runs a step on the executor. That only logs a failure, and the client would wait for ever. */
+  void execute(Runnable step) {
     reply
         .executor()
         .execute(
             () -> {
-              if (!ended) {
-                cancelled();
-                reply.abort();
+              boolean done = false;
+              try {
+                step.run();
+                done = true;
+              } finally {
+                if (!done) {
+                  reply.abort();
+                  cancelled();
+                }
               }
             });
   }
 
   private void inOrder(Runnable step) {
-    reply
-        .executor()
-        .execute(
-            () -> {
-              if (printing) {
-                afterwards.add(step);
-              } else {
-                step.run();
-              }
-            });
+    execute(
+        () -> {
+          if (printing) {
+            afterwards.add(step);
+          } else {
+            step.run();
+          }
+        });
   }
 
   private void send(A message, Runnable sent) {
@@ -362,7 +372,7 @@ final class LocalCall<Q, A> extends ServerCall<Q, A> implements GatewayCall, Pie
       sent.run();
       next = () -> printed(() -> stop(failed));
     }
-    reply.executor().execute(next);
+    execute(next);
   }
 
   private void printed(Runnable step) {

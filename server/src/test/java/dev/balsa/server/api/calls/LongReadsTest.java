@@ -1,6 +1,7 @@
 package dev.balsa.server.api.calls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.raft.node.RequestSource;
@@ -23,11 +24,14 @@ class LongReadsTest {
   private int maxTasks = 10;
   private long now;
   private boolean noThreads;
+  private boolean noMemory;
 
   private final LongReads reads = new LongReads(this::offer, () -> now, THREADS);
 
   private boolean offer(Runnable task) {
-    if (noThreads) {
+    if (noMemory) {
+      throw new OutOfMemoryError("Java heap space");
+    } else if (noThreads) {
       throw new CompletionException(new OutOfMemoryError("unable to create native thread"));
     }
     return tasks.size() < maxTasks && tasks.add(task);
@@ -74,6 +78,17 @@ class LongReadsTest {
     list("first", 1);
     list("second", 1);
     noThreads = false;
+    list("third", 1);
+    runAll();
+    assertEquals(List.of("refused first", "refused second", "third"), done);
+  }
+
+  @Test
+  void listsAreServedAgainAfterAnErrorOnTheThreadsOfConnections() {
+    noMemory = true;
+    assertThrows(OutOfMemoryError.class, () -> list("first", 1));
+    assertThrows(OutOfMemoryError.class, () -> list("second", 1));
+    noMemory = false;
     list("third", 1);
     runAll();
     assertEquals(List.of("refused first", "refused second", "third"), done);
