@@ -65,7 +65,6 @@ public final class ClientPort implements AutoCloseable {
     try {
       api.tick();
     } catch (RuntimeException e) { // Netty would end the timer in silence
-
       LOG.error("the timer of the services has failed; it will run again", e);
     }
   }

@@ -37,6 +37,15 @@ final class ConnectionMemory {
     this.pool = port.anonymousMemory();
   }
 
+  /** Memory of the same connection that is counted apart. */
+  ConnectionMemory separate() {
+    return new ConnectionMemory(port, commonName);
+  }
+
+  boolean isEmpty() {
+    return heldBytes == 0;
+  }
+
   /** Whether authentication is enabled, and the connection has shown no valid credentials. */
   boolean isAnonymous() {
     return !identified && port.authorizer() != null && !port.authorizer().isAuthDisabled();

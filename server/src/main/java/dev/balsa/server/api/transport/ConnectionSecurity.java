@@ -11,9 +11,7 @@ import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import java.security.cert.X509Certificate;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -45,11 +43,13 @@ record ConnectionSecurity(SSLSession session, String caller) {
 
   /** The attributes of all calls of the connection. */
   Attributes attributes(PortRules rules, Channel channel) {
-    EventExecutor loop = channel.eventLoop();
+    ConnectionTasks tasks = new ConnectionTasks(channel);
     Attributes.Builder attributes =
         Attributes.newBuilder()
-            .set(ReplyLoop.ATTRIBUTE, answerLoop(loop, new ConnectionTasks(channel)))
-            .set(UnsentMessages.ATTRIBUTE, new UnsentMessages(rules.connections().unsent(), loop))
+            .set(
+                ReplyLoop.ATTRIBUTE,
+                new ReplyLoop(tasks, channel.eventLoop()::inEventLoop, tasks::schedule))
+            .set(UnsentMessages.ATTRIBUTE, new UnsentMessages(rules.connections().unsent(), tasks))
             .set(GrpcJavaCall.Handover.ATTRIBUTE, new GrpcJavaCall.Handover())
             .set(UnreadResponseLimit.ATTRIBUTE, new UnreadResponseLimit(rules.unread()));
     if (session != null) {
@@ -86,14 +86,5 @@ record ConnectionSecurity(SSLSession session, String caller) {
             .setAll(known)
             .build();
     return InternalProtocolNegotiationEvent.withAttributes(negotiation, all);
-  }
-
-  @SuppressWarnings("FutureReturnValueIgnored") // a step that fails ends its call
-  private static ReplyLoop answerLoop(EventExecutor loop, ConnectionTasks tasks) {
-    return new ReplyLoop(
-        tasks,
-        loop::inEventLoop,
-        (step, afterNanos) ->
-            loop.schedule(() -> tasks.run(step), afterNanos, TimeUnit.NANOSECONDS));
   }
 }

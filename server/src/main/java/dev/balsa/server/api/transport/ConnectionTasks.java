@@ -3,6 +3,7 @@ package dev.balsa.server.api.transport;
 import dev.balsa.server.platform.env.HeapProbe;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
@@ -18,6 +19,11 @@ record ConnectionTasks(Channel channel) implements Executor {
   @Override
   public void execute(Runnable task) {
     channel.eventLoop().execute(() -> run(task));
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // a task that fails ends its call
+  void schedule(Runnable task, long afterNanos) {
+    channel.eventLoop().schedule(() -> run(task), afterNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Runs a task here, on the event loop. */

@@ -27,15 +27,16 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
   private static final AsciiString POST = AsciiString.cached("POST");
   private static final AsciiString TYPE = HttpHeaderNames.CONTENT_TYPE;
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
-  private static final AsciiString GRPC_PROTO = AsciiString.cached("application/grpc+proto");
   private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
   private static final AsciiString IDENTITY = AsciiString.cached("identity");
+  private static final AsciiString GZIP = AsciiString.cached("gzip");
   private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
 
   private static final String BINARY = "-bin";
 
   /**
-   * Parses the headers; null if grpc-java has to handle the request.
+   * Parses the headers; null if the request is not gRPC, or grpc-java has to refuse it. No stream
+   * may be left to grpc-java, where its unsent messages would not be counted.
    *
    * @param metadataNames the names of the metadata that services read; null for all
    */
@@ -44,14 +45,28 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
     CharSequence encoding = headers.get(ENCODING);
     if (!POST.contentEquals(headers.method())
         || headers.scheme() == null
-        || !(GRPC.contentEquals(type) || GRPC_PROTO.contentEquals(type))
-        || (encoding != null && !IDENTITY.contentEquals(encoding))) {
+        || !(GRPC.contentEquals(type) || hasSubtype(type))
+        || (encoding != null
+            && !IDENTITY.contentEquals(encoding)
+            && !GZIP.contentEquals(encoding))) {
       return null;
     }
     CharSequence timeout = headers.get(TIMEOUT);
     long nanos = timeout == null ? NO_TIMEOUT : nanosOf(timeout);
-    Metadata metadata = metadataOf(headers, metadataNames);
-    return metadata == null ? null : new FastRequestHead(headers, metadata, nanos);
+    return new FastRequestHead(headers, metadataOf(headers, metadataNames), nanos);
+  }
+
+  /** Such as {@code application/grpc+proto}. */
+  private static boolean hasSubtype(CharSequence type) {
+    return type instanceof AsciiString text
+        && text.length() > GRPC.length()
+        && text.startsWith(GRPC)
+        && "+;".indexOf(text.charAt(GRPC.length())) >= 0;
+  }
+
+  /** Whether the client may compress its messages. */
+  boolean isGzip() {
+    return GZIP.contentEquals(headers.get(ENCODING));
   }
 
   private static long nanosOf(CharSequence timeout) {
@@ -86,14 +101,14 @@ record FastRequestHead(Http2Headers headers, Metadata metadata, long timeoutNano
         : InternalMetadata.newMetadata(fields.toArray(new byte[0][]));
   }
 
-  /** Null if some of it is binary. */
+  /** Without binary values, which nothing reads. */
   private static Metadata allOf(Http2Headers headers) {
     byte[][] fields = new byte[2 * headers.size()][];
     int count = 0;
     for (Map.Entry<CharSequence, CharSequence> header : headers) {
       String name = header.getKey().toString();
       if (name.endsWith(BINARY)) {
-        return null;
+        continue;
       }
       fields[2 * count] = name.getBytes(StandardCharsets.US_ASCII);
       fields[2 * count + 1] = ((AsciiString) header.getValue()).toByteArray();

@@ -296,12 +296,13 @@ final class FastResponseWriter {
   /**
    * Writes a message of a response.
    *
-   * @param left runs when the message was sent
+   * @param left runs when the message was sent, or never will be
    */
   void write(Http2Stream stream, List<ByteBuf> message, Runnable left) {
     answered = true;
     if (!isOpen(stream)) {
       message.forEach(ByteBuf::release);
+      left.run();
     } else if (hasRoom(stream, message)) {
       writeData(stream, message.get(0));
       left.run();

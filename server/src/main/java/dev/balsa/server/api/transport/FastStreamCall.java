@@ -7,12 +7,15 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufInputStream;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.GZIPInputStream;
 
 /**
  * A streaming call. Messages that the handler has not requested stay here and count against the
@@ -27,12 +30,15 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
   /** The same threshold as in grpc-java: with more unsent bytes the handler should wait. */
   private static final int READY_BYTES = 32 << 10;
 
+  /** A client that takes this much of a message is reading, however large the message is. */
+  private static final int PROGRESS_BYTES = 32 << 10;
+
   private final UnsentMessages ofConnection;
 
   /** Renewals are small, and must not wait for the events of other streams. */
   private final boolean renewsLeases;
 
-  /** Whether a message has been waiting since {@link #resetIfStalled}, and none has left. */
+  /** Whether a message has been waiting since {@link #resetIfStalled}, and nothing has left. */
   private volatile boolean stalled;
 
   /** Received bytes that were not passed to the handler. */
@@ -102,8 +108,9 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
     try {
       while (!isDone() && demand > 0 && hasMessage(from)) {
         demand--;
-        from.skipBytes(1);
-        deliver(from.readSlice(from.readInt()));
+        boolean compressed = from.readBoolean();
+        ByteBuf message = from.readSlice(from.readInt());
+        deliver(compressed ? inflate(message) : message);
       }
       if (halfClosed && !halfCloseSignalled && !isDone()) {
         endRequests(from);
@@ -123,7 +130,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
       return false;
     }
     long bytes = from.getUnsignedInt(from.readerIndex() + 1);
-    if (from.getByte(from.readerIndex()) != 0) {
+    if (from.getByte(from.readerIndex()) != 0 && !request().isGzip()) {
       throw Status.INTERNAL
           .withDescription("compressed message without grpc-encoding")
           .asRuntimeException();
@@ -131,6 +138,21 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
       throw StatusMapper.tooLargeToReceive(bytes, responses.maxRequestBytes()).asRuntimeException();
     }
     return from.readableBytes() - GrpcFastPath.PREFIX_BYTES >= bytes;
+  }
+
+  private ByteBuf inflate(ByteBuf message) {
+    int limit = (int) Math.min(Integer.MAX_VALUE - 1, responses.maxRequestBytes());
+    try (InputStream in = new GZIPInputStream(new ByteBufInputStream(message))) {
+      byte[] plain = in.readNBytes(limit + 1);
+      if (plain.length > limit) {
+        throw StatusMapper.tooLargeToReceive(plain.length, limit).asRuntimeException();
+      }
+      return Unpooled.wrappedBuffer(plain);
+    } catch (IOException e) {
+      throw Status.INTERNAL
+          .withDescription("failed to decompress the message: " + e.getMessage())
+          .asRuntimeException();
+    }
   }
 
   private void endRequests(ByteBuf from) {
@@ -183,7 +205,7 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
 
   @Override
   public void resetIfStalled() {
-    if (stalled) {
+    if (stalled && unsent.get() > 0) {
       reset();
     }
     stalled = unsent.get() > 0;
@@ -221,14 +243,30 @@ final class FastStreamCall<Q, A> extends FastCall<Q, A>
           left(bytes);
           sent.run();
         };
-    inOrder(chunks, () -> pieces().write(chunks, true, left));
+    inOrder(chunks, () -> write(chunks, bytes, left));
   }
 
   private void send(List<ByteBuf> chunks) {
     int bytes = sizeOf(chunks);
     unsent.addAndGet(bytes);
     ofConnection.add(bytes);
-    inOrder(chunks, () -> responses.write(stream, chunks, () -> left(bytes)));
+    inOrder(chunks, () -> write(chunks, bytes, () -> left(bytes)));
+  }
+
+  private void write(List<ByteBuf> chunks, int bytes, Runnable left) {
+    if (bytes <= 2 * PROGRESS_BYTES) {
+      responses.write(stream, chunks, left);
+      return;
+    }
+    int rest = bytes;
+    for (ByteBuf chunk : chunks) {
+      while (chunk.isReadable()) {
+        ByteBuf part = chunk.readRetainedSlice(Math.min(PROGRESS_BYTES, chunk.readableBytes()));
+        rest -= part.readableBytes();
+        responses.write(stream, List.of(part), rest == 0 ? left : () -> stalled = false);
+      }
+      chunk.release();
+    }
   }
 
   /** A loop, because a stream pipeline is a measurable part of a lease renewal or an event. */

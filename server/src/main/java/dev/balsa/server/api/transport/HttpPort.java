@@ -133,7 +133,7 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private static ChannelHandler noGrpc(
-      Channel channel, ConnectionSecurity security, Attributes known) {
+      Channel channel, ConnectionSecurity security, Attributes known, ConnectionMemory memory) {
     throw new IllegalStateException("gRPC connection on an HTTP-only port");
   }
 

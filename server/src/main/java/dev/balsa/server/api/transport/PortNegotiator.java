@@ -27,13 +27,12 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
     return PortSniffer.first(
         rules,
-        (channel, security, known) -> {
+        (channel, security, known, memory) -> {
           grpcHandler.connection().addListener(new FrameFloodLimit(channel));
           Http2Pages.attach(grpcHandler, rules, security);
           MalformedRequestFilter.attach(grpcHandler);
           GrpcFastPath.open(grpcHandler, rules.fastMethods(), known);
-          StreamAdmission.attach(
-              grpcHandler, new ConnectionMemory(rules.connections(), security.caller()));
+          StreamAdmission.attach(grpcHandler, memory);
           return grpc.newHandler(grpcHandler);
         });
   }

@@ -53,7 +53,8 @@ final class PortSniffer extends ByteToMessageDecoder {
      *
      * @param known the attributes of all calls of the connection
      */
-    ChannelHandler create(Channel channel, ConnectionSecurity security, Attributes known);
+    ChannelHandler create(
+        Channel channel, ConnectionSecurity security, Attributes known, ConnectionMemory memory);
   }
 
   private final PortRules rules;
@@ -187,7 +188,10 @@ final class PortSniffer extends ByteToMessageDecoder {
   private void becomeGrpc(ChannelHandlerContext ctx) {
     ctx.channel().config().setAllocator(new FrameAllocator(ctx.alloc(), rules.spares()));
     Attributes known = security.attributes(rules, ctx.channel());
-    ctx.pipeline().addAfter(ctx.name(), null, grpcHandlers.create(ctx.channel(), security, known));
+    ConnectionMemory memory = new ConnectionMemory(rules.connections(), security.caller());
+    ctx.pipeline()
+        .addAfter(ctx.name(), null, grpcHandlers.create(ctx.channel(), security, known, memory));
+    ctx.pipeline().addAfter(ctx.name(), null, new HeaderBlockAdmission(memory, PREFACE.length));
     ctx.pipeline().addAfter(ctx.name(), null, new FrameGatherer());
     ctx.fireUserEventTriggered(ConnectionSecurity.attach(known, negotiationEvent));
     ctx.pipeline().remove(this);

@@ -48,11 +48,15 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   private final ConnectionMemory memory;
   private final Http2Connection.PropertyKey key;
 
+  /** For one log-in at a time, or streams with an expired token could keep out a new token. */
+  private final ConnectionMemory logIn;
+
   private StreamAdmission(GrpcHttp2ConnectionHandler handler, ConnectionMemory memory) {
     super(handler.decoder().frameListener());
     this.handler = handler;
     this.connection = handler.connection();
     this.memory = memory;
+    this.logIn = memory.separate();
     this.key = connection.newKey();
   }
 
@@ -84,8 +88,12 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
           connection.numActiveStreams() > 1
               && headers.path() instanceof AsciiString path
               && path.startsWith(METRICS);
-      Held held = new Held(headers, STREAM_BYTES + (metrics ? METRICS_BYTES : 0));
-      if (!memory.tryHold(held.streamBytes)) {
+      Held held =
+          new Held(
+              LOG_IN.contentEquals(headers.path()) && logIn.isEmpty() ? logIn : memory,
+              headers,
+              STREAM_BYTES + (metrics ? METRICS_BYTES : 0));
+      if (!held.memory.tryHold(held.streamBytes)) {
         refuse(ctx, stream, headers);
         return;
       }
@@ -112,21 +120,21 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
       return frameBytes + padding;
     }
     long bytes;
-    if (end && !memory.isAnonymous()) {
-      bytes = 0; // an anonymous request is counted until it is answered
-    } else if (held.takesManyMessages() && memory.isAnonymous()) {
+    if (held.takesManyMessages() && memory.isAnonymous()) {
       bytes = held.requestBytes + (long) REFUSAL_BYTES_PER_BYTE * frameBytes;
       held.skipMessages(data);
     } else if (held.takesManyMessages()) {
       // Messages that the handler has not asked for yet are withheld from the window.
       int withheld = connection.local().flowController().unconsumedBytes(stream);
       bytes = Math.max(held.skipMessages(data), withheld - frameBytes - padding);
+    } else if (end && !memory.isAnonymous()) {
+      bytes = 0; // an anonymous request is counted until it is answered
     } else {
       bytes = held.requestBytes + frameBytes;
     }
     if (bytes < held.requestBytes) {
-      memory.release(held.requestBytes - bytes);
-    } else if (bytes > held.requestBytes && !memory.tryHold(bytes - held.requestBytes)) {
+      held.memory.release(held.requestBytes - bytes);
+    } else if (bytes > held.requestBytes && !held.memory.tryHold(bytes - held.requestBytes)) {
       refuse(ctx, stream, held.headers);
       super.onRstStreamRead(ctx, streamId, Http2Error.CANCEL.code()); // to drop what has arrived
       return frameBytes + padding;
@@ -158,12 +166,13 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
   private void release(Http2Stream stream) {
     Held held = stream.removeProperty(key);
     if (held != null) {
-      memory.release(held.streamBytes + held.requestBytes);
+      held.memory.release(held.streamBytes + held.requestBytes);
     }
   }
 
   /** What one stream holds. */
   private static final class Held {
+    final ConnectionMemory memory;
     final Http2Headers headers;
     final long streamBytes;
     long requestBytes;
@@ -174,7 +183,8 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
     /** The length in that prefix. */
     private long length;
 
-    Held(Http2Headers headers, long ownBytes) {
+    Held(ConnectionMemory memory, Http2Headers headers, long ownBytes) {
+      this.memory = memory;
       this.headers = headers;
       long bytes = ownBytes;
       for (Map.Entry<CharSequence, CharSequence> header : headers) {

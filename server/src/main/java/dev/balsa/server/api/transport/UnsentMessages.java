@@ -1,7 +1,6 @@
 package dev.balsa.server.api.transport;
 
 import io.grpc.Attributes;
-import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * MemoryPool}: a stream without room in it pauses, and meanwhile the streams whose clients read
  * nothing are reset. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // the tasks cannot fail
 final class UnsentMessages {
   static final Attributes.Key<UnsentMessages> ATTRIBUTE =
       Attributes.Key.create("dev.balsa.unsent-messages");
@@ -32,7 +30,8 @@ final class UnsentMessages {
     void resume();
 
     /**
-     * Resets the stream if it has sent none of its messages since the last such call. Any thread.
+     * Resets the stream if it has sent nothing of its messages since the last such call. Any
+     * thread.
      */
     void resetIfStalled();
   }
@@ -53,7 +52,7 @@ final class UnsentMessages {
   }
 
   private final Shared shared;
-  private final EventExecutor loop;
+  private final ConnectionTasks loop;
   private final AtomicLong bytes = new AtomicLong();
 
   // Guarded by this.
@@ -64,7 +63,7 @@ final class UnsentMessages {
   private int polls;
   private long seenSearches;
 
-  UnsentMessages(Shared shared, EventExecutor loop) {
+  UnsentMessages(Shared shared, ConnectionTasks loop) {
     this.shared = shared;
     this.loop = loop;
   }
@@ -101,7 +100,7 @@ final class UnsentMessages {
 
   private void pollLater() {
     try {
-      loop.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+      loop.schedule(this::poll, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
     } catch (RejectedExecutionException closed) {
       // The streams end with their event loop.
     }

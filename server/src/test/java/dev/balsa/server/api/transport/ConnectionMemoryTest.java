@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.balsa.api.AuthenticateRequest;
 import dev.balsa.api.KVGrpc;
 import dev.balsa.server.api.services.TestUsers;
 import dev.balsa.server.platform.errors.EtcdError;
@@ -75,6 +76,25 @@ class ConnectionMemoryTest {
     try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
       List<Http2Headers> refusals = openStreams(client, 300, WATCH, "token", "expired.1");
       assertEquals(EtcdError.INVALID_AUTH_TOKEN.text(), messageOf(refusals.get(0)));
+    }
+  }
+
+  @Test
+  void aConnectionThatIsFullOfStreamsWithAnExpiredTokenCanLogInAgain() throws Exception {
+    try (FrameClient client = new FrameClient(server, WINDOW_BYTES)) {
+      assertFalse(openStreams(client, 300, WATCH, "token", "expired.1").isEmpty());
+      client.head(
+          1_001,
+          "/etcdserverpb.Auth/Authenticate",
+          "content-type",
+          "application/grpc",
+          "token",
+          "expired.1");
+      client.message(
+          1_001,
+          FrameClient.END_STREAM,
+          AuthenticateRequest.newBuilder().setName("root").setPassword("root").build());
+      assertEquals("0", client.endOf(1_001).get("grpc-status").toString());
     }
   }
 

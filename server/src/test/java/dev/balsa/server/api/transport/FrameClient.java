@@ -1,14 +1,18 @@
 package dev.balsa.server.api.transport;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +27,7 @@ final class FrameClient implements AutoCloseable {
   static final int RESET = 3;
   static final int PING = 6;
   static final int GO_AWAY = 7;
+  static final int CONTINUATION = 9;
   static final int END_STREAM = 1;
   static final int END_HEADERS = 4;
 
@@ -47,10 +52,14 @@ final class FrameClient implements AutoCloseable {
   private final DefaultHttp2HeadersDecoder headers = new DefaultHttp2HeadersDecoder();
 
   FrameClient(ServerFixture server, int windowBytes) throws IOException {
-    socket = new Socket(server.address().getAddress(), server.address().getPort());
+    this(server.address(), windowBytes);
+  }
+
+  FrameClient(InetSocketAddress server, int windowBytes) throws IOException {
+    socket = new Socket(server.getAddress(), server.getPort());
     socket.setSoTimeout(30_000);
     in = new DataInputStream(socket.getInputStream());
-    out = new DataOutputStream(socket.getOutputStream());
+    out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
     set(INITIAL_WINDOW, windowBytes);
   }
@@ -105,6 +114,26 @@ final class FrameClient implements AutoCloseable {
     to.writeBytes(value.getBytes(StandardCharsets.US_ASCII));
   }
 
+  /** Sends a gRPC message in one frame. */
+  void message(int stream, int flags, MessageLite message) throws IOException {
+    byte[] body = message.toByteArray();
+    send(
+        DATA,
+        flags,
+        stream,
+        ByteBuffer.allocate(5 + body.length).put((byte) 0).putInt(body.length).put(body).array());
+  }
+
+  /** Waits until the server has handled what was sent so far, and drops what it sends meanwhile. */
+  void ping() throws IOException {
+    send(PING, 0, 0, new byte[Long.BYTES]);
+    for (Frame frame = read(); frame.type() != PING || frame.flags() == 0; frame = read()) {
+      if (frame.type() == RESET || frame.type() == GO_AWAY) {
+        throw new IOException("instead of a pong came " + frame);
+      }
+    }
+  }
+
   void grant(int stream, int bytes) throws IOException {
     byte[] more = {(byte) (bytes >> 24), (byte) (bytes >> 16), (byte) (bytes >> 8), (byte) bytes};
     send(WINDOW_UPDATE, 0, stream, more);
@@ -131,6 +160,8 @@ final class FrameClient implements AutoCloseable {
         decode(frame);
       } else if (frame.type() == DATA && frame.stream() == stream) {
         rest -= frame.payload().length;
+      } else if (frame.type() == RESET && frame.stream() == stream) {
+        throw new IOException("the stream was reset");
       }
     }
   }

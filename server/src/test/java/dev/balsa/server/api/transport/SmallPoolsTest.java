@@ -2,6 +2,7 @@ package dev.balsa.server.api.transport;
 
 import static dev.balsa.server.api.services.Calls.putOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -15,12 +16,18 @@ import dev.balsa.api.WatchResponse;
 import dev.balsa.server.api.calls.UnreadResponseLimit;
 import dev.balsa.server.api.services.ApiServices;
 import dev.balsa.server.api.services.DirectReplica;
+import dev.balsa.server.api.wire.WireMessage;
 import dev.balsa.server.platform.errors.EtcdError;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -31,28 +38,49 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A port whose limits are those of a heap of 8 MiB. */
 class SmallPoolsTest {
   private static final int HEAP_BYTES = 8 << 20;
+  private static final int WINDOW_BYTES = 65_535;
+  private static final String WATCH = "/etcdserverpb.Watch/Watch";
   private static final String VALUE = "v".repeat(300_000);
 
   private final DirectReplica replica = new DirectReplica();
   private final Connections connections = new Connections(null, HEAP_BYTES);
   private final List<ManagedChannel> channels = new ArrayList<>();
+  private final BlockingQueue<ServerCall<?, ?>> watchCalls = new LinkedBlockingQueue<>();
+  private CallOptions options = CallOptions.DEFAULT;
   private Server server;
 
   @BeforeEach
   void start() throws IOException {
     ApiServices api = ServerFixture.services(replica);
+    ServerInterceptor keeping =
+        new ServerInterceptor() {
+          @Override
+          public <Q, A> ServerCall.Listener<Q> interceptCall(
+              ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            if (WatchGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+              watchCalls.add(call);
+            }
+            return next.startCall(call, headers);
+          }
+        };
+    List<ServerServiceDefinition> services =
+        api.services().stream().map(each -> ServerInterceptors.intercept(each, keeping)).toList();
     PortRules rules =
         new PortRules(
             true,
@@ -61,7 +89,7 @@ class SmallPoolsTest {
             null,
             connections,
             UnreadResponseLimit.Total.forThisJvm(),
-            new FastMethodRegistry(api.services(), api.metadataRead(), 2 << 20),
+            new FastMethodRegistry(services, api.metadataRead(), 2 << 20),
             new SpareBuffers(0));
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -130,6 +158,127 @@ class SmallPoolsTest {
     putAndReceive(reader());
   }
 
+  @Test
+  @SuppressWarnings("unchecked") // all services send WireMessages
+  void anEventThatCrossesTheCancellationOfItsStreamLeavesNothingInThePool() throws Exception {
+    try (FrameClient client = frames()) {
+      client.head(1, WATCH, "content-type", "application/grpc");
+      client.ping();
+      client.send(FrameClient.RESET, 0, 1, new byte[Integer.BYTES]);
+      client.ping();
+      ((ServerCall<?, WireMessage>) watchCalls.take()).sendMessage(WireMessage.of(create("late")));
+      client.head(3, WATCH, "content-type", "application/grpc");
+      client.ping(); // may overtake the message, but the next one cannot
+      client.ping();
+      assertEquals(0, connections.unsent().usedBytes());
+    }
+  }
+
+  @Test
+  void aClientThatIsStillReadingALargeEventIsNotTakenForStalled() throws Exception {
+    try (FrameClient client = frames()) {
+      beginLargeEvent(client, "application/grpc");
+      UnsentMessages.Stream stream = (UnsentMessages.Stream) watchCalls.take();
+      for (int i = 0; i < 3; i++) {
+        stream.resetIfStalled();
+        client.grant(0, WINDOW_BYTES);
+        client.grant(1, WINDOW_BYTES);
+        client.receive(1, WINDOW_BYTES);
+        client.ping();
+      }
+      stream.resetIfStalled();
+      stream.resetIfStalled();
+      assertThrows(IOException.class, () -> client.receive(1, 1), "now it has stalled");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"application/grpc+proto", "application/grpc; charset=utf-8"})
+  void unreadEventsCountWithEveryContentType(String type) throws Exception {
+    try (FrameClient client = frames()) {
+      beginLargeEvent(client, type);
+      assertTrue(connections.unsent().usedBytes() > VALUE.length());
+    }
+  }
+
+  @Test
+  void unreadEventsCountIfTheClientCompressesItsRequests() throws Exception {
+    options = options.withCompression("gzip");
+    stall(1);
+    BlockingQueue<WatchResponse> healthy = reader();
+    putAndReceive(healthy);
+    assertTrue(connections.unsent().usedBytes() > VALUE.length());
+  }
+
+  @Test
+  void aCompressedMessageOfAStreamMayNotExceedTheLimitOfRequests() throws Exception {
+    CompletableFuture<Status> end = new CompletableFuture<>();
+    ClientCall<WatchRequest, WatchResponse> call =
+        channel().newCall(WatchGrpc.getWatchMethod(), options.withCompression("gzip"));
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            end.complete(status);
+          }
+        },
+        new Metadata());
+    call.sendMessage(create("k".repeat(3 << 20)));
+    assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.get(60, TimeUnit.SECONDS).getCode());
+  }
+
+  @Test
+  void requestsThatWaitOnAStreamStillCountAfterTheLastOne() throws Exception {
+    try (FrameClient client = frames()) {
+      beginLargeEvent(client, "application/grpc");
+      for (int i = 1; i <= 5; i++) {
+        client.message(1, i == 5 ? FrameClient.END_STREAM : 0, create("k".repeat(10_000)));
+      }
+      client.ping();
+      assertTrue(connections.userMemory().usedBytes() > 30_000);
+    }
+  }
+
+  @Test
+  void anUnfinishedHeaderBlockCountsUntilItsConnectionIsClosedForLackOfRoom() throws Exception {
+    try (FrameClient first = frames();
+        FrameClient second = frames()) {
+      first.send(FrameClient.HEADERS, 0, 1, new byte[16_000]);
+      await(() -> connections.userMemory().usedBytes() > 10_000);
+      connections.userMemory().add(HEAP_BYTES);
+      first.send(FrameClient.CONTINUATION, 0, 1, new byte[100]);
+      await(() -> connections.userMemory().usedBytes() == HEAP_BYTES);
+
+      second.head(1, WATCH, "content-type", "application/grpc");
+      second.ping();
+    }
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - deadline < 0, "the pool did not change");
+      Thread.onSpinWait();
+    }
+  }
+
+  private FrameClient frames() throws IOException {
+    return new FrameClient((InetSocketAddress) server.getListenSockets().get(0), WINDOW_BYTES);
+  }
+
+  /** Watches a key on stream 1, and reads as much of its event as the windows allow. */
+  private void beginLargeEvent(FrameClient client, String type) throws Exception {
+    client.head(1, WATCH, "content-type", type);
+    client.message(1, 0, create("a"));
+    FrameClient.Frame created = client.read();
+    while (created.type() != FrameClient.DATA) {
+      created = client.read();
+    }
+    var unused = KVGrpc.newBlockingStub(channel()).put(putOf("a", VALUE).build());
+    client.receive(1, WINDOW_BYTES - created.payload().length);
+    client.ping();
+  }
+
   private void putAndReceive(BlockingQueue<WatchResponse> watcher) throws InterruptedException {
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel());
     for (int i = 0; i < 3; i++) {
@@ -151,7 +300,7 @@ class SmallPoolsTest {
     return watchKey(channel(), Integer.MAX_VALUE);
   }
 
-  private static BlockingQueue<WatchResponse> watchKey(ManagedChannel channel, int messages)
+  private BlockingQueue<WatchResponse> watchKey(ManagedChannel channel, int messages)
       throws InterruptedException {
     BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     ClientCall<WatchRequest, WatchResponse> stream = watch(channel, responses);
@@ -172,10 +321,10 @@ class SmallPoolsTest {
         .build();
   }
 
-  private static ClientCall<WatchRequest, WatchResponse> watch(
+  private ClientCall<WatchRequest, WatchResponse> watch(
       ManagedChannel channel, BlockingQueue<WatchResponse> responses) {
     ClientCall<WatchRequest, WatchResponse> call =
-        channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        channel.newCall(WatchGrpc.getWatchMethod(), options);
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -191,7 +340,7 @@ class SmallPoolsTest {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
             .usePlaintext()
-            .flowControlWindow(65_535)
+            .flowControlWindow(WINDOW_BYTES)
             .build();
     channels.add(channel);
     return channel;
