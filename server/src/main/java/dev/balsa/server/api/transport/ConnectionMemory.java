@@ -5,8 +5,7 @@ import dev.balsa.server.platform.errors.EtcdError;
 import dev.balsa.server.state.auth.Credentials;
 
 /**
- * The memory of one connection's open calls, and of its requests that have not arrived completely.
- * Other limits take over when a request is complete.
+ * The memory of one connection's open calls with their requests, and of what is still arriving.
  *
  * <p>With authentication, a connection is anonymous until it presents a valid token or certificate.
  * Anonymous connections have a small pool of their own, so they take nothing from users. For the

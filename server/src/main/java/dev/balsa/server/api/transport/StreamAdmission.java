@@ -127,10 +127,8 @@ final class StreamAdmission extends Http2FrameListenerDecorator {
       // Messages that the handler has not asked for yet are withheld from the window.
       int withheld = connection.local().flowController().unconsumedBytes(stream);
       bytes = Math.max(held.skipMessages(data), withheld - frameBytes - padding);
-    } else if (end && !memory.isAnonymous()) {
-      bytes = 0; // an anonymous request is counted until it is answered
     } else {
-      bytes = held.requestBytes + frameBytes;
+      bytes = held.requestBytes + frameBytes; // a call may keep its request until it is answered
     }
     if (bytes < held.requestBytes) {
       held.memory.release(held.requestBytes - bytes);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.balsa.api.KVGrpc;
+import dev.balsa.api.LockGrpc;
+import dev.balsa.api.LockRequest;
 import dev.balsa.api.PutRequest;
 import dev.balsa.api.PutResponse;
 import dev.balsa.api.WatchCreateRequest;
@@ -237,6 +239,21 @@ class SmallPoolsTest {
       client.ping();
       assertTrue(connections.userMemory().usedBytes() > 30_000);
     }
+  }
+
+  @Test
+  void aRequestThatWaitsCountsUntilItsCallEnds() throws Exception {
+    LockRequest lock =
+        LockRequest.newBuilder().setName(ByteString.copyFromUtf8("k".repeat(10_000))).build();
+    var unused = LockGrpc.newBlockingStub(channel()).lock(lock);
+    await(() -> connections.userMemory().usedBytes() == 0);
+    try (FrameClient client = frames()) {
+      client.head(1, "/v3lockpb.Lock/Lock", "content-type", "application/grpc");
+      client.message(1, FrameClient.END_STREAM, lock);
+      client.ping();
+      assertTrue(connections.userMemory().usedBytes() > 10_000);
+    }
+    await(() -> connections.userMemory().usedBytes() == 0);
   }
 
   @Test
