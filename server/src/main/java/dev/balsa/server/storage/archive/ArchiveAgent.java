@@ -244,7 +244,11 @@ public final class ArchiveAgent implements Agent {
   private void readArchivedIndex() throws IOException {
     LogSegmentName newest = null;
     for (LogSegmentName each : directory.segments()) {
-      if (each.line() == coordination.id() && each.lastIndex() > archived) {
+      if (each.line() != coordination.id()) {
+        continue;
+      }
+      hasBaseBackup |= !each.hasEntries();
+      if (each.lastIndex() > archived) {
         archived = each.lastIndex();
         newest = each;
       }
@@ -259,8 +263,13 @@ public final class ArchiveAgent implements Agent {
     }
   }
 
+  /**
+   * Writes a segment with these entries, or without any, one that mentions the new backups. Never
+   * both: another member may replace a segment with its own copy of the same entries, and a backup
+   * that no segment mentions is restored without the log.
+   */
   private void write(List<Entry> entries) throws IOException {
-    List<ChunkHeader.Backup> backups = coordination.fresh();
+    List<ChunkHeader.Backup> backups = entries.isEmpty() ? coordination.fresh() : List.of();
     long last = archived + entries.size();
     for (Entry entry : entries) {
       ChunkHeader.Link next = MemberLogReader.linkOf(entry);
@@ -286,8 +295,10 @@ public final class ArchiveAgent implements Agent {
     Instant newest = Instant.ofEpochMilli(times.get(times.size() - 1).wallMillis());
     // A segment that mentions a backup is dated by the present time, because it is kept as long as
     // the backup.
-    Instant at = backups.isEmpty() ? newest : Instant.ofEpochMilli(nowMillis);
-    LogSegmentName name = new LogSegmentName(coordination.id(), at, archived + 1, last);
+    LogSegmentName name =
+        backups.isEmpty()
+            ? new LogSegmentName(coordination.id(), newest, archived + 1, last)
+            : unusedName(Instant.ofEpochMilli(nowMillis), directory.segments());
     byte[] body = Chunk.pack(entries);
     if (header.sealed()) {
       body = config.recipients().seal(body);
@@ -301,6 +312,12 @@ public final class ArchiveAgent implements Agent {
     metrics.segments.inc();
     metrics.bytes.inc((double) size);
     metrics.newestTimestampSeconds.set((double) newest.getEpochSecond());
+  }
+
+  /** The members of an idle cluster may mention their backups in the same second. */
+  private LogSegmentName unusedName(Instant at, List<LogSegmentName> used) {
+    LogSegmentName name = new LogSegmentName(coordination.id(), at, archived + 1, archived);
+    return used.contains(name) ? unusedName(at.plusSeconds(1), used) : name;
   }
 
   private void startOver(MemberLogReader.GapException cause) throws IOException {

@@ -60,6 +60,7 @@ final class LogSegmentMerger {
             .filter(segment -> segment.at().isBefore(next))
             .sorted(
                 Comparator.comparingLong(LogSegmentName::firstIndex)
+                    .thenComparing(LogSegmentName::hasEntries)
                     .thenComparing(LogSegmentName::lastIndex, Comparator.reverseOrder()))
             .toList();
     if (!segments.stream().allMatch(coordination::mayMerge)) {

@@ -58,6 +58,11 @@ public record LogSegmentName(long line, Instant at, long firstIndex, long lastIn
                 || (firstIndex == other.firstIndex && at.isAfter(other.at))));
   }
 
+  /** False for a segment that only mentions backups. */
+  boolean hasEntries() {
+    return lastIndex >= firstIndex;
+  }
+
   /** The file name. */
   public String text() {
     return String.format(

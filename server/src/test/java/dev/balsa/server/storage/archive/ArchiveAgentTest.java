@@ -58,6 +58,13 @@ class ArchiveAgentTest {
   /** Whether the directory exists, but its drive is not mounted. */
   private boolean unmounted;
 
+  /** Runs once, when a member has decided on a segment and is about to write it. */
+  private Step beforeNextSegment;
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
   /** One member, with its own disk and clock, and its archive. */
   private final class Machine implements ArchiveSource {
     private final long id;
@@ -183,6 +190,13 @@ class ArchiveAgentTest {
           boolean isShared = arguments != null && ((Path) arguments[0]).startsWith(BACKUPS);
           if (isShared && unreachable) {
             throw new IOException("stale file handle");
+          }
+          if (beforeNextSegment != null
+              && isShared
+              && arguments[0].toString().endsWith(BackupName.UNFINISHED)) {
+            Step step = beforeNextSegment;
+            beforeNextSegment = null;
+            step.run();
           }
           return isShared ? shared : own;
         });
@@ -375,6 +389,51 @@ class ArchiveAgentTest {
     for (LogSegmentName segment : pieces) {
       assertEquals(2, directory.headers(segment).get(0).origin().memberId(), segment.text());
     }
+  }
+
+  @Test
+  void aBackupKeepsItsLogIfAnotherMemberArchivesTheSameEntriesAtOnce() throws IOException {
+    commitOne();
+    Machine first = new Machine(1, 1);
+    Machine slow = new Machine(2, 2);
+    poll(first, 0);
+    poll(slow, 0);
+    first.takeBackup();
+    commitOne();
+    poll(slow, SECOND);
+    beforeNextSegment = () -> poll(first, SECOND);
+    poll(slow, LAG_NANOS);
+    assertEquals(committed.size(), lastOfCheckedWays("two writers"));
+
+    commitOne();
+    poll(slow, 3_600 * SECOND);
+    poll(slow, LAG_NANOS);
+    assertFalse(slow.coordination.wantsBackup(), "it has seen that the archive has a backup");
+  }
+
+  @Test
+  void backupsOfAnIdleClusterInTheSameSecondAllKeepTheirLog() throws IOException {
+    commitOne();
+    List<Machine> machines = List.of(new Machine(1, 1), new Machine(2, 2));
+    for (Machine machine : machines) {
+      poll(machine, 0);
+      machine.coordination.wantBackup();
+      machine.takeBackup();
+      poll(machine, SECOND);
+    }
+    commitOne();
+    work(machines.get(0), 300);
+    assertEquals(
+        List.of(2L, 2L),
+        Archive.of(new ArchiveDirectory(shared, BACKUPS)).restorePaths().stream()
+            .map(Archive.RestorePath::lastIndex)
+            .toList());
+  }
+
+  private static void poll(Machine machine, long afterNanos) throws IOException {
+    machine.environment.advance(afterNanos);
+    machine.follow();
+    machine.agent.doWork(machine.environment.clock().nanoTime());
   }
 
   @Test
