@@ -3,15 +3,15 @@ package dev.balsa.jepsen.requests;
 import static dev.balsa.jepsen.requests.Command.ctl;
 import static dev.balsa.jepsen.requests.Command.utl;
 
-import dev.balsa.api.KVGrpc;
-import dev.balsa.api.PutRequest;
 import dev.balsa.programs.Ports;
 import dev.balsa.programs.Scratch;
 import dev.balsa.programs.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Backups and restores, and the commands of {@code balsautl} for a stopped member. */
 record BackupSteps(Dice dice, StoreModel model, boolean hasScheduledBackups) {
@@ -41,23 +41,31 @@ record BackupSteps(Dice dice, StoreModel model, boolean hasScheduledBackups) {
         });
   }
 
-  /** Restores the newest revision from the scheduled backups, once it is archived. */
+  /** Restores the present state from the scheduled backups, once it is archived. */
   private Step archive() {
     Command list = utl("snapshot list", "--write-out=json");
     Command restore = utl("snapshot restore");
-    Call mark = Call.of(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(Span.ZERO));
     return new Step(
         List.of(list, restore),
         session -> {
           Members members = session.members;
-          session.check(mark); // so that no lease is newer than the revision
-          String newest = ":" + model.revision();
+          for (int member : members.running()) {
+            session.requireCurrent(members.connection(member));
+          }
+          Instant applied = Instant.now().plusSeconds(1);
           Command listing = list.plus("--backup-dir", members.backups());
-          while (!Files.readString(listing.run(members, null, "no backup")).contains(newest)) {
-            Thread.sleep(1_000);
+          while (!reachesBeyond(applied, listing.run(members, null, "no backup"))) {
+            session.adopt(key -> false); // its writes have no effect, but are archived
           }
           restore(session, restore.plus("--backup-dir", members.backups()));
         });
+  }
+
+  private static boolean reachesBeyond(Instant moment, Path listing) throws IOException {
+    return Pattern.compile("\"until\":\"([^\"]+)")
+        .matcher(Files.readString(listing))
+        .results()
+        .anyMatch(until -> Instant.parse(until.group(1)).isAfter(moment));
   }
 
   private static void restore(Session session, Command command)

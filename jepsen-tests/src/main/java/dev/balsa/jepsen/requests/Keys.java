@@ -34,8 +34,8 @@ final class Keys {
   /** A group of values is this many heaps large, if the store is. */
   private static final double GROUP_HEAPS = 1.25;
 
-  /** Keys that share this many bytes take little of the heap, but make large responses. */
-  private static final int LONG_PREFIX_BYTES = 4_000;
+  /** Keys that share this many bytes take about a sixth of their length in the heap. */
+  private static final int LONG_PREFIX_BYTES = 1_000;
 
   /** They sort after all others, so that deleting from one of them on leaves the groups. */
   private static final List<ByteString> FEW =
@@ -61,7 +61,7 @@ final class Keys {
     groups.addAll(large);
     groups.add(ORDERS);
     ByteString longPrefix = ByteString.copyFromUtf8("l/" + "l".repeat(LONG_PREFIX_BYTES) + "/");
-    int longCount = (int) Math.max(1, setup.storeBytes() / 10 / LONG_PREFIX_BYTES);
+    int longCount = (int) Math.max(1, setup.storeBytes() / 40 / LONG_PREFIX_BYTES);
     longKeys = new Group(longPrefix, longCount, 10, true);
     groups.add(longKeys);
     int tinyKeys = (int) Math.max(1, 2_000 * setup.factor());
